@@ -13,11 +13,20 @@ internal sealed record Batching(
     public TimeSpan MaxWait => Options.MaxBatchWait ?? TimeSpan.FromMilliseconds(100);
 
     /// <summary>Divides a failed batch into smaller ones, in order. Only a record that fails alone is blamed.</summary>
-    public static IEnumerable<ArraySegment<ConsumerRecord>> Split(ArraySegment<ConsumerRecord> batch, Exception error)
+    /// <param name="isWhole">False for a part of a batch that has failed before.</param>
+    public static IEnumerable<ArraySegment<ConsumerRecord>> Split(
+        ArraySegment<ConsumerRecord> batch, Exception error, bool isWhole)
     {
-        // In an outage every part would fail, so the first record alone waits for its end.
-        ConsumerRecord? alone =
-            (error as RecordDeserializationException)?.Record ?? (Outages.Include(error) ? batch[0] : null);
+        // In an outage every part would fail, so the first record alone waits for its end. If the rest fails too,
+        // it may have a bad record, which halves find sooner.
+        bool isOutage = Outages.SignOf(error) >= (isWhole ? OutageSign.Likely : OutageSign.Certain);
+        return Split(batch, (error as RecordDeserializationException)?.Record ?? (isOutage ? batch[0] : null));
+    }
+
+    /// <summary>Divides a batch around one of its records, or else into halves.</summary>
+    public static IEnumerable<ArraySegment<ConsumerRecord>> Split(
+        ArraySegment<ConsumerRecord> batch, ConsumerRecord? alone)
+    {
         int index = batch.TakeWhile(record => !ReferenceEquals(record, alone)).Count();
         ArraySegment<ConsumerRecord>[] parts = index < batch.Count
             ? [batch[..index], batch.Slice(index, 1), batch[(index + 1)..]]

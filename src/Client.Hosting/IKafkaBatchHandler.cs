@@ -11,7 +11,8 @@ namespace KRaftSharp.Client.Hosting;
 public interface IKafkaBatchHandler<TKey, TValue> : IKafkaWorker
 {
     /// <summary>Handles records of one partition in their order, at least once. After an exception they come again in
-    /// smaller batches, and only a record that fails alone is retried later.</summary>
+    /// smaller batches, and only a record that fails alone is retried later. If all fail, the worker waits as
+    /// for an outage.</summary>
     ValueTask HandleAsync(IReadOnlyList<TypedRecord<TKey, TValue>> records, CancellationToken stopping);
 
     /// <summary>Decides how to continue after a record has failed alone. Null takes the default action.</summary>

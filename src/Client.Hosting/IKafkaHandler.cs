@@ -10,7 +10,8 @@ namespace KRaftSharp.Client.Hosting;
 /// database context. Keys and values are read by the registered <see cref="Serde{T}"/> of their type.</remarks>
 public interface IKafkaHandler<TKey, TValue> : IKafkaWorker
 {
-    /// <summary>Handles one record, at least once. After an exception, the record is retried later.</summary>
+    /// <summary>Handles one record, at least once. After an exception, the record is retried later, or waits for the
+    /// end of an outage.</summary>
     ValueTask HandleAsync(TypedRecord<TKey, TValue> record, CancellationToken stopping);
 
     /// <summary>Decides how to continue after a failure, in a scope of its own. Null takes the default action of

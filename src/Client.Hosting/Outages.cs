@@ -1,23 +1,68 @@
+using System.Data.Common;
+using System.Net.Sockets;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>Tells a failure of the surroundings from a failure of the record.</summary>
+/// <summary>How strongly an exception points to an outage. A later member is stronger.</summary>
+internal enum OutageSign
+{
+    None,
+
+    /// <summary>A server has not answered, which can concern only this record.</summary>
+    Possible,
+
+    /// <summary>.NET calls the error transient. A record can still cause it, as with a query that times out.</summary>
+    Likely,
+
+    /// <summary>The exception says nothing about its record.</summary>
+    Certain,
+}
+
+/// <summary>Reads from an exception whether the surroundings have failed, or the record.</summary>
 internal static class Outages
 {
     /// <summary>True if the exception of a handler or a deserializer says nothing about its record.</summary>
-    public static bool Include(Exception error) => Include(error, error is RecordDeserializationException);
+    public static bool Include(Exception error) => SignOf(error) == OutageSign.Certain;
 
-    private static bool Include(Exception? error, bool isOfDeserializer) => error switch
+    /// <summary>Returns the default action of a resilient service.</summary>
+    /// <param name="isOfBatch">True for a batch handler, whose failed calls change nothing and can be repeated.</param>
+    public static RecordErrorAction ActionFor(Exception error, bool isOfBatch) => SignOf(error) switch
     {
-        null => false,
+        OutageSign.Certain => RecordErrorAction.Pause,
+        OutageSign.None when error is RecordDeserializationException => RecordErrorAction.DeadLetter,
+        OutageSign.None when !isOfBatch => RecordErrorAction.RetryLater,
+        _ => RecordErrorAction.WaitOrRetryLater,
+    };
 
+    /// <summary>Returns the strongest sign in an exception and those inside it.</summary>
+    public static OutageSign SignOf(Exception error) => SignOf(error, error is RecordDeserializationException);
+
+    private static OutageSign SignOf(Exception error, bool isOfDeserializer) => error switch
+    {
         // The content of a record that the handler sends can cause these two.
-        KafkaException { Code: ErrorCode.UnknownServerError or ErrorCode.CorruptMessage } => false,
-        ITransientError known => known.IsTransient,
+        KafkaException { Code: ErrorCode.UnknownServerError or ErrorCode.CorruptMessage } => OutageSign.None,
+        ITransientError known => known.IsTransient ? OutageSign.Certain : OutageSign.None,
         HttpRequestException http when isOfDeserializer =>
-            (int?)http.StatusCode is null or 401 or 403 or 408 or 429 or >= 500,
-        _ => Include(error.InnerException, isOfDeserializer),
+            IsUnavailable(http) || (int?)http.StatusCode is 401 or 403 ? OutageSign.Certain : OutageSign.None,
+        _ => Inside(error).Select(inner => SignOf(inner, isOfDeserializer)).Append(error switch
+        {
+            DbException { IsTransient: true } => OutageSign.Likely,
+            _ when isOfDeserializer => OutageSign.None,
+            HttpRequestException http when IsUnavailable(http) => OutageSign.Possible,
+            SocketException or TimeoutException => OutageSign.Possible,
+            _ => OutageSign.None,
+        }).Max(),
+    };
+
+    private static bool IsUnavailable(HttpRequestException error) =>
+        (int?)error.StatusCode is null or 408 or 429 or >= 500;
+
+    private static IEnumerable<Exception> Inside(Exception error) => error switch
+    {
+        AggregateException several => several.InnerExceptions,
+        { InnerException: { } inner } => [inner],
+        _ => [],
     };
 }

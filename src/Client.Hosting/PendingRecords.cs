@@ -74,9 +74,10 @@ internal sealed class PendingRecords(RecordRunner runner, RetryStage stage, Resi
         {
             if (_open is null)
             {
-                _open = new Job(key, _batchSize > 1 ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null);
+                _open = new Job(this, key);
+                _jobs.AddLast(_open.Entry);
                 Task<bool> previous = _lastByKey.GetValueOrDefault(key).Run ?? Task.FromResult(true);
-                _lastByKey[key] = (_open, RunAsync(_jobs.AddLast(_open), previous, _closed.Token, _aborted.Token));
+                _lastByKey[key] = (_open, RunAsync(_open, previous));
             }
 
             _open.Records.Add(record);
@@ -104,8 +105,9 @@ internal sealed class PendingRecords(RecordRunner runner, RetryStage stage, Resi
         }
     }
 
-    /// <summary>Starts no further record, and cancels the handlers that still run after the timeout.</summary>
-    public async Task DrainAsync(TimeSpan timeout)
+    /// <summary>Starts no further record, and cancels the handlers that still run after the drain timeout.</summary>
+    /// <param name="isLost">True if the partition may have another owner already, which leaves no time.</param>
+    public async Task DrainAsync(bool isLost)
     {
         await _closed.CancelAsync();
         Task running;
@@ -114,7 +116,9 @@ internal sealed class PendingRecords(RecordRunner runner, RetryStage stage, Resi
             running = Task.WhenAll(_lastByKey.Values.Select(last => last.Run));
         }
 
-        await running.WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await running.WaitAsync(isLost ? TimeSpan.Zero : options.DrainTimeout)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        LogAbandoned(isLost);
         await _aborted.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -140,19 +144,47 @@ internal sealed class PendingRecords(RecordRunner runner, RetryStage stage, Resi
         return hash.ToHashCode();
     }
 
-    private async Task<bool> RunAsync(
-        LinkedListNode<Job> entry, Task<bool> previous, CancellationToken closed, CancellationToken aborted)
+    private void LogAbandoned(bool isLost)
     {
-        Job job = entry.Value;
+        ConsumerRecord[] records;
+        ConsumerRecord? stuck;
+        lock (_lock)
+        {
+            records = [.. _jobs.SelectMany(job => job.Running ?? []).OrderBy(record => record.Offset)];
+            stuck = _jobs.Where(job => job.IsStuck).Select(job => job.Records[job.Finished]).FirstOrDefault();
+        }
+
+        if (stuck is not null)
+        {
+            ServiceLogMessages.WaitAbandoned(runner.Logger, stuck.TopicPartition, stuck.Offset);
+        }
+
+        if (records is not [{ TopicPartition: var partition, Offset: long first }, ..])
+        {
+            return;
+        }
+
+        if (isLost)
+        {
+            ServiceLogMessages.WorkLost(runner.Logger, partition, first, records[^1].Offset);
+        }
+        else
+        {
+            ServiceLogMessages.WorkAbandoned(runner.Logger, partition, first, records[^1].Offset, options.DrainTimeout);
+        }
+    }
+
+    private async Task<bool> RunAsync(Job job, Task<bool> previous)
+    {
         if (job.Ready is { } ready)
         {
-            await ready.Task.WaitAsync(runner.Batching!.MaxWait, runner.Batching.Time, closed)
+            await ready.Task.WaitAsync(runner.Batching!.MaxWait, runner.Batching.Time, job.Closed)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         // Yielding keeps a synchronous handler out of the lock and out of the poll loop.
         return await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding)
-            && await runner.RunAsync(Seal(job), stage, part => Release(entry, part), closed, aborted);
+            && await runner.RunAsync(Seal(job), job);
     }
 
     private ConsumerRecord[] Seal(Job job)
@@ -164,9 +196,19 @@ internal sealed class PendingRecords(RecordRunner runner, RetryStage stage, Resi
         }
     }
 
-    private void Release(LinkedListNode<Job> entry, ArraySegment<ConsumerRecord> part)
+    private ConsumerRecord[] Following(Job job, int count, Func<ConsumerRecord, bool> isWanted)
     {
-        Job job = entry.Value;
+        lock (_lock)
+        {
+            // The job is the oldest of its key.
+            IEnumerable<ConsumerRecord> unfinished =
+                _jobs.Where(it => it.Key == job.Key).SelectMany(it => it.Records.Skip(it.Finished));
+            return [.. unfinished.Skip(1).Where(isWanted).Take(count)];
+        }
+    }
+
+    private void Release(Job job, ArraySegment<ConsumerRecord> part)
+    {
         lock (_lock)
         {
             foreach (ConsumerRecord record in part)
@@ -176,9 +218,10 @@ internal sealed class PendingRecords(RecordRunner runner, RetryStage stage, Resi
 
             _count -= part.Count;
             job.Finished += part.Count;
+            job.IsStuck = false;
             if (job.Finished == job.Records.Count)
             {
-                _jobs.Remove(entry);
+                _jobs.Remove(job.Entry);
                 if (_lastByKey[job.Key].Job == job)
                 {
                     _lastByKey.Remove(job.Key);
@@ -194,15 +237,34 @@ internal sealed class PendingRecords(RecordRunner runner, RetryStage stage, Resi
     }
 
     /// <summary>One record, or a batch that takes more until it is full or starts.</summary>
-    private sealed class Job(int key, TaskCompletionSource? ready)
+    private sealed class Job(PendingRecords owner, int key) : IRecordJob
     {
         public int Key => key;
 
+        public LinkedListNode<Job> Entry => field ??= new(this);
+
         /// <summary>Ends the wait for more records. Null for a single record.</summary>
-        public TaskCompletionSource? Ready => ready;
+        public TaskCompletionSource? Ready { get; } =
+            owner._batchSize > 1 ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
 
         public List<ConsumerRecord> Records { get; } = new(1);
 
         public int Finished { get; set; }
+
+        public RetryStage Stage => owner.Stage;
+
+        // An abandoned job outlives the sources of its tokens.
+        public CancellationToken Closed { get; } = owner._closed.Token;
+
+        public CancellationToken Aborted { get; } = owner._aborted.Token;
+
+        public IReadOnlyList<ConsumerRecord>? Running { get; set; }
+
+        public bool IsStuck { get; set; }
+
+        public void Release(ArraySegment<ConsumerRecord> part) => owner.Release(this, part);
+
+        public ConsumerRecord[] Following(int count, Func<ConsumerRecord, bool> isWanted) =>
+            owner.Following(this, count, isWanted);
     }
 }

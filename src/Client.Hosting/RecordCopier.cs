@@ -28,8 +28,38 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
         TransactionalId = null,
     }));
 
+    /// <summary>Returns true if a record in a retry topic came there for an exception of the same type.</summary>
+    public static bool WasMovedFor(ConsumerRecord retry, Exception error) =>
+        DeadLetterHeaders.Read(retry, DeadLetterHeaders.Message)?.StartsWith(KindOf(error), StringComparison.Ordinal)
+            ?? false;
+
+    /// <returns>Null if the record has moved, or the stage of a retry topic that is too small for it.</returns>
+    public async Task<RetryStage?> MoveAsync(
+        ConsumerRecord record, string topic, Exception error, int attempt, CancellationToken cancellation)
+    {
+        (TopicPartition partition, long offset) = (record.TopicPartition, record.Offset);
+        if (!await TryCopyAsync(record, topic, error, attempt, cancellation))
+        {
+            if (topics.Stages.GetValueOrDefault(topic) is { Delay: not null } skipped)
+            {
+                ServiceLogMessages.RetriedInPlace(state.Logger, partition, offset, attempt, topic, error);
+                return skipped;
+            }
+
+            ServiceLogMessages.TooLarge(state.Logger, partition, offset, topic);
+            ProducerRecord reference = new() { Topic = topic, Headers = HeadersOf(record, error, attempt) };
+            await SendAsync(producer, reference, cancellation);
+        }
+
+        ServiceLogMessages.Forwarded(state.Logger, partition, offset, attempt, topic, error);
+        return null;
+    }
+
+    // The original of a pending copy is not committed, so the copy can be dropped.
+    public ValueTask DisposeAsync() => _large.IsValueCreated ? _large.Value.CloseAsync(TimeSpan.Zero) : default;
+
     /// <summary>Returns false if the record is too large for the topic even with compression.</summary>
-    public async Task<bool> TryCopyAsync(
+    private async Task<bool> TryCopyAsync(
         ConsumerRecord record, string topic, Exception error, int attempt, CancellationToken cancellation)
     {
         RecordHeader[] headers =
@@ -52,13 +82,7 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
         }
     }
 
-    /// <summary>Writes a dead letter that has only the headers.</summary>
-    public Task ReferAsync(
-        ConsumerRecord record, string topic, Exception error, int attempt, CancellationToken cancellation) =>
-        SendAsync(producer, new() { Topic = topic, Headers = HeadersOf(record, error, attempt) }, cancellation);
-
-    // The original of a pending copy is not committed, so the copy can be dropped.
-    public ValueTask DisposeAsync() => _large.IsValueCreated ? _large.Value.CloseAsync(TimeSpan.Zero) : default;
+    private static string KindOf(Exception error) => $"{error.GetType().FullName}: ";
 
     private static RecordHeader Header(string name, string value) => new(name, Encoding.UTF8.GetBytes(value));
 
@@ -66,7 +90,7 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
 
     private RecordHeader[] HeadersOf(ConsumerRecord record, Exception error, int attempt)
     {
-        string reason = $"{error.GetType().FullName}: {error.Message}";
+        string reason = KindOf(error) + error.Message;
         return
         [
             Origin(DeadLetterHeaders.Topic, record.Topic),

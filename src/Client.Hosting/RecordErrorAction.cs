@@ -24,4 +24,10 @@ public enum RecordErrorAction
     /// <summary>Moves the record to the dead letter topic. Needs a
     /// <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
     DeadLetter,
+
+    /// <summary>Keeps the record in its place while the failures look like an outage, and otherwise acts as
+    /// <see cref="RetryLater"/>. To find out, the service can try the records behind it, and the record again. See
+    /// <see cref="ResilientConsumerOptions.OutageGracePeriod"/>. Needs a
+    /// <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
+    WaitOrRetryLater,
 }

@@ -71,8 +71,7 @@ internal sealed class RecordPump(
 
     private async ValueTask ReleaseAsync(IReadOnlyList<TopicPartition> partitions, bool isLost)
     {
-        TimeSpan timeout = isLost ? TimeSpan.Zero : topics.Options.DrainTimeout;
-        await Task.WhenAll(partitions.Where(_partitions.ContainsKey).Select(it => _partitions[it].DrainAsync(timeout)));
+        await Task.WhenAll(partitions.Where(_partitions.ContainsKey).Select(it => _partitions[it].DrainAsync(isLost)));
         if (!isLost)
         {
             await CommitAsync(CancellationToken.None);

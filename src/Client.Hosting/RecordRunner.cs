@@ -1,21 +1,33 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using KRaftSharp.Client.Consumer;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>Runs handlers up to the concurrency limit and applies the action after an error. Thread-safe.</summary>
+/// <summary>Makes the attempts for each record and applies the action after an error. Thread-safe.</summary>
 /// <remarks>A record has a slot only while the application's code runs, never while it waits or is copied.</remarks>
-internal sealed class RecordRunner(
-    RetryTopics topics, RecordCopier copier, Func<ConsumerRecord, CancellationToken, ValueTask> handle,
-    Func<ConsumerRecord, Exception, int, CancellationToken, ValueTask<RecordErrorAction>> onError,
-    TimeSpan retryPause, TimeProvider time, ServiceState state, CancellationToken stopping) : IDisposable
+internal sealed class RecordRunner : IDisposable
 {
-    private readonly SemaphoreSlim _slots = new(topics.Options.MaxConcurrency);
-    private readonly CancellationTokenSource _halt = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-    private readonly ILogger _logger = state.Logger;
-    private TaskCompletionSource? _pause;
+    private readonly RecordRunnerServices _services;
+    private readonly TimeSpan _retryPause;
+    private readonly OutageJudge _judge;
+    private readonly CallGate _gate;
+    private readonly CancellationTokenSource _halt;
+
+    // An entry ends with its record, also when the partition is revoked.
+    private readonly ConditionalWeakTable<ConsumerRecord, Suspect> _suspects = [];
     private ExceptionDispatchInfo? _failure;
+
+    public RecordRunner(
+        ResilientConsumerOptions options, RecordRunnerServices services, TimeSpan retryPause,
+        CancellationToken stopping)
+    {
+        (_services, _retryPause) = (services, retryPause);
+        _judge = new(options.OutageGracePeriod, services.Time);
+        _gate = new(options.MaxConcurrency, _judge, retryPause, services.Time, Logger);
+        _halt = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+    }
 
     /// <summary>Cancelled when the service stops or fails.</summary>
     public CancellationToken Halted => _halt.Token;
@@ -23,15 +35,12 @@ internal sealed class RecordRunner(
     /// <summary>Null for a handler of single records.</summary>
     public Batching? Batching { get; init; }
 
+    public ILogger Logger => _services.State.Logger;
+
     public void ThrowIfFailed() => Volatile.Read(ref _failure)?.Throw();
 
     /// <summary>Returns true if all records are finished. Never throws.</summary>
-    /// <param name="release">Receives the records that may be committed, in order.</param>
-    /// <param name="closed">Prevents further attempts.</param>
-    /// <param name="aborted">Cancels the running attempt.</param>
-    public async Task<bool> RunAsync(
-        ConsumerRecord[] records, RetryStage stage, Action<ArraySegment<ConsumerRecord>> release,
-        CancellationToken closed, CancellationToken aborted)
+    public async Task<bool> RunAsync(ConsumerRecord[] records, IRecordJob job)
     {
         try
         {
@@ -41,29 +50,37 @@ internal sealed class RecordRunner(
                 parts.RemoveAt(0);
                 if (part is [var record])
                 {
-                    await FinishAsync(record, stage, closed, aborted);
+                    await FinishAsync(record, job);
                 }
-                else if (await TryHandleBatchAsync(part, closed, aborted) is { } error)
+                else if (part.FirstOrDefault(IsHandled) is { } witness)
                 {
-                    if (part.Count == records.Length)
+                    parts.InsertRange(0, Batching.Split(part, witness));
+                    continue;
+                }
+                else if (await TryHandleBatchAsync(part, job) is { } error)
+                {
+                    bool isWhole = part.Count == records.Length;
+                    if (isWhole)
                     {
                         ServiceLogMessages.BatchFailed(
-                            _logger, part.Count, part[0].TopicPartition, part[0].Offset, error);
+                            Logger, part.Count, part[0].TopicPartition, part[0].Offset, error);
                     }
 
-                    parts.InsertRange(0, Batching.Split(part, error));
+                    parts.InsertRange(0, Batching.Split(part, error, isWhole));
                     continue;
                 }
 
-                aborted.ThrowIfCancellationRequested();
-                release(part);
+                job.Aborted.ThrowIfCancellationRequested();
+                job.Running = null;
+                job.Release(part);
             }
 
             return true;
         }
         catch (Exception error)
         {
-            if (!IsInterruption(error, closed, aborted))
+            job.Running = null;
+            if (!IsInterruption(error, job))
             {
                 Interlocked.CompareExchange(ref _failure, ExceptionDispatchInfo.Capture(error), null);
                 await _halt.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -76,45 +93,64 @@ internal sealed class RecordRunner(
     public void Dispose()
     {
         _halt.Dispose();
-        _slots.Dispose();
+        _gate.Dispose();
     }
 
-    private async Task FinishAsync(
-        ConsumerRecord record, RetryStage stage, CancellationToken closed, CancellationToken aborted)
+    private static bool IsInterruption(Exception error, IRecordJob job) => job.Aborted.IsCancellationRequested
+        || (error is OperationCanceledException && job.Closed.IsCancellationRequested);
+
+    private bool IsHandled(ConsumerRecord record) =>
+        _suspects.TryGetValue(record, out Suspect? suspect) && suspect.IsHandled;
+
+    private async Task FinishAsync(ConsumerRecord record, IRecordJob job)
     {
+        if (IsHandled(record))
+        {
+            return;
+        }
+
         // Only the record that began a pause probes the dependency. The others wait for it.
-        TaskCompletionSource? own = null;
-        TimeSpan delay = stage.RemainingDelay(record, time);
+        TaskCompletionSource? pause = null;
+        RetryStage stage = job.Stage;
+        TimeSpan delay = stage.RemainingDelay(record, _services.Time);
+        ConsumerRecord[] alone = [record];
         try
         {
             for (int attempt = stage.EarlierAttempts(record) + 1; ;)
             {
-                if (delay > TimeSpan.Zero)
-                {
-                    await Task.Delay(delay, time, closed);
-                }
-
-                await TakeSlotAsync(own, closed);
+                await EnterAsync(alone, job, delay, pause, hasTurn: pause is not null);
                 Failure? failure;
                 try
                 {
-                    closed.ThrowIfCancellationRequested();
-                    failure = await TryHandleAsync(record, attempt, isPaused: own is not null, aborted);
+                    failure = await TryHandleAsync(record, attempt, job.Aborted);
+                    Report(record, job, attempt, failure, isPaused: pause is not null);
                     if (failure?.Action == RecordErrorAction.Pause)
                     {
-                        own ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
-                        Interlocked.CompareExchange(ref _pause, own, null);
-                        delay = retryPause;
+                        _gate.BeginPause(ref pause);
+                        delay = _retryPause;
                         continue;
                     }
                 }
                 finally
                 {
-                    _slots.Release();
+                    _gate.Leave();
                 }
 
-                EndPause(ref own);
-                if (failure is null || await ApplyAsync(record, stage, failure, attempt++, aborted) is not { } next)
+                _gate.EndPause(ref pause);
+                if (failure is null or { Action: RecordErrorAction.Skip })
+                {
+                    return;
+                }
+
+                if (failure.Action == RecordErrorAction.WaitOrRetryLater
+                    && await JudgeAsync(record, job, failure) is { } wait)
+                {
+                    delay = wait;
+                    continue;
+                }
+
+                EndWait(record);
+                if (await ApplyAsync(record, stage, failure, attempt++, job.Aborted) is not { } next)
                 {
                     return;
                 }
@@ -124,86 +160,189 @@ internal sealed class RecordRunner(
         }
         finally
         {
-            EndPause(ref own);
-            state.EndWait(record);
+            _gate.EndPause(ref pause);
+            EndWait(record);
+            _services.State.EndWait(record);
         }
     }
 
-    private async ValueTask TakeSlotAsync(TaskCompletionSource? ownPause, CancellationToken closed)
+    /// <summary>Takes a slot of the gate after a delay.</summary>
+    private async ValueTask EnterAsync(
+        IReadOnlyList<ConsumerRecord> records, IRecordJob job, TimeSpan delay = default,
+        TaskCompletionSource? pause = null, bool hasTurn = false)
     {
-        await _slots.WaitAsync(closed);
-        while (Volatile.Read(ref _pause) is { } pause && pause != ownPause)
+        job.Running = null;
+        if (delay > TimeSpan.Zero)
         {
-            _slots.Release();
-            await pause.Task.WaitAsync(closed);
-            await _slots.WaitAsync(closed);
+            await Task.Delay(delay, _services.Time, job.Closed);
         }
+
+        await _gate.EnterAsync(pause, hasTurn, job.Closed);
+        if (job.Closed.IsCancellationRequested)
+        {
+            _gate.Leave();
+            throw new OperationCanceledException(job.Closed);
+        }
+
+        job.Running = records;
     }
 
     /// <returns>Null if the batch is handled.</returns>
-    private async Task<Exception?> TryHandleBatchAsync(
-        ArraySegment<ConsumerRecord> batch, CancellationToken closed, CancellationToken aborted)
+    private async Task<Exception?> TryHandleBatchAsync(ArraySegment<ConsumerRecord> batch, IRecordJob job)
     {
-        await TakeSlotAsync(ownPause: null, closed);
+        await EnterAsync(batch, job);
         try
         {
-            closed.ThrowIfCancellationRequested();
-            await Batching!.Handle(batch, aborted);
+            OutageJudge.Call call = _judge.Begin();
+            await Batching!.Handle(batch, job.Aborted);
+            _judge.Succeed(call);
             return null;
         }
-        catch (Exception error) when (!IsInterruption(error, closed, aborted))
+        catch (Exception error) when (!IsInterruption(error, job))
         {
             return error;
         }
         finally
         {
-            _slots.Release();
+            _gate.Leave();
         }
     }
 
-    private static bool IsInterruption(Exception error, CancellationToken closed, CancellationToken aborted) =>
-        aborted.IsCancellationRequested || (error is OperationCanceledException && closed.IsCancellationRequested);
-
-    private void EndPause(ref TaskCompletionSource? own)
+    /// <returns>Null if the record is handled.</returns>
+    private async ValueTask<Failure?> TryHandleAsync(ConsumerRecord record, int attempt, CancellationToken aborted)
     {
-        if (own is not null && Interlocked.CompareExchange(ref _pause, null, own) == own)
-        {
-            ServiceLogMessages.PauseEnded(_logger);
-            own.SetResult();
-        }
-
-        own = null;
-    }
-
-    /// <returns>Null if the record is handled or skipped.</returns>
-    private async ValueTask<Failure?> TryHandleAsync(
-        ConsumerRecord record, int attempt, bool isPaused, CancellationToken aborted)
-    {
+        OutageJudge.Call call = _judge.Begin();
         try
         {
-            await handle(record, aborted);
+            await _services.Handle(record, aborted);
+            _judge.Succeed(call);
             return null;
         }
         catch (Exception error) when (!aborted.IsCancellationRequested)
         {
-            RecordErrorAction action = await onError(record, error, attempt, aborted);
-            if (action is RecordErrorAction.Pause or RecordErrorAction.Retry)
+            return new(error, await _services.OnError(record, error, attempt, aborted), call);
+        }
+    }
+
+    /// <summary>Logs a failure that is not judged or moved, and throws it for a stop.</summary>
+    private void Report(ConsumerRecord record, IRecordJob job, int attempt, Failure? failure, bool isPaused)
+    {
+        if (failure is not var (error, action, _) || failure.CanMove)
+        {
+            return;
+        }
+
+        if (action is RecordErrorAction.Pause or RecordErrorAction.Retry)
+        {
+            ShowWait(record, job, error);
+        }
+
+        if (!(isPaused && action == RecordErrorAction.Pause))
+        {
+            ServiceLogMessages.RecordFailed(Logger, record.TopicPartition, record.Offset, attempt, action, error);
+        }
+
+        if (action == RecordErrorAction.Stop)
+        {
+            ExceptionDispatchInfo.Throw(error);
+        }
+    }
+
+    /// <returns>The delay of the next attempt, or null if the record counts as bad.</returns>
+    private async Task<TimeSpan?> JudgeAsync(ConsumerRecord record, IRecordJob job, Failure failure)
+    {
+        Suspect suspect = _suspects.GetOrCreateValue(record);
+        bool isRetry = job.Stage.Delay is not null;
+        bool isKnownAsBad = suspect.IsBlamed || (isRetry && (Outages.SignOf(failure.Error) < OutageSign.Likely
+            || RecordCopier.WasMovedFor(record, failure.Error)));
+        if (isKnownAsBad)
+        {
+            // Its failure is no sign of an outage, but an outage must not use up its retries.
+            EndWait(record);
+            return _judge.IsDown ? Wait() : null;
+        }
+
+        _judge.Fail(suspect, failure.Call, failure.Error);
+
+        // The records behind a retry may not be due.
+        if (!isRetry && await TryWitnessesAsync(suspect, job))
+        {
+            return TimeSpan.Zero;
+        }
+
+        job.Running = [record];
+        suspect.IsBlamed = _judge.Blames(suspect);
+        if (suspect.IsBlamed)
+        {
+            return null;
+        }
+
+        if (_judge.BeginWait(suspect))
+        {
+            ServiceLogMessages.OutageBegan(Logger, record.TopicPartition, record.Offset, _retryPause, failure.Error);
+        }
+
+        return Wait();
+
+        TimeSpan Wait()
+        {
+            ShowWait(record, job, failure.Error);
+            return _retryPause;
+        }
+    }
+
+    /// <returns>True if a record behind the suspect has succeeded.</returns>
+    private async Task<bool> TryWitnessesAsync(Suspect suspect, IRecordJob job)
+    {
+        foreach (ConsumerRecord record in
+            _judge.ChooseWitnesses(suspect, count => job.Following(count, next => !IsHandled(next))))
+        {
+            await EnterAsync([record], job, hasTurn: true);
+            Failure? failure;
+            try
             {
-                state.BeginWait(record, record, error);
+                failure = await TryHandleAsync(record, attempt: 1, job.Aborted);
+            }
+            finally
+            {
+                _gate.Leave();
             }
 
-            if (action is not (RecordErrorAction.RetryLater or RecordErrorAction.DeadLetter)
-                && !(isPaused && action == RecordErrorAction.Pause))
+            Suspect witness = _suspects.GetOrCreateValue(record);
+            if (failure is null)
             {
-                ServiceLogMessages.RecordFailed(_logger, record.TopicPartition, record.Offset, attempt, action, error);
+                witness.IsHandled = true;
+                return true;
             }
 
-            if (action == RecordErrorAction.Stop)
+            if (failure.Action is RecordErrorAction.WaitOrRetryLater or RecordErrorAction.Pause)
             {
-                throw;
+                _judge.Fail(witness, failure.Call, failure.Error);
+                witness.Waited = suspect.Waited; // it has stood behind the suspect all the time
             }
 
-            return action == RecordErrorAction.Skip ? null : new(error, action);
+            // No record may overtake one that would keep its place.
+            if (!(failure.CanMove || failure.Action == RecordErrorAction.Skip)
+                || (witness.IsTransient && !suspect.IsTransient))
+            {
+                break;
+            }
+        }
+
+        return false;
+    }
+
+    private void ShowWait(ConsumerRecord record, IRecordJob job, Exception error)
+    {
+        job.IsStuck = true;
+        _services.State.BeginWait(record, record, error);
+    }
+
+    private void EndWait(ConsumerRecord record)
+    {
+        if (_suspects.TryGetValue(record, out Suspect? suspect) && _judge.EndWait(suspect))
+        {
+            ServiceLogMessages.OutageEnded(Logger);
         }
     }
 
@@ -212,28 +351,20 @@ internal sealed class RecordRunner(
     private async Task<(RetryStage Stage, TimeSpan Delay)?> ApplyAsync(
         ConsumerRecord record, RetryStage stage, Failure failure, int attempt, CancellationToken aborted)
     {
-        (Exception error, RecordErrorAction action) = failure;
-        if (action is not (RecordErrorAction.RetryLater or RecordErrorAction.DeadLetter))
+        if (!failure.CanMove)
         {
-            return (stage, retryPause);
+            return (stage, _retryPause);
         }
 
-        string topic = action == RecordErrorAction.DeadLetter ? stage.DeadLetters : stage.Next;
-        if (!await copier.TryCopyAsync(record, topic, error, attempt, aborted))
-        {
-            if (topics.Stages.GetValueOrDefault(topic) is { Delay: { } delay } skipped)
-            {
-                ServiceLogMessages.RetriedInPlace(_logger, record.TopicPartition, record.Offset, attempt, topic, error);
-                return (skipped, delay);
-            }
-
-            ServiceLogMessages.TooLarge(_logger, record.TopicPartition, record.Offset, topic);
-            await copier.ReferAsync(record, topic, error, attempt, aborted);
-        }
-
-        ServiceLogMessages.Forwarded(_logger, record.TopicPartition, record.Offset, attempt, topic, error);
-        return null;
+        string topic = failure.Action == RecordErrorAction.DeadLetter ? stage.DeadLetters : stage.Next;
+        return await _services.Move(record, topic, failure.Error, attempt, aborted) is { Delay: { } delay } skipped
+            ? (skipped, delay)
+            : null;
     }
 
-    private sealed record Failure(Exception Error, RecordErrorAction Action);
+    private sealed record Failure(Exception Error, RecordErrorAction Action, OutageJudge.Call Call)
+    {
+        public bool CanMove => Action
+            is RecordErrorAction.RetryLater or RecordErrorAction.WaitOrRetryLater or RecordErrorAction.DeadLetter;
+    }
 }

@@ -63,6 +63,11 @@ public sealed class ResilientConsumerOptions
     /// </summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>The time that records wait in their place when their failures look like an outage. After it, a record
+    /// with a transient error of a database counts as bad if others succeed, and any other in any case. Default: 30 s.
+    /// </summary>
+    public TimeSpan OutageGracePeriod { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <exception cref="KafkaConfigException">The options are invalid.</exception>
     internal KafkaConsumer CreateConsumer(out ServiceClock clock)
     {
@@ -106,6 +111,8 @@ public sealed class ResilientConsumerOptions
         _ when RetryDelays.Append(DrainTimeout).Any(delay => delay < TimeSpan.Zero || delay > MaxDelay) =>
             "RetryDelays and DrainTimeout must be from zero to 24 days. In a .NET configuration, a plain number means "
             + "days: write a duration as hh:mm:ss",
+        _ when OutageGracePeriod < TimeSpan.Zero || OutageGracePeriod > MaxDelay =>
+            "OutageGracePeriod must be from zero to 24 days. Write a duration as hh:mm:ss",
         _ when Topics.Contains(DeadLetterTopic) => "DeadLetterTopic must not be one of Topics: records would loop",
         _ => null,
     };

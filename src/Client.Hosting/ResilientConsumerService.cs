@@ -58,28 +58,27 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
         _setup.CreateMissingAsync(stopping);
 
     /// <summary>Decides how to continue after a failure. By default a handler's error is retried later, an unreadable
-    /// record is a dead letter, and an outage of the cluster or the schema registry pauses the service.</summary>
-    /// <param name="attempt">1 for the first failure. It counts across retry topics, but not during a pause.</param>
+    /// record is a dead letter, and an outage of the cluster or the schema registry pauses the service. An error
+    /// that can be another outage gets <see cref="RecordErrorAction.WaitOrRetryLater"/>: a transient error of a
+    /// database, an error of the network, a timeout, and any error of a batch handler.</summary>
+    /// <param name="attempt">1 for the first failure. It counts across retry topics, but not during a pause or an
+    /// outage.</param>
     protected override ValueTask<RecordErrorAction> OnErrorAsync(
-        ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) => new(exception switch
-        {
-            _ when Outages.Include(exception) => RecordErrorAction.Pause,
-            RecordDeserializationException => RecordErrorAction.DeadLetter,
-            _ => RecordErrorAction.RetryLater,
-        });
+        ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) =>
+        new(Outages.ActionFor(exception, isOfBatch: BatchHandler is not null));
 
     /// <inheritdoc/>
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         _clock.Follow(Clock);
         await using RecordCopier copier = new(_topics, _producer, Clock, State);
-        using RecordRunner runner =
-            new(_topics, copier, ProcessAsync, OnErrorAsync, RetryPause, Clock, State, stoppingToken)
-            {
-                Batching = BatchHandler is { } handle
-                    ? new((records, aborted) => ProcessAsync(records, handle, aborted), _topics.Options, _clock)
-                    : null,
-            };
+        RecordRunnerServices services = new(ProcessAsync, OnErrorAsync, copier.MoveAsync, Clock, State);
+        using RecordRunner runner = new(_topics.Options, services, RetryPause, stoppingToken)
+        {
+            Batching = BatchHandler is { } handle
+                ? new((records, aborted) => ProcessAsync(records, handle, aborted), _topics.Options, _clock)
+                : null,
+        };
         StartOffsets starts = new(Consumer, _topics, _setup.CreatedLater);
         RecordPump pump = new(Consumer, _topics, starts, runner, RetryPause, Clock, State);
         await ServiceLoop.RunAsync(Consumer, SubscribeAsync, pump.StepAsync, RetryPause, State, stoppingToken);

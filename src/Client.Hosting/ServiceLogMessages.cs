@@ -54,4 +54,26 @@ internal static partial class ServiceLogMessages
         + "repeated in parts")]
     public static partial void BatchFailed(
         ILogger logger, int count, TopicPartition partition, long offset, Exception error);
+
+    [LoggerMessage(15, LogLevel.Warning, "The record at {Partition} offset {Offset} failed, and an outage is the "
+        + "likely cause. The records wait in their order, and the service tries again every {Pause}")]
+    public static partial void OutageBegan(
+        ILogger logger, TopicPartition partition, long offset, TimeSpan pause, Exception error);
+
+    [LoggerMessage(16, LogLevel.Information, "No record waits for an outage any more")]
+    public static partial void OutageEnded(ILogger logger);
+
+    [LoggerMessage(17, LogLevel.Warning, "The record at {Partition} offset {Offset} was still waiting when the service "
+        + "stopped or gave up its partition. It is not committed, so it is read again with the later ones")]
+    public static partial void WaitAbandoned(ILogger logger, TopicPartition partition, long offset);
+
+    [LoggerMessage(18, LogLevel.Warning, "The work on {Partition} offsets {First} to {Last} is abandoned, because it "
+        + "has not ended within the DrainTimeout of {Timeout}. These records are read again, perhaps while their "
+        + "handler still runs. Pass its cancellation token on, or raise DrainTimeout")]
+    public static partial void WorkAbandoned(
+        ILogger logger, TopicPartition partition, long first, long last, TimeSpan timeout);
+
+    [LoggerMessage(19, LogLevel.Warning, "The work on {Partition} offsets {First} to {Last} is abandoned, because the "
+        + "service has lost the partition. These records are read again, perhaps while their handler still runs")]
+    public static partial void WorkLost(ILogger logger, TopicPartition partition, long first, long last);
 }

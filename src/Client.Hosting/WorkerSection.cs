@@ -13,7 +13,7 @@ internal static class WorkerSection
         nameof(ResilientConsumerOptions.DeadLetterTopic), nameof(ResilientConsumerOptions.MaxConcurrency),
         nameof(ResilientConsumerOptions.MaxPendingRecords), nameof(ResilientConsumerOptions.MaxPendingBytes),
         nameof(ResilientConsumerOptions.DrainTimeout), nameof(ResilientConsumerOptions.MaxBatchSize),
-        nameof(ResilientConsumerOptions.MaxBatchWait),
+        nameof(ResilientConsumerOptions.MaxBatchWait), nameof(ResilientConsumerOptions.OutageGracePeriod),
     ];
 
     /// <param name="group">The group, unless the section names another.</param>
@@ -48,6 +48,9 @@ internal static class WorkerSection
                 entry => SectionValues.Number(entry, 1, long.MaxValue)),
             DrainTimeout = Value(
                 nameof(defaults.DrainTimeout), defaults.DrainTimeout,
+                entry => SectionValues.Duration(entry, entry.Value)),
+            OutageGracePeriod = Value(
+                nameof(defaults.OutageGracePeriod), defaults.OutageGracePeriod,
                 entry => SectionValues.Duration(entry, entry.Value)),
         };
         return options.FindError() is { } error ? throw SectionValues.Error(section, error) : options;

@@ -1,0 +1,90 @@
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>Admits the calls to a handler: up to the concurrency limit, only one record's during a pause, and one for
+/// each retry pause during an outage. Thread-safe.</summary>
+internal sealed class CallGate(
+    int concurrency, OutageJudge judge, TimeSpan retryPause, TimeProvider time, ILogger logger) : IDisposable
+{
+    private readonly SemaphoreSlim _slots = new(concurrency);
+    private readonly SemaphoreSlim _turns = new(1);
+    private TaskCompletionSource? _pause;
+    private long? _lastTurn;
+
+    /// <summary>Takes a slot, which <see cref="Leave"/> returns.</summary>
+    /// <param name="hasTurn">True for a call that an outage does not delay.</param>
+    public async ValueTask EnterAsync(TaskCompletionSource? ownPause, bool hasTurn, CancellationToken closed)
+    {
+        while (true)
+        {
+            await _slots.WaitAsync(closed);
+            if (Volatile.Read(ref _pause) is { } pause && pause != ownPause)
+            {
+                _slots.Release();
+                await pause.Task.WaitAsync(closed);
+            }
+            else if (!hasTurn && judge.IsDown)
+            {
+                _slots.Release();
+                hasTurn = await WaitForTurnAsync(closed);
+            }
+            else
+            {
+                return;
+            }
+        }
+    }
+
+    public void Leave() => _slots.Release();
+
+    /// <summary>Keeps out all calls but those with <paramref name="own"/>, unless another pause has begun.</summary>
+    public void BeginPause(ref TaskCompletionSource? own)
+    {
+        own ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Interlocked.CompareExchange(ref _pause, own, null);
+    }
+
+    public void EndPause(ref TaskCompletionSource? own)
+    {
+        if (own is not null && Interlocked.CompareExchange(ref _pause, null, own) == own)
+        {
+            ServiceLogMessages.PauseEnded(logger);
+            own.SetResult();
+        }
+
+        own = null;
+    }
+
+    public void Dispose()
+    {
+        _slots.Dispose();
+        _turns.Dispose();
+    }
+
+    /// <summary>All who wait take turns, so that bad records cannot hide the end of an outage.</summary>
+    /// <returns>False if the outage has ended.</returns>
+    private async Task<bool> WaitForTurnAsync(CancellationToken closed)
+    {
+        await _turns.WaitAsync(closed);
+        try
+        {
+            if (!judge.IsDown)
+            {
+                return false;
+            }
+
+            if (_lastTurn is { } last && retryPause - time.GetElapsedTime(last) is { Ticks: > 0 } left)
+            {
+                await Task.Delay(left, time, closed);
+            }
+
+            _lastTurn = time.GetTimestamp();
+            return true;
+        }
+        finally
+        {
+            _turns.Release();
+        }
+    }
+}

@@ -1,0 +1,190 @@
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>Decides from the results of a service's calls whether a failed record is bad, or has met an outage.
+/// Thread-safe.</summary>
+/// <remarks>A record is bad if it fails before and after another call succeeds. Where no other call runs, the records
+/// behind it are tried as witnesses. A witness overtakes good records if the outage ends just before its call, so
+/// witnesses are few. Without this proof, a <see cref="OutageSign.Likely"/> outage lasts, and any other ends after
+/// <paramref name="grace"/>.</remarks>
+internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
+{
+    // The failed records in a row that look like an outage. More are needed for a kind that bad records have had.
+    private const int ShortestRow = 2;
+    private const int UsualRow = 3;
+    private const int FamiliarRow = 16;
+
+    // A database that has just come back still fails some calls.
+    private const int StrikesToBlame = 3;
+    private const int MaxDoublings = 10;
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<Type> _kindsOfBadRecords = [];
+
+    // A success ends the row, and resets these.
+    private readonly HashSet<Type> _kindsInRow = [];
+    private readonly HashSet<Type> _kindsPastGrace = [];
+    private int _row;
+    private long? _graceStart;
+
+    private long _rowNumber = 1;
+    private long _rowStart;
+    private long _sequence;
+    private long _lastSuccess;
+    private long? _lastTrial;
+    private int _waiting;
+
+    /// <summary>True while records wait, and several have failed since the last success.</summary>
+    public bool IsDown => Volatile.Read(ref _waiting) > 0 && Volatile.Read(ref _row) >= ShortestRow;
+
+    public Call Begin()
+    {
+        lock (_lock)
+        {
+            return new(++_sequence, _lastSuccess, time.GetTimestamp());
+        }
+    }
+
+    public void Succeed(Call call)
+    {
+        lock (_lock)
+        {
+            _lastSuccess = Math.Max(_lastSuccess, call.Sequence);
+            if (call.Sequence < _rowStart)
+            {
+                return; // it can have done its work before the outage
+            }
+
+            (_row, _graceStart) = (0, null);
+            _rowNumber++;
+            _kindsInRow.Clear();
+            _kindsPastGrace.Clear();
+        }
+    }
+
+    /// <summary>Notes that a record has failed alone.</summary>
+    public void Fail(Suspect suspect, Call call, Exception error)
+    {
+        lock (_lock)
+        {
+            if (suspect.LastFailure is (long sequence, long timestamp))
+            {
+                // A call that began before the last failure can have ended before the outage.
+                suspect.OthersSucceed = call.LastSuccess > sequence;
+                suspect.Waited += time.GetElapsedTime(timestamp, call.Timestamp);
+            }
+
+            suspect.LastFailure = (++_sequence, time.GetTimestamp());
+            suspect.Kind = error.GetBaseException().GetType();
+            suspect.IsTransient = Outages.SignOf(error) >= OutageSign.Likely;
+            if (suspect.IsTransient && suspect.Waited >= grace && (suspect.OthersSucceed || suspect.Strikes > 0))
+            {
+                suspect.Strikes++;
+            }
+
+            if (!suspect.OthersSucceed && suspect.RowNumber != _rowNumber)
+            {
+                suspect.RowNumber = _rowNumber;
+                _kindsInRow.Add(suspect.Kind);
+                _rowStart = _row++ == 0 ? _sequence : _rowStart;
+            }
+        }
+    }
+
+    /// <summary>Returns the records to try now for one that has just failed, in their order.</summary>
+    /// <param name="following">Returns up to a number of the records that wait for it.</param>
+    public T[] ChooseWitnesses<T>(Suspect suspect, Func<int, T[]> following)
+    {
+        if (CountWitnesses(suspect) is not (> 0 and int count) || following(count) is not [_, ..] witnesses)
+        {
+            return [];
+        }
+
+        lock (_lock)
+        {
+            _lastTrial = suspect.IsTransient ? time.GetTimestamp() : _lastTrial;
+            suspect.Trials++;
+            suspect.NextTrial = 2 * suspect.Waited;
+            return witnesses;
+        }
+    }
+
+    /// <summary>Returns true if a record that has just failed must not wait any longer.</summary>
+    public bool Blames(Suspect suspect)
+    {
+        lock (_lock)
+        {
+            if (suspect.IsTransient)
+            {
+                return suspect.Strikes >= StrikesToBlame;
+            }
+
+            if (suspect.OthersSucceed)
+            {
+                _kindsOfBadRecords.Add(suspect.Kind);
+                return true;
+            }
+
+            int needed = _kindsOfBadRecords.Contains(suspect.Kind) ? FamiliarRow : ShortestRow;
+            if (_kindsPastGrace.Contains(suspect.Kind) || (_row < needed && !suspect.IsWaiting))
+            {
+                return true;
+            }
+
+            if (time.GetElapsedTime(_graceStart ??= time.GetTimestamp()) < grace)
+            {
+                return false;
+            }
+
+            _kindsInRow.Add(suspect.Kind);
+            _kindsPastGrace.UnionWith(_kindsInRow);
+            _kindsOfBadRecords.UnionWith(_kindsInRow);
+            _graceStart = null;
+            return true;
+        }
+    }
+
+    /// <returns>True if no other record waits.</returns>
+    public bool BeginWait(Suspect suspect)
+    {
+        lock (_lock)
+        {
+            bool isNew = !suspect.IsWaiting;
+            suspect.IsWaiting = true;
+            return isNew && ++_waiting == 1;
+        }
+    }
+
+    /// <returns>True if the record was the last one that waited.</returns>
+    public bool EndWait(Suspect suspect)
+    {
+        lock (_lock)
+        {
+            bool isLast = suspect.IsWaiting && --_waiting == 0;
+            suspect.IsWaiting = false;
+            _graceStart = isLast ? null : _graceStart;
+            return isLast;
+        }
+    }
+
+    private int CountWitnesses(Suspect suspect)
+    {
+        lock (_lock)
+        {
+            if (suspect.IsTransient)
+            {
+                // Rarer trials that reach further get past any number of bad records.
+                bool isDue = suspect.Strikes == 0 && suspect.Waited >= grace && suspect.Waited >= suspect.NextTrial
+                    && (_lastTrial is not { } last || time.GetElapsedTime(last) >= grace);
+                return isDue ? 1 << Math.Min(suspect.Trials, MaxDoublings) : 0;
+            }
+
+            return suspect.OthersSucceed || suspect.IsWaiting || _kindsPastGrace.Contains(suspect.Kind)
+                ? 0
+                : (_kindsOfBadRecords.Contains(suspect.Kind) ? FamiliarRow : UsualRow) - _row;
+        }
+    }
+
+    /// <summary>The start of a call to the handler.</summary>
+    /// <param name="LastSuccess">The highest sequence of the calls that had succeeded by then.</param>
+    public readonly record struct Call(long Sequence, long LastSuccess, long Timestamp);
+}

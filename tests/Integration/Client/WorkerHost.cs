@@ -9,12 +9,14 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>A host with a batch worker of group g on topic t, and its cluster.</summary>
 public abstract class WorkerHost : IAsyncLifetime
 {
+    private readonly LineLogger _log = new();
     private IHost? _host;
 
     protected KafkaTestCluster Cluster { get; private set; } = null!;
@@ -23,6 +25,8 @@ public abstract class WorkerHost : IAsyncLifetime
     protected ConcurrentQueue<string> Batches { get; } = [];
 
     protected Action<string> Handle { get; set; } = value => ArgumentOutOfRangeException.ThrowIfEqual(value, "bad");
+
+    protected IEnumerable<string> Log => _log.Lines;
 
     protected IEnumerable<string> Handled => Batches.SelectMany(batch => batch.Split(' '));
 
@@ -49,6 +53,7 @@ public abstract class WorkerHost : IAsyncLifetime
         ];
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddCommandLine([.. defaults.Concat(options).Select(it => $"Kafka:Workers:g:{it}")]);
+        builder.Logging.AddProvider(new Logs(_log));
         builder.Configuration["ConnectionStrings:kafka"] = Cluster.BootstrapServers;
         builder.Services.AddKafka("kafka").AddSingleton(this).AddKafkaWorker<Saving>("g", "t")
             .AddSingleton(new Serde<string?>(Serializers.Utf8, new Texts()))
@@ -100,6 +105,15 @@ public abstract class WorkerHost : IAsyncLifetime
             values.ForEach(test.Handle);
             test.Batches.Enqueue(string.Join(' ', values));
             return default;
+        }
+    }
+
+    private sealed class Logs(ILogger logger) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) => logger;
+
+        public void Dispose()
+        {
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using KRaftSharp.Client;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Client.Sharing;
@@ -62,6 +63,67 @@ public sealed class WorkerOutageTests : WorkerHost
         Assert.Empty(await Cluster.ReadAllAsync("t.g.retry-1"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Database_IsDownAcrossARestart_WaitIsShownAndTheOrderHolds(bool isTransient)
+    {
+        await ProduceAsync("1 2 3 4 5");
+        string[] options = ["MaxBatchSize=5", "MaxBatchWait=01:00:00", "OutageGracePeriod=01:00:00"];
+        Handle = _ => throw new InvalidOperationException("not saved", new DatabaseError(isTransient));
+        await StartAsync(options);
+        await UntilHealthAsync(HealthStatus.Degraded, "t-0 offset 0 cannot be handled: not saved");
+        await StopAsync();
+        Assert.Single(Log, line => line.Contains("t-0 offset 0 failed, and an outage is the likely cause"));
+        Assert.Single(Log, line => line.Contains("t-0 offset 0 was still waiting"));
+        await StartAsync(options);
+        await UntilHealthAsync(HealthStatus.Degraded, "not saved");
+
+        Handle = _ => { };
+
+        await UntilCommittedAsync(5);
+        await UntilHealthAsync(HealthStatus.Healthy);
+        Assert.Equal(["1", "2", "3", "4", "5"], Handled);
+        Assert.Empty(await Cluster.ReadAllAsync("t.g.retry-1"));
+    }
+
+    [Theory]
+    [InlineData("bad bad bad bad", false)]
+    [InlineData("1 bad 2 3", true)]
+    public async Task BadRecords_LookLikeAnOutage_StillBecomeDeadLetters(string values, bool isTransient)
+    {
+        await ProduceAsync(values);
+        Handle = value => _ = value == "bad" ? throw new DatabaseError(isTransient) : 0;
+        int bad = values.Split(' ').Count(value => value == "bad");
+
+        await StartAsync("MaxBatchSize=4", "MaxBatchWait=01:00:00", "OutageGracePeriod=00:00:00.5");
+
+        await UntilCommittedAsync(bad, topic: "t.g.retry-1");
+        Assert.Equal(bad, (await Cluster.ReadAllAsync("t.g.dlq")).Count);
+        await UntilCommittedAsync(4);
+        Assert.Equal(values.Split(' ').Where(value => value != "bad"), Handled);
+    }
+
+    [Fact]
+    public async Task Stop_HandlerOutlastsTheDrainTimeout_NamesTheAbandonedRecords()
+    {
+        await ProduceAsync("1 2 3 4 5 6");
+        TaskCompletionSource running = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource released = new();
+        Handle = _ =>
+        {
+            running.TrySetResult();
+            released.Task.Wait(Wait.Timeout);
+        };
+        await StartAsync("MaxBatchSize=3", "MaxBatchWait=01:00:00", "DrainTimeout=00:00:00.01");
+        await running.Task.WaitAsync(Wait.Timeout);
+
+        await StopAsync();
+
+        released.SetResult();
+        Assert.Contains("DrainTimeout", Assert.Single(Log, line => line.Contains("t-0 offsets 0 to 2 is abandoned")));
+    }
+
     [Fact]
     public async Task ShareConsumer_BrokerFailsForAWhile_WaitsAndSaysWhy()
     {
@@ -77,5 +139,10 @@ public sealed class WorkerOutageTests : WorkerHost
         }
 
         await Wait.UntilAsync(async () => await consumer.PollAsync(step) is [] && consumer.WaitReason is null);
+    }
+
+    private sealed class DatabaseError(bool isTransient) : DbException
+    {
+        public override bool IsTransient => isTransient;
     }
 }

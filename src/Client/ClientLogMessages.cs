@@ -38,6 +38,10 @@ internal static partial class ClientLogMessages
     [LoggerMessage(21, LogLevel.Debug, "Metadata refresh failed: {Reason}")]
     public static partial void RefreshFailed(ILogger logger, string reason);
 
+    [LoggerMessage(22, LogLevel.Warning, "The client has moved from cluster {OldClusterId} to cluster {ClusterId}. "
+        + "Unless this is a failover, check that bootstrap.servers names the brokers of only one cluster")]
+    public static partial void ClusterChanged(ILogger logger, string oldClusterId, string clusterId);
+
     [LoggerMessage(30, LogLevel.Debug, "Batch of {Records} records for {Partition} is retried (attempt {Attempt} "
         + "failed with {Error}: {Reason})")]
     public static partial void BatchRetried(

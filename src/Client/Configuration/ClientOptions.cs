@@ -93,6 +93,8 @@ public record ClientOptions
     /// <summary>The logger factory for connections, metadata, retries and failures. Default: no logging.</summary>
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
+    internal IClientObserver? Observer { get; init; }
+
     /// <exception cref="KafkaConfigException">An address does not have the form host:port.</exception>
     internal IReadOnlyList<BrokerAddress> ParseBootstrap()
     {

@@ -1,5 +1,4 @@
 using KRaftSharp.Client.Metadata;
-using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Consumer;
 
@@ -22,8 +21,7 @@ internal sealed class MetadataRefresher(ClusterClient cluster)
             return view;
         }
 
-        ErrorCode error = cluster.View.Topics.GetValueOrDefault(partition.Topic)?.Error ?? ErrorCode.None;
-        cluster.Waits.Note(partition, error, error == ErrorCode.None ? "no leader is known" : null);
+        cluster.Waits.NoteNoLeader(partition, cluster.View);
         _isWanted = true;
         return null;
     }

@@ -17,6 +17,7 @@ internal sealed class MissingTopics(ClusterClient cluster)
     private bool _isAnyMissing;
     private int _attempts;
     private long _refreshAtMs;
+    private long _tellAtMs;
 
     /// <summary>A subscribed topic that is not available, with its error; or null. Any thread.</summary>
     public string? Reason { get; private set; }
@@ -39,6 +40,18 @@ internal sealed class MissingTopics(ClusterClient cluster)
         {
             (_attempts, _refreshAtMs) = (0, 0);
             return false;
+        }
+
+        if (_attempts == 0)
+        {
+            // An application often creates its topic just after it has subscribed.
+            _tellAtMs = nowMs + (long)cluster.Waits.LastingMs;
+        }
+        else if (nowMs >= _tellAtMs && view.ClusterId is not null
+            && (own.Count == 0 ? "a topic that matches its pattern" : Reason) is { } subject)
+        {
+            _tellAtMs = long.MaxValue;
+            cluster.Waits.TellWithoutLogger($"the consumer waits for {subject}");
         }
 
         bool isDue = nowMs >= _refreshAtMs;

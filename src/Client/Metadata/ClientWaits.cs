@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using KRaftSharp.Protocol;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Client.Metadata;
 
@@ -9,9 +10,14 @@ namespace KRaftSharp.Client.Metadata;
 internal sealed class ClientWaits(ClientOptions options, ClientRuntime runtime)
 {
     private const int LastingBackoffs = 3;
+    private const int MaxLines = 10;
 
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.Category);
     private ImmutableDictionary<object, Entry> _entries = ImmutableDictionary<object, Entry>.Empty;
+    private int _lines;
+
+    /// <summary>The time after which a wait is no longer normal.</summary>
+    public double LastingMs => LastingBackoffs * options.RetryBackoffMax.TotalMilliseconds;
 
     private bool IsEmpty => Volatile.Read(ref _entries).IsEmpty;
 
@@ -24,12 +30,13 @@ internal sealed class ClientWaits(ClientOptions options, ClientRuntime runtime)
     public void Note(object subject, ErrorCode error, string? message = null)
     {
         Entry entry = ImmutableInterlocked.GetOrAdd(ref _entries, subject, new Entry(runtime.NowMs));
-        if (runtime.NowMs - entry.SinceMs < LastingBackoffs * options.RetryBackoffMax.TotalMilliseconds)
+        if (runtime.NowMs - entry.SinceMs < LastingMs)
         {
             return;
         }
 
         bool isNew = entry.Reason is null;
+        bool isOnlyOne = isNew && Reason is null;
         string cause = (string.IsNullOrEmpty(message) ? ErrorCodes.Message(error) : message).TrimEnd('.');
         string advice = error == ErrorCode.UnknownServerError
             ? ". 'kraftsharp cluster health' shows the cause, such as a remote store that is away"
@@ -38,6 +45,27 @@ internal sealed class ClientWaits(ClientOptions options, ClientRuntime runtime)
         if (isNew)
         {
             ClientLogMessages.Waiting(_logger, entry.Reason);
+        }
+
+        if (isOnlyOne)
+        {
+            TellWithoutLogger($"the client waits for {entry.Reason}");
+        }
+    }
+
+    public void NoteNoLeader(TopicPartition partition, ClusterView view)
+    {
+        ErrorCode error = view.Topics.GetValueOrDefault(partition.Topic)?.Error ?? ErrorCode.None;
+        Note(partition, error, error == ErrorCode.None ? "no leader is known" : null);
+    }
+
+    /// <summary>Writes a line to standard error if nothing else would tell the user.</summary>
+    public void TellWithoutLogger(string text)
+    {
+        if (options is { Loggers: NullLoggerFactory, Observer: null } && Interlocked.Increment(ref _lines) <= MaxLines)
+        {
+            runtime.WriteError?.Invoke(
+                $"KRaftSharp: {text.ReplaceLineEndings(" ")}. Set ClientOptions.Loggers for details.");
         }
     }
 

@@ -242,6 +242,11 @@ internal sealed class ClusterClient : IAsyncDisposable
             failures.Add(response);
         }
 
+        if (!Volatile.Read(ref _closed))
+        {
+            _options.Observer?.OnNoBrokerResponds();
+        }
+
         return Bootstrap.IsComplete ? BootstrapState.Combine(failures) : Bootstrap.Fail(failures, _runtime.NowMs);
     }
 
@@ -349,10 +354,10 @@ internal sealed class ClusterClient : IAsyncDisposable
             throw new KafkaException(result.ErrorCode);
         }
 
-        bool isFirst;
+        string? knownId;
         lock (_gate)
         {
-            isFirst = _view.ClusterId is null;
+            knownId = _view.ClusterId;
             if (AllowAutoTopicCreation)
             {
                 // The next record for a deleted topic tracks it again.
@@ -365,9 +370,15 @@ internal sealed class ClusterClient : IAsyncDisposable
         }
 
         _stalls.OnBrokers(View.Brokers.Values);
-        if (isFirst)
+        if (knownId is null)
         {
             ClientLogMessages.ClusterFound(_logger, result.ClusterId, result.Brokers.Count);
+        }
+        else if (View.ClusterId is { } id && id != knownId)
+        {
+            // No error, because a failover by DNS changes the cluster on purpose.
+            ClientLogMessages.ClusterChanged(_logger, knownId, id);
+            Waits.TellWithoutLogger($"the client has moved from cluster {knownId} to cluster {id}");
         }
     }
 

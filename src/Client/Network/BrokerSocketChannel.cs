@@ -137,6 +137,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(ending.Token);
             limit.CancelAfter(timeout);
+            _options.Observer?.OnConnecting(Address);
             ChannelConnection connection = await ChannelConnection.OpenAsync(
                 _dialer, Address, _options, _telemetry.BeginSetup(), limit.Token);
             using SocketLink link = connection.Link;
@@ -161,7 +162,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
 
             throw new IOException(hasResponded || _options.UsesSasl
                 ? "the broker closed the connection"
-                : "the broker closed the connection at the first request; set security.protocol if it requires SASL");
+                : ChannelConnection.MayRequireSasl);
         }
         catch (Exception error) when (ConnectionErrors.IsExpected(error))
         {
@@ -204,6 +205,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
             }
         }
 
+        _options.Observer?.OnResponse(_options, call.Request, body);
         call.End(new BrokerResponse(ResponseStatus.Ok, body, call.Version, null, frame) { HasNextResponse = hasNext });
         if (!hasNextFrame)
         {
@@ -345,6 +347,11 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
                 _calls.Sent.Clear();
                 _calls.Unsent.Clear();
             }
+        }
+
+        if (before == ChannelState.Connecting)
+        {
+            _options.Observer?.OnConnectFailed(Address, IsClosed ? null : reason);
         }
 
         if (!IsClosed)

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using KRaftSharp.Client.Security;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Client.Network;
@@ -10,6 +11,9 @@ namespace KRaftSharp.Client.Network;
 /// <param name="LifetimeMs">The lifetime of the SASL session; 0 for no limit (KIP-368).</param>
 internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Versions, long LifetimeMs)
 {
+    public const string MayRequireSasl =
+        "the broker closed the connection at the first request; set security.protocol if it requires SASL";
+
     private const int HandshakeId = NegotiatedVersions.HandshakeCorrelationId;
 
     public static async Task<ChannelConnection> OpenAsync(
@@ -26,14 +30,18 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
                 using CancellationTokenRegistration abort = cancellation.Register(link.Dispose);
                 setup.Enter(SetupStep.Versions);
                 versions = await NegotiatedVersions.RequestAsync(version, ExchangeAsync);
-                if (!options.UsesSasl)
+                long lifetimeMs = 0;
+                if (options.UsesSasl)
                 {
-                    return new ChannelConnection(link, versions, 0);
+                    setup.Enter(SetupStep.Login);
+                    lifetimeMs = await SaslLogin.RunAsync(
+                        CallAsync, versions, SaslClients.Create(options.Sasl!, address.Host), cancellation);
                 }
 
-                setup.Enter(SetupStep.Login);
-                return new ChannelConnection(link, versions, await SaslLogin.RunAsync(
-                    CallAsync, versions, SaslClients.Create(options.Sasl!, address.Host), cancellation));
+                return options.Observer?.Admit(address, await AskForClusterAsync(CallAsync, versions, options))
+                    is { } refusal
+                    ? throw new IOException(refusal)
+                    : new ChannelConnection(link, versions, lifetimeMs);
             }
             catch (Exception error)
             {
@@ -83,6 +91,23 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
         catch (UnsupportedFieldException error)
         {
             return error.Message;
+        }
+    }
+
+    private static async Task<MetadataResponse?> AskForClusterAsync(
+        Func<IApiMessage, short, Task<IApiMessage>> call, NegotiatedVersions versions, ClientOptions options)
+    {
+        try
+        {
+            // Version 4 is the first that can forbid topic creation.
+            return versions.TryChoose(ApiKey.Metadata, 4, short.MaxValue, out short version)
+                ? (MetadataResponse)await call(
+                    new MetadataRequest { Topics = [], AllowAutoTopicCreation = false }, version)
+                : null;
+        }
+        catch (Exception error) when (error is IOException or SocketException && !options.UsesSasl)
+        {
+            throw new IOException(MayRequireSasl, error);
         }
     }
 

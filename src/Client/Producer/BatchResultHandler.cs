@@ -212,6 +212,7 @@ internal sealed class BatchResultHandler(
     {
         batch.Queue.Unacknowledged.Remove(batch);
         cluster.Waits.End(batch.Queue.Partition);
+        cluster.Waits.End(IdentitySource.WaitSubject);
         if (result.Error == ErrorCode.None)
         {
             batch.Queue.AcknowledgedId = batch.Queue.Identity.Id;

@@ -14,6 +14,8 @@ namespace KRaftSharp.Client.Producer;
 internal sealed class IdentitySource(
     ClusterClient cluster, ProducerOptions options, ProducerTransactionState? transaction, Action wake)
 {
+    public const string WaitSubject = "a producer id";
+
     // Brokers remember the last five batches of a producer and partition.
     private const long MaxUnacknowledged = 5;
 
@@ -170,6 +172,7 @@ internal sealed class IdentitySource(
             ClientLogMessages.IdentityObtained(_logger, _identity.Id, _identity.Epoch);
             _initRequest = null;
             _attempts = 0;
+            cluster.Waits.End(WaitSubject);
             return true;
         }
 
@@ -179,6 +182,10 @@ internal sealed class IdentitySource(
             {
                 _newError = refusal;
                 wake();
+            }
+            else if (failed.Exception.InnerException is KafkaException error)
+            {
+                cluster.Waits.Note(WaitSubject, error.Code, error.Message);
             }
 
             _attempts++;

@@ -64,7 +64,7 @@ public sealed class KafkaProducer : IAsyncDisposable
 
     internal UnobservedSends? Unobserved => _accumulator.Unobserved;
 
-    /// <summary>A partition whose batch the producer keeps sending, with its error; null if there is none.</summary>
+    /// <summary>The partition or the producer id for which batches wait, with the error; null if none do.</summary>
     public string? WaitReason => _cluster.Waits.Reason;
 
     /// <summary>Creates a producer. It connects on first use.</summary>

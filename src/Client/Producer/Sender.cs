@@ -131,6 +131,7 @@ internal sealed class Sender
             else
             {
                 _cluster.TrackTopic(queue.Partition.Topic);
+                _cluster.Waits.NoteNoLeader(queue.Partition, _cluster.View);
                 _wantsRefresh = true;
                 nextMs = Math.Min(nextMs, nowMs + (long)_options.RetryBackoff.TotalMilliseconds);
             }

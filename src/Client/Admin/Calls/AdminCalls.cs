@@ -19,6 +19,8 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
     /// </summary>
     private const int GraceMs = 500;
 
+    private const int LongCallMs = 5000;
+
     private volatile LastChange? _lastChange;
     private volatile bool _hasTimedOut;
 
@@ -100,6 +102,11 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
             {
                 _hasTimedOut = true;
                 break;
+            }
+
+            if (cluster.Runtime.NowMs - startMs >= LongCallMs)
+            {
+                cluster.Options.Observer?.OnLongCall(results[open[0]].Text);
             }
 
             await Task.Delay(pause, cluster.Runtime.Time, cancellation);

@@ -1,0 +1,26 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Client;
+
+/// <summary>Follows all clients of one task, to keep them with one cluster and to explain their errors.</summary>
+/// <remarks>Called on any thread. A client with an observer asks each new connection for its cluster.</remarks>
+internal interface IClientObserver
+{
+    void OnConnecting(BrokerAddress address);
+
+    /// <summary>Returns null, or the reason why a new connection must not be used.</summary>
+    /// <param name="cluster">Null for the listener of a controller, which serves no metadata.</param>
+    string? Admit(BrokerAddress address, MetadataResponse? cluster);
+
+    /// <param name="reason">Null if the client was closed before it had a result.</param>
+    void OnConnectFailed(BrokerAddress address, string? reason);
+
+    /// <summary>Reports that a client has tried all brokers and bootstrap servers in vain.</summary>
+    void OnNoBrokerResponds();
+
+    /// <summary>Reports the last error of an admin call that has been retried for seconds.</summary>
+    void OnLongCall(string reason);
+
+    void OnResponse(ClientOptions client, IApiMessage request, IApiMessage response);
+}

@@ -16,8 +16,12 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
     private int _to;
     private byte _lineEnd = (byte)'\n';
     private bool _ended;
+    private bool _isAfterCr;
     private bool _hasMark;
     private bool _isLittleEndian;
+
+    /// <summary>True if a CR alone ends a line in any input.</summary>
+    public bool EndsAtEveryCr { get; init; }
 
     /// <summary>The number of the line that was read last, from 1.</summary>
     public long Number { get; private set; }
@@ -35,9 +39,17 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         int searched = 0;
         while (true)
         {
-            int end = _buffer.AsSpan(_from + searched, _to - _from - searched).IndexOf(_lineEnd);
+            if (_isAfterCr && _from < _to)
+            {
+                _from += _buffer[_from] == '\n' ? 1 : 0;
+                _isAfterCr = false;
+            }
+
+            int end = _buffer.AsSpan(_from + searched, _to - _from - searched)
+                .IndexOfAny(_lineEnd, EndsAtEveryCr ? (byte)'\r' : _lineEnd);
             if (end >= 0)
             {
+                _isAfterCr = EndsAtEveryCr && _buffer[_from + searched + end] == '\r';
                 return Take(searched + end, endBytes: 1);
             }
 
@@ -85,7 +97,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
     {
         while (!_ended && _buffer.AsSpan(0, _to) is [] or [0xEF or 0xFE or 0xFF] or [0xEF, 0xBB])
         {
-            Advance(await _source.ReadAsync(_buffer.AsMemory(_to, 1), cancellation));
+            await ReceiveAsync(_buffer.AsMemory(_to, 1), cancellation);
         }
 
         if (_buffer.AsSpan(0, _to) is [0xFF, 0xFE] or [0xFE, 0xFF])
@@ -104,7 +116,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
     {
         try
         {
-            Advance(await _source.ReadAsync(_buffer.AsMemory(_to), cancellation));
+            await ReceiveAsync(_buffer.AsMemory(_to), cancellation);
         }
         catch (DecoderFallbackException error)
         {
@@ -113,7 +125,13 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         }
     }
 
-    private void Advance(int read) => (_to, _ended) = (_to + read, read == 0);
+    // A read from a terminal or a pipe does not end when it is cancelled.
+    private async Task ReceiveAsync(Memory<byte> room, CancellationToken cancellation)
+    {
+        int read = await Task.Run(() => _source.ReadAsync(room, cancellation).AsTask(), cancellation)
+            .WaitAsync(cancellation);
+        (_to, _ended) = (_to + read, read == 0);
+    }
 
     private void MakeRoom()
     {

@@ -19,7 +19,7 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
     private readonly StringBuilder _row = new();
     private readonly List<string> _titles = [];
     private char? _delimiter = layout.Delimiter;
-    private List<string>? _names;
+    private CsvColumns? _columns;
     private int _key;
     private long _lines;
     private bool _isInQuotes;
@@ -41,7 +41,7 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
             throw new FormatException($"the row has more than {CsvRow.MaxLength} characters, or a quote is not closed");
         }
 
-        _isInQuotes ^= int.IsOddInteger(text.AsSpan().Count('"'));
+        _isInQuotes = CsvRow.EndsInQuotes(text, _delimiter?.ToString() ?? Delimiters, _isInQuotes);
         if (_isInQuotes)
         {
             _row.Append('\n');
@@ -50,9 +50,9 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
 
         string row = _row.ToString();
         _row.Clear();
-        if (_names is not null)
+        if (_columns is not null)
         {
-            return ReadData(row, _names, template);
+            return ReadData(row, _columns, template);
         }
 
         if (row.Trim('"').ToLowerInvariant() is ['s', 'e', 'p', '=', var named, ..] && Delimiters.Contains(named))
@@ -75,20 +75,20 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
             throw new FormatException($"line {Line}: a quote is not closed; {QuoteRule}");
         }
 
-        if (_names is null)
+        if (_columns is null)
         {
             throw _titles.Count > 0 ? NoKeyColumn() : new FormatException("the input has no header row");
         }
     }
 
-    private static FormatException Malformed() => new($"a cell has a stray quote or carriage return; {QuoteRule}");
+    private static FormatException Malformed() => new($"a cell in quotes has a stray quote; {QuoteRule}");
 
     private FormatException NoKeyColumn() => new(
         $"no header row has the column '{layout.KeyColumn}'; the input begins with '{_titles[0]}'");
 
     private string Decode(ReadOnlySpan<byte> line)
     {
-        if (_names is null && line.Contains((byte)0))
+        if (_columns is null && line.Contains((byte)0))
         {
             throw new FormatException("the input is a workbook or other binary data; save it as CSV in UTF-8");
         }
@@ -136,17 +136,12 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
                 $"both '{first.Delimiter}' and '{second.Delimiter}' can separate the columns; choose with --delimiter");
         }
 
-        if (names.CountBy(name => name).FirstOrDefault(one => one is { Key: not "", Value: > 1 }).Key is { } twice)
-        {
-            throw new FormatException($"the header row has the name '{TextFile.Excerpt(twice)}' twice");
-        }
-
         if (_titles.Count > 0)
         {
             warn($"skipped {Amounts.Of(_titles.Count, "row")} above the header in line {Line}");
         }
 
-        (_names, _key) = (names, KeyOf(names));
+        (_columns, _key) = (new(names, warn), KeyOf(names));
         _isPadded = CsvRow.Split(row, readings[0].Delimiter) is [_, _, ..] raw
             && raw.Skip(1).All(name => name.StartsWith(' '));
         _delimiter = names.Count > 1 ? readings[0].Delimiter : _delimiter;
@@ -156,8 +151,10 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
         ? exact
         : names.FindIndex(name => name.Equals(layout.KeyColumn, StringComparison.OrdinalIgnoreCase));
 
-    private ProducerRecord? ReadData(string row, List<string> names, ProducerRecord template)
+    private ProducerRecord? ReadData(string row, CsvColumns columns, ProducerRecord template)
     {
+        List<string> names = columns.Header;
+
         // A header of one cell can be a title. A row with any delimiter shows that.
         char delimiter = _delimiter ?? Delimiters.MaxBy(one => CsvRow.Split(row, one)?.Count);
         List<string> cells = CsvRow.Split(row, delimiter) ?? throw Malformed();
@@ -179,7 +176,7 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
             Value = Encoding.UTF8.GetBytes(JsonText.Of(json =>
             {
                 json.WriteStartObject();
-                foreach ((string name, string cell) in names.Zip(cells).Where(column => column.First.Length > 0))
+                foreach ((string name, string cell) in columns.Label(cells))
                 {
                     json.WriteString(name, cell);
                 }
@@ -192,15 +189,16 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
 
     private void Check(List<string> cells, List<string> names)
     {
+        // A spreadsheet pads a title with empty cells, which must not become the names of the table below it.
+        bool mayBeTitle = _key < 0 && names is [[_, ..], ..] && names.Skip(1).All(name => name.Length == 0);
         for (int i = 0; i < Math.Max(cells.Count, names.Count); i++)
         {
-            bool isNamed = i < names.Count && names[i].Length > 0;
-            if (isNamed && i >= cells.Count)
+            if (i >= cells.Count && names[i].Length > 0)
             {
                 throw new FormatException($"the row ends before the column '{TextFile.Excerpt(names[i])}'");
             }
 
-            if (!isNamed && i < cells.Count && !string.IsNullOrWhiteSpace(cells[i]))
+            if (i >= (mayBeTitle ? 1 : names.Count) && i < cells.Count && !string.IsNullOrWhiteSpace(cells[i]))
             {
                 throw new FormatException(
                     $"'{TextFile.Excerpt(cells[i])}' is in column {i + 1}, which has no name in the header row; name "

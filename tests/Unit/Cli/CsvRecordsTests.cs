@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Records;
 using KRaftSharp.Client.Producer;
 
@@ -24,10 +25,42 @@ public sealed class CsvRecordsTests
     [Theory]
     [InlineData("id,n\n1,'a\n''b'''", @"1 {'id':'1','n':'a\n\'b\''}")]
     [InlineData("id,n\n1,a 'b'", @"1 {'id':'1','n':'a \'b\''}")]
+    [InlineData("id,n\n1,5' pipe\n2,6' pipe", @"1 {'id':'1','n':'5\' pipe'}2 {'id':'2','n':'6\' pipe'}")]
+    [InlineData("id,n\n1,'Tea' for two", @"1 {'id':'1','n':'\'Tea\' for two'}")]
     [InlineData("id,n\n, a ", "null {'id':'','n':' a '}")]
     [InlineData("id\n'a,b'", "a,b {'id':'a,b'}")]
     public void Cells_KeepTheirText(string text, string expected) =>
         Assert.Equal(expected, Read(text, new("id", AllowsMissingKey: true)));
+
+    [Theory]
+    [InlineData("'','n'\n'1','a'", "{'column1':'1','n':'a'}", 1)]
+    [InlineData("n,n,n_2,n\n1,2,3,4", "{'n':'1','n_3':'2','n_2':'3','n_4':'4'}", 2)]
+    [InlineData(",column1,\n1,2,", "{'column1_2':'1','column1':'2'}", 1)]
+    public void Columns_WithoutANameOfTheirOwn_GetOneWithANote(string text, string expected, int notes)
+    {
+        Assert.Equal($"null {expected}null {expected}", Read($"{text}\n{text.Split('\n')[1]}", new()));
+        Assert.Equal(notes, _warnings.Count);
+    }
+
+    [Fact]
+    public void Split_GeneratedCells_ComeBackAndAgreeWithTheSearchForTheEnd()
+    {
+        Random random = new(1);
+        for (int run = 0; run < 2000; run++)
+        {
+            string[] cells = [.. Enumerable.Range(0, random.Next(2, 5)).Select(
+                _ => random.GetString("a ,\"\n", random.Next(5)))];
+            string row = string.Join(',', cells.Select(cell =>
+                cell.AsSpan().ContainsAny(',', '\n') || cell.TrimStart(' ').StartsWith('"') || random.Next(2) == 0
+                    ? $"\"{cell.Replace("\"", "\"\"")}\""
+                    : cell));
+            string[] lines = row.Split('\n');
+
+            Assert.Equal(cells, CsvRow.Split(row, ','));
+            Assert.All(
+                lines, (line, at) => Assert.Equal(at < lines.Length - 1, CsvRow.EndsInQuotes(line, ",", at > 0)));
+        }
+    }
 
     [Fact]
     public void Rows_NotInUtf8_UseTheCodePageOrWarn()
@@ -43,12 +76,13 @@ public sealed class CsvRecordsTests
     [InlineData("id,n\n1,1,50", "id", "'50' is in column 3")]
     [InlineData("id,n\n1", "id", "ends before the column 'n'")]
     [InlineData("id,n\n,1", "id", "--allow-missing-key")]
-    [InlineData("id,n\n1,5' pipe\n2,6' pipe", "id", "stray quote")]
-    [InlineData("id,n\n1,a\r2,b", "id", "carriage return")]
+    [InlineData("id,n\n1,'a,b' c", "id", "stray quote")]
+    [InlineData("id,n\n1,'a 'b' c'", "id", "stray quote")]
+    [InlineData("id,n,m\n1,'a \\'b, c'", "id", "stray quote")]
+    [InlineData("Orders;\nid;n", null, "below a title")]
     [InlineData("id,n\n1,2", "key", "begins with 'id,n'")]
     [InlineData("Orders\nid;n", null, "below a title")]
     [InlineData("a,b;c", null, "--delimiter")]
-    [InlineData("a,a", null, "twice")]
     [InlineData("PK\0", null, "workbook")]
     [InlineData("", null, "no header")]
     public void Rows_Unclear_AreRefused(string text, string? key, string expected) =>

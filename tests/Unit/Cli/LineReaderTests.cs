@@ -23,6 +23,12 @@ public sealed class LineReaderTests
     public async Task Read_GivesEveryLineAndThenEnds(string text, string[] expected) =>
         Assert.Equal(expected, await ReadAllAsync(new MemoryStream(Encoding.UTF8.GetBytes(text))));
 
+    [Theory]
+    [InlineData("a\rb\n", new[] { "a", "b" })]
+    [InlineData("a\r\nb\r\r\nc\n\nd\r\n", new[] { "a", "b", "", "c", "", "d" })]
+    public async Task Read_WithEveryCr_TakesAnyMixOfEnds(string text, string[] expected) =>
+        Assert.Equal(expected, await ReadAllAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), endsAtEveryCr: true));
+
     [Fact]
     public async Task Read_LineLongerThanItsBuffer_ComesWhole()
     {
@@ -82,9 +88,9 @@ public sealed class LineReaderTests
         Assert.Contains("UTF-32", error.Message);
     }
 
-    private static async Task<List<string>> ReadAllAsync(Stream stream)
+    private static async Task<List<string>> ReadAllAsync(Stream stream, bool endsAtEveryCr = false)
     {
-        LineReader reader = new(stream, Limit, "reason");
+        LineReader reader = new(stream, Limit, "reason") { EndsAtEveryCr = endsAtEveryCr };
         List<string> lines = [];
         while (await reader.ReadAsync(CancellationToken.None) is { } line)
         {

@@ -81,7 +81,7 @@ internal sealed class BalanceCommand
             context.Warn($"{rest?.Text ?? "a run is in progress"}; the plan assumes that its running moves have ended");
         }
 
-        if (hasWork)
+        if (hasWork || survey.State.Misled.Any())
         {
             context.Warn("nothing was changed: add --execute to apply the plan");
         }

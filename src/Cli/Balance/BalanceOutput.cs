@@ -22,11 +22,17 @@ internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDi
         Report brokers = new(
             "broker", "state", "bytes before", "bytes after", "replicas before", "replicas after", "leaders before",
             "leaders after");
+        var leaders = report.Survey.State.Partitions.ToDictionary(one => one.Key, one => one.Value.Leader);
+        Dictionary<int, int> ledBefore = leaders.Values.CountBy(id => id).ToDictionary();
+        report.Survey.State.Misled.ToList().ForEach(one => leaders[one.Id] = one.Replicas[0]);
+        plan.Moves.ToList().ForEach(move => leaders[move.Partition] = move.Replicas[0]);
+        Dictionary<int, int> ledAfter = leaders.Values.CountBy(id => id).ToDictionary();
         foreach ((BrokerLoad before, BrokerLoad after) in plan.Before.Zip(plan.After))
         {
             brokers.Add(
                 before.Broker.Id, StateOf(before.Broker), Cell.Bytes(before.Bytes), Cell.Bytes(after.Bytes),
-                before.Replicas, after.Replicas, before.Leaders, after.Leaders);
+                before.Replicas, after.Replicas, ledBefore.GetValueOrDefault(before.Broker.Id),
+                ledAfter.GetValueOrDefault(before.Broker.Id));
         }
 
         Page page = ReassignmentPlan.Show(
@@ -57,6 +63,11 @@ internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDi
             .Sum(move => move.SizeBytes)).DefaultIfEmpty().Max();
         string time = Quantities.Duration(TimeSpan.FromSeconds(Math.Clamp((double)busiest / rate, 1, int.MaxValue)));
         context.Warn(report.Summary + (busiest == 0 ? "" : $", which takes about {time} at {Amounts.Bytes(rate)}/s"));
+        if (report.Survey.State.Misled.Count() is > 0 and int misled)
+        {
+            context.Warn($"the preferred leader takes over {Amounts.Of(misled, "partition")}, which copies nothing");
+        }
+
         foreach ((_, string text) in report.Notes())
         {
             context.Warn(text);

@@ -18,8 +18,11 @@ internal sealed class Page(string kind, Cell name)
 
     public IEnumerable<KeyValuePair<string, string?>> Pairs => _pairs.SelectMany(pairs => pairs.Pairs);
 
+    /// <summary>The start of the summary line, where the kind and the name are meant only for programs.</summary>
+    public string? Title { get; init; }
+
     /// <summary>All facts in one line.</summary>
-    public string Line => $"{kind} {name.Text}"
+    public string Line => (Title ?? $"{kind} {name.Text}")
         + (_facts.Count == 0 ? "" : ": " + string.Join(", ", _facts.Select(fact => $"{fact.Name} {fact.Value.Text}")));
 
     /// <summary>Converts pages of one kind to tables whose first column names the page: a table for each part, or the

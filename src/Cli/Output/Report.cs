@@ -27,6 +27,11 @@ internal sealed class Report(params string[] columns)
             _rows.Select(row => Array.ConvertAll(kept, i => row[i])));
     }
 
+    /// <summary>True if a column has numbers, and nothing else but empty cells.</summary>
+    public bool IsNumeric(int column) =>
+        _rows.Exists(row => row[column].IsNumber)
+        && _rows.TrueForAll(row => row[column].IsNumber || row[column].Text == "-");
+
     public void Add(params Cell[] cells)
     {
         if (cells.Length != columns.Length)

@@ -186,17 +186,6 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
 
         bool hasRoom = WidthOf(report.Columns, report) <= configuration.Width;
         string[] columns = [.. report.Columns.Select(column => hasRoom ? column : column.Replace(' ', '\n'))];
-        if (WidthOf(columns, report) > configuration.Width)
-        {
-            foreach (Cell[] row in report.Rows)
-            {
-                string line = string.Join(", ", report.Columns.Zip(row, (column, cell) => $"{column} {cell.Text}"));
-                configuration.Output.WriteLine(WrapAtCommas(line, configuration.Width));
-            }
-
-            return;
-        }
-
         IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings
         {
             Out = new AnsiConsoleOutput(configuration.Output),
@@ -204,8 +193,10 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
             ColorSystem = configuration.HasColors ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
             Interactive = InteractionSupport.No,
         });
-        console.Profile.Width = configuration.Width;
-        console.Write(ToTable(columns, report));
+        bool hasBorders = WidthOf(columns, report) <= configuration.Width;
+        console.Profile.Width = hasBorders ? configuration.Width : int.MaxValue; // the library would cut long words
+        console.Write(
+            hasBorders ? ToTable(columns, report) : new NarrowTable(report, configuration.Width, StyleOf).Draw());
     }
 
     // A narrower table would break its cells within words and numbers.
@@ -218,11 +209,9 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         Table table = new() { Border = TableBorder.Rounded, BorderStyle = new Style(Color.Grey) };
         for (int i = 0; i < columns.Count; i++)
         {
-            bool isNumeric = report.Rows.Any(row => row[i].IsNumber)
-                && report.Rows.All(row => row[i].IsNumber || row[i].Text == "-");
             table.AddColumn(new TableColumn(new Text(columns[i], new Style(decoration: Decoration.Bold)))
             {
-                Alignment = isNumeric ? Justify.Right : Justify.Left,
+                Alignment = report.IsNumeric(i) ? Justify.Right : Justify.Left,
             });
         }
 

@@ -58,7 +58,7 @@ internal static class ReassignmentPlan
                 ((Cell)copies).As(copies > 0 ? Tone.Warning : Tone.Dim));
         }
 
-        return new Page("version", 1).Add("partitions", partitions);
+        return new Page("version", 1) { Title = $"plan: partitions {plan.Count}" }.Add("partitions", partitions);
     }
 
     private static JsonElement Field(JsonElement owner, string name) =>

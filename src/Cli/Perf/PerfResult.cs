@@ -47,7 +47,7 @@ internal sealed class PerfResult(string topic)
             }
 
             percentiles.Add("max", Ms(latency.MaxUs));
-            page.Add("latencies", percentiles);
+            page.Fact("latency unit", "ms").Add("latencies", percentiles);
         }
 
         screen.Show(page);

@@ -141,10 +141,10 @@ public sealed class TopicsTests(ToolCluster cluster)
             line => Assert.True(line.Length <= width, line));
     }
 
-    /// <summary>A table that does not fit is printed line by line, without splitting numbers or words.</summary>
+    /// <summary>A table that does not fit loses its borders, without splitting numbers or words.</summary>
     [Theory]
     [InlineData(58, "╭")]
-    [InlineData(45, "partition 0, leader ")]
+    [InlineData(45, "partition  leader")]
     public async Task Terminal_IsNarrow_BreaksNoWord(int width, string expected)
     {
         await cluster.CreateTopicAsync($"narrow-{width}");

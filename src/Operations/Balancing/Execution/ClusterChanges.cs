@@ -63,9 +63,7 @@ internal static class ClusterChanges
     /// <summary>Elects the preferred leaders that are in sync and do not lead.</summary>
     public static async Task ElectPreferredAsync(this IBalanceCluster cluster, ClusterState state)
     {
-        IEnumerable<PartitionState> misled = state.Partitions.Values.Where(one => one.Replicas is [var first, ..]
-            && one.Leader != first && one.Isr.Contains(first) && !state.Reassignments.ContainsKey(one.Id));
-        foreach (PartitionState[] batch in misled.Chunk(MaxPartitions))
+        foreach (PartitionState[] batch in state.Misled.Chunk(MaxPartitions))
         {
             var response = (ElectLeadersResponse)await cluster.ChangeAsync(AdminMessages.Elect(
                 AdminMessages.Preferred, batch.Select(one => (one.Id.Topic, one.Id.Partition)), TimeoutMs));

@@ -29,6 +29,10 @@ internal sealed record ClusterState(
     IReadOnlyList<PlacementBroker> Brokers, Dictionary<TopicPartition, PartitionState> Partitions,
     Dictionary<TopicPartition, MoveState> Reassignments)
 {
+    /// <summary>The partitions whose preferred leader is in sync and does not lead.</summary>
+    public IEnumerable<PartitionState> Misled => Partitions.Values.Where(one => one.Replicas is [var first, ..]
+        && one.Leader != first && one.Isr.Contains(first) && !Reassignments.ContainsKey(one.Id));
+
     public bool IsLive(int id) => Brokers.Any(broker => broker.Id == id && !broker.IsFenced);
 }
 

@@ -1,0 +1,55 @@
+using Spectre.Console;
+
+namespace KRaftSharp.Cli.Output;
+
+/// <summary>Lays out a table that is too wide for its borders. While it still does not fit, its widest column moves
+/// below each row. No word or number is cut, so that each can be copied.</summary>
+internal sealed class NarrowTable(Report report, int width, Func<Tone, Style> styleOf)
+{
+    private const string Gap = "  ";
+    private const string Indent = "    ";
+
+    public Paragraph Draw()
+    {
+        List<int> kept = [.. Enumerable.Range(0, report.Columns.Count)];
+        int[] widths = [.. kept.Select(i => report.Rows.Select(row => row[i].Text)
+            .Concat(report.Columns[i].Split(' ')).Max(text => text.Length))];
+        while (kept.Count > 1 && kept.Sum(i => widths[i] + Gap.Length) - Gap.Length > width)
+        {
+            kept.Remove(kept.Skip(1).MaxBy(i => (widths[i], i)));
+        }
+
+        Paragraph page = new();
+        List<string>[] titles = [.. report.Columns.Select((name, i) => Words.Wrap(name, widths[i]))];
+        bool[] isNumeric = [.. report.Columns.Select((_, i) => report.IsNumeric(i))];
+        for (int line = 0; line < kept.Max(i => titles[i].Count); line++)
+        {
+            AddLine(i => (titles[i].ElementAtOrDefault(line) ?? "", new Style(decoration: Decoration.Bold)));
+        }
+
+        int[] moved = [.. Enumerable.Range(0, widths.Length).Except(kept)];
+        foreach (Cell[] row in report.Rows)
+        {
+            AddLine(i => (row[i].Text, styleOf(row[i].Tone)));
+            foreach (int i in moved.Where(i => row[i].Text != "-"))
+            {
+                Words.Wrap($"{report.Columns[i]}: {row[i].Text}", width - Indent.Length)
+                    .ForEach(line => page.Append($"{Indent}{line}\n", styleOf(row[i].Tone)));
+            }
+        }
+
+        return page;
+
+        void AddLine(Func<int, (string Text, Style Style)> cellOf)
+        {
+            int last = kept.FindLast(i => cellOf(i).Text.Length > 0);
+            foreach (int i in kept.Where(i => i <= last))
+            {
+                (string text, Style style) = cellOf(i);
+                bool isLast = i == last;
+                page.Append(isNumeric[i] ? text.PadLeft(widths[i]) : text.PadRight(isLast ? 0 : widths[i]), style);
+                page.Append(isLast ? "\n" : Gap);
+            }
+        }
+    }
+}

@@ -1,0 +1,23 @@
+using KRaftSharp.Cli.Output;
+
+namespace KRaftSharp.Tests.Unit.Cli;
+
+public sealed class NarrowTableTests
+{
+    [Theory]
+    [InlineData(
+        45, "node  log  detail", "      end", "   1  120  one two three four five six seven", "  22    5  -")]
+    [InlineData(
+        30, "node  log", "      end", "   1  120", "    detail: one two three four", "    five six seven", "  22    5")]
+    public void Table_TooWideForBorders_KeepsItsColumnsAligned(int width, params string[] expected)
+    {
+        using StringWriter output = new();
+        Report report = new("node", "log end", "detail");
+        report.Add(1, 120, "one two three four five six seven");
+        report.Add(22, 5, Cell.None);
+
+        new Screen(new() { Output = output, IsOutputTerminal = true, Width = width }, OutputFormat.Text).Show(report);
+
+        Assert.Equal(expected, output.ToString().ReplaceLineEndings("\n").TrimEnd().Split('\n'));
+    }
+}

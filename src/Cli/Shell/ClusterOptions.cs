@@ -112,7 +112,14 @@ internal sealed class ClusterOptions
     /// <summary>Returns how many of the first addresses surely belong to one cluster. The last default address is a
     /// single server, which can run beside the nodes of the local cluster.</summary>
     public static int ServersOfOneCluster(string servers) =>
-        servers.Split(',').Length - (servers == DefaultServers(_ => null) ? 1 : 0);
+        servers.Split(',').Length - (IsGuess(servers) ? 1 : 0);
+
+    /// <summary>True for the addresses that the tool tries if nothing names a cluster.</summary>
+    public static bool IsGuess(string servers) => servers == DefaultServers(_ => null);
+
+    /// <summary>True for the options that <see cref="AddTo"/> adds.</summary>
+    public static bool IsGeneral(Option option) => option.Recursive && option.Name
+        is "--bootstrap-server" or "--timeout-ms" or "--command-config" or "--profile" or "--output";
 
     public OutputFormat FormatOf(ParseResult arguments) => arguments.GetValue(_format);
 

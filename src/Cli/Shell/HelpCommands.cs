@@ -1,4 +1,5 @@
 using System.CommandLine;
+using KRaftSharp.Cli.Output;
 
 namespace KRaftSharp.Cli;
 
@@ -19,7 +20,6 @@ internal static class HelpCommands
     private static int Show(RootCommand root, string[] words, InvocationConfiguration configuration)
     {
         Command command = root;
-        List<string> path = [];
         foreach (string word in words.TakeWhile(_ => command.Subcommands.Count > 0))
         {
             Command? next = command.Subcommands.FirstOrDefault(one => one.Name == word || one.Aliases.Contains(word));
@@ -32,9 +32,9 @@ internal static class HelpCommands
             }
 
             command = next;
-            path.Add(word);
         }
 
-        return root.Parse([.. path, "--help"]).Invoke(configuration);
+        HelpPage.Write(command, (ToolConfiguration)configuration);
+        return 0;
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Diagnostics.CodeAnalysis;
@@ -13,22 +14,34 @@ internal static class Usage
     {
         ParseResult parsed = root.Parse(AttachTimes(args));
         Command command = parsed.CommandResult.Command;
-        bool isWrong = parsed.Action is ParseErrorAction;
-        if (!isWrong && (parsed.Action != command.Action || FindUnknownOption(parsed) is null))
+        if (parsed.Action is HelpAction)
+        {
+            HelpPage.Write(command, configuration);
+            return Task.FromResult(0);
+        }
+
+        if (FindError(parsed) is not { } error)
         {
             return parsed.InvokeAsync(configuration);
         }
 
-        string path = PathOf(parsed.CommandResult);
-        if (isWrong && command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0)
+        if (parsed.Action is ParseErrorAction && command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0)
         {
-            return HelpAsync(root, parsed, configuration);
+            HelpPage.Write(command, configuration);
+            return Task.FromResult(CommandErrors.UsageError);
         }
 
-        configuration.Error.WriteLine($"{path}: {DescribeError(parsed, command)}");
+        string path = PathOf(parsed.CommandResult);
+        configuration.Error.WriteLine($"{path}: {VisibleText.Line(error)}");
         configuration.Error.WriteLine($"  hint: '{path} --help' shows the usage");
         return Task.FromResult(CommandErrors.UsageError);
     }
+
+    /// <summary>Returns the mistake in a command line, or null.</summary>
+    public static string? FindError(ParseResult parsed) => parsed.Action is ParseErrorAction
+        || (parsed.Action == parsed.CommandResult.Command.Action && FindUnknownOption(parsed) is not null)
+            ? DescribeError(parsed, parsed.CommandResult.Command)
+            : null;
 
     /// <summary>Ends a running command with a usage error.</summary>
     public static void RejectIf([DoesNotReturnIf(true)] bool condition, string message)
@@ -58,21 +71,12 @@ internal static class Usage
         return joined;
     }
 
-    /// <summary>Prints the help of a command group that was called without a subcommand.</summary>
-    private static async Task<int> HelpAsync(RootCommand root, ParseResult parsed, ToolConfiguration configuration)
-    {
-        await root.Parse([.. NamesOf(parsed.CommandResult).Skip(1), "--help"]).InvokeAsync(configuration);
-        return CommandErrors.UsageError;
-    }
-
     private static string DescribeError(ParseResult parsed, Command command)
     {
         string? unknown = parsed.UnmatchedTokens.Count > 0 ? parsed.UnmatchedTokens[0] : FindUnknownOption(parsed);
         if (unknown is null)
         {
-            // Some parser errors list the allowed values on separate lines.
-            return string.Join(' ', parsed.Errors.SelectMany(
-                error => error.Message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)));
+            return string.Join(' ', parsed.Errors.Select(PlainErrors.Of).Distinct());
         }
 
         bool isOption = unknown.StartsWith('-');

@@ -22,6 +22,10 @@ public sealed class UsageTests
         "kraftsharp acls remove: --dry-run and --execute cannot be combined",
         "acls", "remove", "--dry-run", "--execute")]
     [InlineData("kraftsharp topics list: Invalid value 3GB for --timeout-ms", "topics", "list", "--timeout-ms", "3GB")]
+    [InlineData(
+        "kraftsharp topics create: --partitions must be a number, not 'three'", "topics", "create", "a", "-p", "three")]
+    [InlineData("kraftsharp cluster unregister: <node> must be a whole number", "cluster", "unregister", "1.5")]
+    [InlineData("kraftsharp export: --output must be one of text, ", "export", "--output", "xml")]
     public async Task WrongCommandLine_SaysWhatIsWrong(string expected, params string[] args)
     {
         (int code, string output, string error) = await RunAsync(args);

@@ -34,7 +34,8 @@ internal static class ClusterCommand
                 PartitionView[] copies = [.. topics.SelectMany(topic => topic.Partitions).Where(
                     partition => partition.Replicas.Contains(broker.Id))];
                 int behind = copies.Count(partition => !partition.Isr.Contains(broker.Id));
-                bool isLost = context.Outage.Current?.Unreachable.Contains(broker.Id) == true;
+                bool isLost = context.Outage.Current?.Unreachable.Contains(broker.Id) == true
+                    || context.Cluster.Addresses.IsUnreachable(broker.Address);
                 (string state, Tone tone) = broker.Id switch
                 {
                     var id when cluster.Fenced.Contains(id) => ("fenced", Tone.Bad),
@@ -72,7 +73,14 @@ internal static class ClusterCommand
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(CordonTimeout);
         bool?[] found = await Task.WhenAll(live.Select(AskAsync));
-        if (live.Where((_, at) => found[at] is null).ToArray() is [_, ..] unknown)
+        AddressFindings addresses = context.Cluster.Addresses;
+        int[] lost = [.. cluster.Brokers.Where(one => addresses.IsUnreachable(one.Address)).Select(one => one.Id)];
+        if (lost.Intersect(live).ToArray() is [_, ..] unreachable)
+        {
+            await CommandErrors.PrintWaitAsync(context, $"cannot reach broker {string.Join(", ", unreachable)}");
+        }
+
+        if (live.Where((_, at) => found[at] is null).Except(lost).ToArray() is [_, ..] unknown)
         {
             context.Warn($"a cordon of broker {string.Join(", ", unknown)} would not show: there was no response, or "
                 + "this user lacks DESCRIBE on the cluster");

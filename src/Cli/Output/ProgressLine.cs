@@ -54,6 +54,10 @@ internal sealed class ProgressLine(ToolConfiguration configuration) : IDisposabl
         }
     }
 
+    /// <summary>Makes room for a message while another thread may have drawn a bar.</summary>
+    public static void Erase(ToolConfiguration configuration) =>
+        configuration.Error.Write(configuration.IsErrorTerminal ? "\r\e[K" : "");
+
     internal static string Line(double done, double total, string words, TimeSpan elapsed)
     {
         if (total <= 0)

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace KRaftSharp.Cli.Output;
 
@@ -10,9 +11,17 @@ internal static partial class StandardInput
     private const int GetDescriptorFlags = 1;
     private const int CloseOnExec = 1;
 
-    public static Stream Open() => OperatingSystem.IsWindows() || (Control(0, GetDescriptorFlags) & CloseOnExec) == 0
+    private static bool IsInherited => (Control(0, GetDescriptorFlags) & CloseOnExec) == 0;
+
+    public static Stream Open() => OperatingSystem.IsWindows() || IsInherited
         ? Console.OpenStandardInput()
         : Stream.Null;
+
+    /// <summary>Opens a redirected input again. On Unix, the reads of a file stream leave the descriptor's position
+    /// alone.</summary>
+    public static Stream? Peek() => OperatingSystem.IsWindows() || !IsInherited || !Console.IsInputRedirected
+        ? null
+        : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
 
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(int descriptor, int command);

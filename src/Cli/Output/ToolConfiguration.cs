@@ -9,6 +9,9 @@ internal sealed class ToolConfiguration : InvocationConfiguration
 
     public Stream InputStream { get; init; } = Stream.Null;
 
+    /// <summary>Opens the file behind <see cref="InputStream"/> without consuming it; null if there is none.</summary>
+    public Func<Stream?> PeekAtInput { get; init; } = static () => null;
+
     /// <summary>The binary output. Text goes to <see cref="InvocationConfiguration.Output"/>.</summary>
     public Stream OutputStream { get; init; } = Stream.Null;
 
@@ -40,6 +43,7 @@ internal sealed class ToolConfiguration : InvocationConfiguration
     public static ToolConfiguration OfProcess() => new()
     {
         InputStream = StandardInput.Open(),
+        PeekAtInput = StandardInput.Peek,
         OutputStream = Console.OpenStandardOutput(),
         IsOutputClosed = StandardOutput.IsClosed,
         IsInputTerminal = !Console.IsInputRedirected,

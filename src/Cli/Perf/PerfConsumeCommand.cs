@@ -70,7 +70,7 @@ internal sealed class PerfConsumeCommand
                     Count(records, result);
                 }
 
-                waits.Update(consumer.WaitReason);
+                await waits.UpdateAsync(consumer.WaitReason);
                 progress.Update(result.Records, total, result.Progress);
             }
         }

@@ -63,28 +63,34 @@ internal sealed class PerfEndToEndCommand
         await using KafkaProducer producer = KafkaProducer.Create(
             _producerOptions.Connect(context) with { Linger = TimeSpan.Zero });
         PerfResult result = new(name) { Latency = new(LatencyHistogram.Fine) };
-        using (ProgressLine progress = new(context.Configuration))
+        DeliveryCounter delivery = new();
+        WaitWarnings waits = new(context);
+        await new DeliveryWatch(context, producer, delivery).DuringAsync(MeasureAsync, cancellation);
+        result.Show(context.Screen);
+        return 0;
+
+        async Task MeasureAsync()
         {
+            using ProgressLine progress = new(context.Configuration);
             for (int i = 0; i < count; i++)
             {
                 long sentAt = Stopwatch.GetTimestamp();
+                delivery.Posted++;
                 RecordMetadata where = await producer.SendAsync(
                     new ProducerRecord { Topic = name, Partition = i % partitions.Length, Value = value },
                     cancellation);
-                await ReadAsync(consumer, where, cancellation);
-                result.Latency.Record(Stopwatch.GetElapsedTime(sentAt));
+                delivery.Count(where, null);
+                await ReadAsync(consumer, where, waits, cancellation);
+                result.Latency!.Record(Stopwatch.GetElapsedTime(sentAt));
                 result.Records++;
                 result.Bytes += value.Length;
                 progress.Update(i, count, result.Progress);
             }
         }
-
-        result.Show(context.Screen);
-        return 0;
     }
 
     private static async Task ReadAsync(
-        KafkaConsumer consumer, RecordMetadata where, CancellationToken cancellation)
+        KafkaConsumer consumer, RecordMetadata where, WaitWarnings waits, CancellationToken cancellation)
     {
         if (where.Offset < 0)
         {
@@ -94,6 +100,7 @@ internal sealed class PerfEndToEndCommand
         while ((consumer.Position(where.Partition) ?? -1) <= where.Offset)
         {
             using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation);
+            await waits.UpdateAsync(consumer.WaitReason);
             foreach (PartitionRecords records in fetched.Partitions)
             {
                 foreach (RecordView _ in records)

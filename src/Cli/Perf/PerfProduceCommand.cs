@@ -62,8 +62,9 @@ internal sealed class PerfProduceCommand
         DeliveryCounter delivery = new();
         await using KafkaProducer producer = KafkaProducer.Create(_producerOptions.Connect(context));
         PerfResult result = new(topic) { Latency = new(LatencyHistogram.Fine) };
-        await SendAsync(context, producer, new ProducerRecord { Topic = topic, Value = value }, delivery, result,
-            cancellation);
+        ProducerRecord record = new() { Topic = topic, Value = value };
+        await new DeliveryWatch(context, producer, delivery).DuringAsync(
+            () => SendAsync(context, producer, record, delivery, result, cancellation), cancellation);
         result.Records = delivery.Acknowledged;
         result.Bytes = delivery.Acknowledged * value.Length;
         result.Show(context.Screen);
@@ -86,6 +87,7 @@ internal sealed class PerfProduceCommand
                 await Task.Delay(TimeSpan.FromSeconds(ahead), cancellation);
             }
 
+            delivery.Posted++;
             await producer.PostAsync(
                 record, i % TimedOneIn == 0 ? Timed(delivery, result.Latency!) : onDone, cancellation);
             if (i % 1024 == 0)

@@ -218,6 +218,14 @@ internal sealed class ConsumeCommand
         {
             consumer.Assign(partitions);
             Seek(context, consumer, partitions, ends);
+            if (options.OffsetReset == OffsetReset.Latest && context.Value(_untilEnd))
+            {
+                context.Warn("there is nothing to print from the end to the end; add --from-beginning or --offset");
+            }
+            else if (options.OffsetReset == OffsetReset.Latest && context.Configuration.CanAsk)
+            {
+                context.Warn("printing new records until Ctrl+C; --from-beginning adds the old ones");
+            }
         }
 
         await new PartitionReading(context, consumer, printer, context.Value(_untilEnd) ? ends : null).RunAsync(

@@ -17,7 +17,13 @@ internal sealed class DeliveryCounter
     /// <summary>The total size of keys and values.</summary>
     public long Bytes { get; set; }
 
+    /// <summary>The records that were given to the producer.</summary>
+    public long Posted { get; set; }
+
     public long Acknowledged => Volatile.Read(ref _acknowledged);
+
+    /// <summary>The records that were acknowledged or have failed.</summary>
+    public long Ended => Acknowledged + Volatile.Read(ref _failed);
 
     public KafkaException? FirstError { get; private set; }
 

@@ -32,7 +32,7 @@ internal sealed class PartitionReading(
         {
             using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation);
             Print(fetched);
-            waits.Update(consumer.WaitReason);
+            await waits.UpdateAsync(consumer.WaitReason);
             if (fetched.Partitions.Count > 0)
             {
                 idle.Restart();
@@ -44,7 +44,7 @@ internal sealed class PartitionReading(
                     (await TopicLookup.OffsetsAsync(context, admin, waiting, OffsetSpec.Latest, cancellation)).Keys));
                 if (!waiting.Any(_skipped.Contains) && consumer.WaitReason is { } reason)
                 {
-                    context.Warn($"gave up waiting for {reason}");
+                    await CommandErrors.PrintWaitAsync(context, $"gave up waiting for {reason}");
                     context.ExitCode = CommandErrors.Failed;
                     return;
                 }

@@ -89,9 +89,10 @@ internal sealed class ProduceCommand
         {
             return await ProduceAsync(context, options, topic, cancellation);
         }
-        catch (KafkaException error) when (topic.Explain(error) is { } explained)
+        catch (KafkaException error)
         {
-            throw explained;
+            topic.NoteDenial(error);
+            throw;
         }
         catch (SchemaRegistryException error) when (RegistryErrors.Explain(error) is { } explained)
         {
@@ -106,16 +107,25 @@ internal sealed class ProduceCommand
         await using Stream source = context.Value(_file) is { } file
             ? TextFile.Open(file.FullName)
             : context.Configuration.InputStream;
-        await using Stream input = string.Equals(
-            context.Value(_file)?.Extension, ".gz", StringComparison.OrdinalIgnoreCase)
-            ? new GZipStream(source, CompressionMode.Decompress)
-            : source;
+        InputRecords records = await RecordsAsync(context, options, cancellation);
+        bool isChecked = await CheckFileAsync(context, records, source, cancellation);
+        if (context.Value(_file) is null && context.Configuration.IsInputTerminal)
+        {
+            context.Warn("reading from the terminal: type a record in each line, and end with "
+                + (OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D"));
+        }
+
         try
         {
             await using KafkaProducer producer = KafkaProducer.Create(options);
             Task Send() => SendAllAsync(
-                context, producer, topic, Lines(context, input, options), source, delivery, cancellation);
-            await (options.TransactionalId is null ? Send() : InTransactionAsync(producer, Send, cancellation));
+                context, producer, topic, source, delivery,
+                take => UnpackAsync(context, source, input => records.ReadAsync(
+                    input, isChecked ? static _ => { } : context.Warn, take, cancellation)),
+                cancellation);
+            await new DeliveryWatch(context, producer, delivery).DuringAsync(
+                options.TransactionalId is null ? Send : () => InTransactionAsync(producer, Send, cancellation),
+                cancellation);
         }
         catch (Exception) when (options.TransactionalId is null && !context.Screen.IsJson && !context.Value(_quiet))
         {
@@ -157,65 +167,80 @@ internal sealed class ProduceCommand
         }
     }
 
-    private async Task SendAllAsync(
-        ToolContext context, KafkaProducer producer, ProducedTopic topic, LineReader lines, Stream source,
-        DeliveryCounter delivery, CancellationToken cancellation)
+    private static async Task SendAllAsync(
+        ToolContext context, KafkaProducer producer, ProducedTopic topic, Stream source, DeliveryCounter delivery,
+        Func<Func<ProducerRecord, ValueTask>, Task> read, CancellationToken cancellation)
     {
-        ProducerRecord template = TemplateOf(context);
-        CsvLayout? layout = _csvOptions.Read(context, context.Value(_format), context.Value(_allowsMissingKey));
-        CsvRecords? csv = layout is null ? null : new(layout, context.Warn);
-        RecordParser parser = RecordParser.For(
-            context.Value(_format), context.Value(_separator),
-            await _schemaOptions.EncoderAsync(context, template.Topic, context.Value(_format), cancellation),
-            needsKey: !context.Value(_allowsMissingKey));
         Action<RecordMetadata, KafkaException?> onDone = delivery.Count;
-        bool isFirst = true;
-        bool isJson = context.Value(_format) is not (RecordEncoding.String or RecordEncoding.Hex or RecordEncoding.Csv);
         using ProgressLine progress = new(context.Configuration);
-        while (await lines.ReadAsync(cancellation) is { } line)
+        await read(async record =>
         {
-            if (line.Span.Trim(" \t"u8).IsEmpty && (isJson || parser.Skips(line.Span)))
+            if (delivery.Posted == 0)
             {
-                continue;
+                await topic.PrepareAsync(producer, cancellation);
             }
 
-            try
-            {
-                if ((csv is null ? parser.Parse(line, template) : csv.Add(line.Span, template)) is not { } record)
-                {
-                    continue;
-                }
+            delivery.Posted++;
+            delivery.Bytes += InputRecords.SizeOf(record);
+            await producer.PostAsync(record, onDone, cancellation);
 
-                if (isFirst)
-                {
-                    isFirst = false;
-                    await topic.PrepareAsync(producer, cancellation);
-                }
-
-                delivery.Bytes += record.Key.GetValueOrDefault().Length + record.Value.GetValueOrDefault().Length;
-                await producer.PostAsync(record, onDone, cancellation);
-            }
-            catch (Exception error) when (error is FormatException or ArgumentException)
-            {
-                throw new FormatException(
-                    LineErrors.Describe(csv?.Line ?? lines.Number, line.Span, error.Message, isJson), error);
-            }
-            catch (KafkaException error) when (!error.IsAbortable)
-            {
-                throw new KafkaException(error.Code, $"line {csv?.Line ?? lines.Number}: {error.Message}");
-            }
-
-            if (progress.IsDue)
+            // The bar would overwrite what the user types.
+            if (progress.IsDue && (source.CanSeek || !context.Configuration.IsInputTerminal))
             {
                 progress.Update(
                     source.CanSeek ? source.Position : 0, source.CanSeek ? source.Length : 0,
                     $"{Quantities.Count(delivery.Acknowledged)} records, "
                     + $"{Amounts.Bytes(delivery.BytesPerSecond)}/s");
             }
+        });
+        await producer.FlushAsync(cancellation);
+    }
+
+    private async Task<InputRecords> RecordsAsync(
+        ToolContext context, ProducerOptions options, CancellationToken cancellation)
+    {
+        ProducerRecord template = TemplateOf(context);
+        RecordEncoding format = context.Value(_format);
+        CsvLayout? layout = _csvOptions.Read(context, format, context.Value(_allowsMissingKey));
+        RecordParser parser = RecordParser.For(
+            format, context.Value(_separator),
+            await _schemaOptions.EncoderAsync(context, template.Topic, format, cancellation),
+            needsKey: !context.Value(_allowsMissingKey));
+        return new(options, format, parser, layout, template);
+    }
+
+    /// <summary>Returns false for a pipe or a device, which can be read only once.</summary>
+    private async Task<bool> CheckFileAsync(
+        ToolContext context, InputRecords records, Stream source, CancellationToken cancellation)
+    {
+        await using Stream? redirected = context.Value(_file) is null ? context.Configuration.PeekAtInput() : null;
+        if ((context.Value(_file) is null ? redirected : source) is not { CanSeek: true, Length: > 0 } file)
+        {
+            return false;
         }
 
-        csv?.End();
-        await producer.FlushAsync(cancellation);
+        long start = file.Position;
+        try
+        {
+            await UnpackAsync(context, file, input => records.CheckAsync(input, context.Warn, cancellation));
+        }
+        catch (Exception error) when (error is not OperationCanceledException && !context.Screen.IsJson)
+        {
+            context.Warn("nothing was sent, because the file has an error");
+            throw;
+        }
+
+        file.Position = start;
+        return true;
+    }
+
+    private async Task UnpackAsync(ToolContext context, Stream source, Func<Stream, Task> read)
+    {
+        await using GZipStream? unpacked =
+            string.Equals(context.Value(_file)?.Extension, ".gz", StringComparison.OrdinalIgnoreCase)
+                ? new(source, CompressionMode.Decompress, leaveOpen: true)
+                : null;
+        await read(unpacked ?? source);
     }
 
     private ProducerRecord TemplateOf(ToolContext context)
@@ -231,21 +256,5 @@ internal sealed class ProduceCommand
             Partition = context.Value(_partition),
             Headers = headers.Length > 0 ? headers : null,
         };
-    }
-
-    /// <summary>Limits a line to the text of the largest record that the producer accepts.</summary>
-    private LineReader Lines(ToolContext context, Stream input, ProducerOptions options)
-    {
-        (string key, long limit) = options.BufferMemory < options.MaxRequestSize
-            ? ("buffer.memory", options.BufferMemory)
-            : ("max.request.size", options.MaxRequestSize);
-        int textPerByte = context.Value(_format) switch
-        {
-            RecordEncoding.String or RecordEncoding.Csv => 1,
-            RecordEncoding.Hex => 2,
-            _ => @"\u0000".Length,
-        };
-        return new LineReader(
-            input, (int)Math.Min(limit * textPerByte, 1 << 30), $"{key} is {limit}; --command-config can raise it");
     }
 }

@@ -5,7 +5,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Records;
 
-/// <summary>Tells the user of <c>produce</c> that the topic was created, or which ACL is missing.</summary>
+/// <summary>Tells the user of <c>produce</c> that the topic was created, or could not be.</summary>
 internal sealed class ProducedTopic(ToolContext context, ProducerOptions options, string name)
 {
     private bool _isMissing;
@@ -32,19 +32,13 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
         }
     }
 
-    /// <summary>Returns the error with the missing ACL, or null for another kind of error.</summary>
-    public ToolException? Explain(KafkaException error) => error.Code switch
+    /// <summary>Names the missing right where the brokers' error points to another.</summary>
+    public void NoteDenial(KafkaException error)
     {
-        ErrorCode.TopicAuthorizationFailed when _isMissing => new(
-            $"topic '{name}' does not exist, and you may not create it",
-            Hints.ForAcl(options, "create", $"--topic {name}"), error.Code),
-        // A producer gets its id only with WRITE on some topic (KIP-679), and the broker then names the cluster.
-        ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed => new(
-            $"not authorized to write to topic '{name}'", Hints.ForAcl(options, "write", $"--topic {name}"),
-            error.Code),
-        ErrorCode.TransactionalIdAuthorizationFailed => new(
-            $"not authorized to use the transactional id '{options.TransactionalId}'",
-            Hints.ForAcl(options, "write", $"--transactional-id {options.TransactionalId}"), error.Code),
-        _ => null,
-    };
+        if (error.Code == ErrorCode.TopicAuthorizationFailed && _isMissing)
+        {
+            context.Warn($"topic '{name}' does not exist");
+            context.Cluster.Rights.Note(error.Code, AclOperation.Create, AclResourceType.Topic, name);
+        }
+    }
 }

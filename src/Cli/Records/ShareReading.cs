@@ -58,7 +58,7 @@ internal static class ShareReading
         while (left > 0)
         {
             IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(PollTime, cancellation);
-            waits.Update(consumer.WaitReason);
+            await waits.UpdateAsync(consumer.WaitReason);
             int count = (int)Math.Min(records.Count, left);
             foreach (ConsumerRecord record in records.Take(count))
             {

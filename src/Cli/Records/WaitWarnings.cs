@@ -1,17 +1,15 @@
 namespace KRaftSharp.Cli.Records;
 
-/// <summary>Warns once of each wait of a consumer, which would otherwise look like a topic without news.</summary>
-internal sealed class WaitWarnings(ToolContext context)
+/// <summary>Warns once of each wait of a client, which would otherwise look like a topic or an input without news.
+/// </summary>
+internal sealed class WaitWarnings(ToolContext context, string? hint = null)
 {
     private bool _isWaiting;
 
-    public void Update(string? waitReason)
+    public Task UpdateAsync(string? waitReason)
     {
-        if (waitReason is not null && !_isWaiting)
-        {
-            context.Warn($"waiting for {waitReason}");
-        }
-
+        bool isNew = waitReason is not null && !_isWaiting;
         _isWaiting = waitReason is not null;
+        return isNew ? CommandErrors.PrintWaitAsync(context, $"waiting for {waitReason}", hint) : Task.CompletedTask;
     }
 }

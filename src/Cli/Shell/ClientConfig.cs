@@ -19,6 +19,9 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
     /// <summary>Replaces the login with that of the command's first client, so that all use one bearer token.</summary>
     public Func<SaslOptions?, SaslOptions?> ShareLogin { get; init; } = static login => login;
 
+    /// <summary>Follows the clients that are made from this config.</summary>
+    public IClientObserver? Observer { get; init; }
+
     /// <summary>The value of a key; null removes it.</summary>
     public string? this[string key]
     {
@@ -71,7 +74,12 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
         string client = typeof(T).Name.Replace("Options", "", StringComparison.Ordinal).ToLowerInvariant();
         using Warnings warnings = new(message => warn($"--command-config, {client} client: {message}"));
         T options = read(properties.Where(one => !IsRegistryKey(one.Key)), warnings);
-        return options with { Loggers = NullLoggerFactory.Instance, Sasl = ShareLogin(options.Sasl) };
+        return options with
+        {
+            Loggers = NullLoggerFactory.Instance,
+            Sasl = ShareLogin(options.Sasl),
+            Observer = Observer,
+        };
     }
 
     private static bool IsRegistryKey(string key) =>

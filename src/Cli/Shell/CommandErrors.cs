@@ -36,8 +36,7 @@ internal static class CommandErrors
     /// <summary>Prints an error, as a one-line object if the output format is JSON.</summary>
     public static void PrintError(ToolContext context, string message, ErrorCode error, string? hint)
     {
-        string? cause = context.Outage.Explain();
-        hint = context.Outage.HintFor(error) ?? hint;
+        (string? cause, hint) = Explain(context, message, error, hint);
         if (context.Screen.IsJson)
         {
             context.Configuration.Error.WriteLine(ToJson(cause is null ? message : $"{message}. {cause}", error, hint));
@@ -45,6 +44,39 @@ internal static class CommandErrors
         }
 
         context.Warn(error == ErrorCode.None ? message : $"{message} ({ErrorCodes.KafkaName(error)})");
+        PrintCause(context, cause, hint);
+    }
+
+    /// <summary>Prints that the command waits, or has waited in vain, with the cause if there is a known one.
+    /// </summary>
+    public static async Task PrintWaitAsync(ToolContext context, string message, string? hint = null)
+    {
+        await context.Outage.LookAsync(context, ErrorCode.RequestTimedOut);
+        (string? cause, hint) = Explain(context, message, ErrorCode.RequestTimedOut, hint);
+        ProgressLine.Erase(context.Configuration);
+        context.Warn(message);
+        PrintCause(context, cause, hint);
+    }
+
+    /// <summary>Prefers what the command's clients have seen to the hint for the error's code.</summary>
+    private static (string? Cause, string? Hint) Explain(
+        ToolContext context, string message, ErrorCode error, string? hint)
+    {
+        ClusterWatch cluster = context.Cluster;
+        Diagnosis? found = cluster.Rights.Explain(error, message) is { } denial
+            ? denial with { Hint = hint ?? denial.Hint }
+            : context.Outage.Current is null ? cluster.Addresses.Explain(error) : null;
+        if (found is not null)
+        {
+            return context.IsNewCause(found.Cause) || context.Screen.IsJson ? (found.Cause, found.Hint) : default;
+        }
+
+        bool isRefuted = cluster.Addresses.HasResponse && hint == Hints.ForNoBroker(context.Servers);
+        return (context.Outage.Explain(), context.Outage.HintFor(error) ?? (isRefuted ? Hints.ForSilence : hint));
+    }
+
+    private static void PrintCause(ToolContext context, string? cause, string? hint)
+    {
         if (cause is not null)
         {
             context.Configuration.Error.WriteLine($"  cause: {VisibleText.Line(cause)}");
@@ -56,6 +88,25 @@ internal static class CommandErrors
         }
     }
 
+    /// <summary>Runs the action, and stops it if another cluster takes the place of its own.</summary>
+    private static async Task<int> StayAsync(
+        ToolContext context, Func<ToolContext, CancellationToken, Task<int>> action, CancellationToken cancellation)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<string> replaced = context.Cluster.Replaced;
+        Task<int> run = action(context, stop.Token);
+        await Task.WhenAny(run, replaced);
+        if (!replaced.IsCompleted)
+        {
+            return await run;
+        }
+
+        await stop.CancelAsync();
+        await ((Task)run).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        throw new ToolException(
+            await replaced, "that cluster was not changed; name the right one with -b HOST:PORT, and try again");
+    }
+
     private static async Task<int> GuardAsync(
         ToolContext context,
         Func<ToolContext, CancellationToken, Task<int>> action,
@@ -63,7 +114,13 @@ internal static class CommandErrors
     {
         try
         {
-            int code = Math.Max(await action(context, cancellation), context.ExitCode);
+            int code = Math.Max(await StayAsync(context, action, cancellation), context.ExitCode);
+            if (context.Cluster.Addresses.FindMistake() is { } mistake && context.IsNewCause(mistake.Cause))
+            {
+                context.Warn($"warning: {mistake.Cause}");
+                PrintCause(context, null, mistake.Hint);
+            }
+
             return Math.Max(code, context.Outage.Finish(context));
         }
         catch (OutputClosedException)
@@ -88,7 +145,8 @@ internal static class CommandErrors
         }
         catch (Exception error) when (error is ArgumentException or FormatException)
         {
-            PrintError(context, error.Message, ErrorCode.None, Hints.ForInput(error.Message, context.Properties));
+            PrintError(
+                context, PlainErrors.Of(error), ErrorCode.None, Hints.ForInput(error.Message, context.Properties));
             return UsageError;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)

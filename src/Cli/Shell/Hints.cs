@@ -1,4 +1,3 @@
-using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Configs;
@@ -8,6 +7,11 @@ namespace KRaftSharp.Cli;
 /// <summary>Suggestions for fixing errors.</summary>
 internal static class Hints
 {
+    public const string Health = "'kraftsharp cluster health' shows the nodes and partitions in trouble";
+
+    /// <summary>The hint for a timeout in a cluster that has responded to the command.</summary>
+    public const string ForSilence = $"{Health}; --timeout-ms waits longer";
+
     /// <summary>Like the hint for the error's code, but recognizes a broker that runs with other security, and an
     /// error of the identity provider.</summary>
     public static string? For(ErrorCode error, string message, string servers)
@@ -18,9 +22,23 @@ internal static class Hints
                 + "sasl.oauthbearer.* keys in --command-config";
         }
 
-        if (message.Contains(ErrorCodes.KafkaName(ErrorCode.NotEnoughReplicas), StringComparison.Ordinal))
+        // A timeout names the error of the last attempt.
+        foreach (ErrorCode cause in (ErrorCode[])[ErrorCode.NotEnoughReplicas, ErrorCode.KafkaStorageError])
         {
-            return For(ErrorCode.NotEnoughReplicas, servers);
+            if (message.Contains(ErrorCodes.KafkaName(cause), StringComparison.Ordinal))
+            {
+                return For(cause, servers);
+            }
+        }
+
+        if (message.Contains("the host name cannot be resolved", StringComparison.Ordinal))
+        {
+            return "check the spelling of the host, and that this machine's DNS knows it";
+        }
+
+        if (message.Contains("this is an HTTP port", StringComparison.Ordinal))
+        {
+            return "name the port for Kafka clients with -b HOST:PORT, such as 9092";
         }
 
         if (message.EndsWith("the partition has no leader", StringComparison.Ordinal))
@@ -40,20 +58,16 @@ internal static class Hints
             ? "write each broker as HOST:PORT, such as localhost:9092, with commas between them"
             : null);
 
-    /// <summary>Names the command that adds a missing ACL.</summary>
-    /// <param name="resource">The option and the name, such as <c>--topic orders</c>.</param>
-    public static string ForAcl(ClientOptions client, string operation, string resource) =>
-        "an administrator may allow it with: kraftsharp acls add --principal "
-        + $"User:{(client.Sasl is { UserName.Length: > 0 } login ? login.UserName : "NAME")} "
-        + $"--operation {operation} {resource}";
+    public static string ForNoBroker(string servers) =>
+        $"is a broker running at {servers}? start one with 'kraftsharp dev up' or 'kraftsharp server', or name "
+        + "another with -b HOST:PORT; --timeout-ms waits longer, also for a broker that is starting. A broker "
+        + "that waits for the quorum serves no clients: ask it with 'kraftsharp cluster health --admin URL'";
 
     /// <returns>The hint, or null if there is none.</returns>
     private static string? For(ErrorCode error, string servers) => error switch
     {
-        ErrorCode.NetworkException or ErrorCode.RequestTimedOut =>
-            $"is a broker running at {servers}? start one with 'kraftsharp dev up' or 'kraftsharp server', or name "
-            + "another with -b HOST:PORT; --timeout-ms waits longer, also for a broker that is starting. A broker "
-            + "that waits for the quorum serves no clients: ask it with 'kraftsharp cluster health --admin URL'",
+        ErrorCode.NetworkException or ErrorCode.RequestTimedOut => ForNoBroker(servers),
+        ErrorCode.KafkaStorageError => "a disk is full or has failed: 'kraftsharp cluster health' shows which",
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId =>
             "'kraftsharp topics list' shows the existing topics",
         ErrorCode.TopicAlreadyExists => "change it with 'kraftsharp topics alter', or skip it with --if-not-exists",
@@ -72,9 +86,6 @@ internal static class Hints
         ErrorCode.DelegationTokenOwnerMismatch => "only the owner and the renewers may renew or expire a token",
         ErrorCode.DelegationTokenAuthorizationFailed =>
             "an administrator may allow it with 'kraftsharp acls add --user-principal OWNER --operation create-tokens'",
-        ErrorCode.ClusterAuthorizationFailed or ErrorCode.TopicAuthorizationFailed
-            or ErrorCode.GroupAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed =>
-            "an administrator may allow it with 'kraftsharp acls add'",
         ErrorCode.InvalidReplicationFactor => "'kraftsharp cluster describe' shows how many brokers there are",
         ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend =>
             "'kraftsharp topics describe TOPIC' shows which replicas are out of sync",

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Security;
@@ -15,6 +16,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     private readonly Lazy<Profile?> _profile = new(() => options.ProfileOf(arguments));
     private Dictionary<string, string>? _properties;
     private SaslOptions? _login;
+    private string? _lastCause;
 
     public ParseResult Arguments => arguments;
 
@@ -27,6 +29,9 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
 
     /// <summary>The outage that the command's admin clients have found.</summary>
     public OutageNotice Outage { get; } = new();
+
+    /// <summary>What the command's clients have met.</summary>
+    public ClusterWatch Cluster => field ??= new(NameGuessedCluster, Warn);
 
     /// <summary>The bootstrap servers in use.</summary>
     public string Servers => _properties?["bootstrap.servers"] ?? "";
@@ -69,6 +74,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
         Arguments, new(_properties ??= ReadProperties()), warns ? Warn : static _ => { })
     {
         ShareLogin = login => _login ??= login,
+        Observer = Cluster,
     };
 
     /// <param name="warns">False for a helper of a command that prints records and not the cluster's state.</param>
@@ -150,6 +156,18 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>Writes a line to standard error, prefixed with the command name.</summary>
     public void Warn(string message) =>
         Configuration.Error.WriteLine($"kraftsharp {path}: {VisibleText.Line(message.ReplaceLineEndings(" "))}");
+
+    /// <summary>Returns false if the cause has just been printed, as for another partition of the same broker.
+    /// </summary>
+    public bool IsNewCause(string cause) => Interlocked.Exchange(ref _lastCause, cause) != cause;
+
+    private void NameGuessedCluster(string id, BrokerAddress address)
+    {
+        if (ClusterOptions.IsGuess(Servers) && !CommandTable.OnlyReads(path))
+        {
+            Warn($"using cluster {id} at {address}");
+        }
+    }
 
     private Dictionary<string, string> ReadProperties()
     {

@@ -5,6 +5,24 @@ namespace KRaftSharp.Tests.Integration.Tool;
 [Collection(ToolGroup.Name)]
 public sealed class RecordsTests(ToolCluster cluster)
 {
+    [Theory]
+    [InlineData("csv", "id,a\r1,x\r2\n", "line 3: the row ends")]
+    [InlineData("hex", "00\nzz\n", "line 2: ")]
+    public async Task Produce_FileWithAnError_SendsNothing(string format, string text, string expected)
+    {
+        await cluster.CreateTopicAsync($"checked-{format}", partitions: 1);
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, text);
+
+        ToolRun sent = await cluster.RunAsync("produce", $"checked-{format}", "-f", format, "--file", file);
+
+        File.Delete(file);
+        Assert.Equal(2, sent.Code);
+        Assert.Contains(expected, sent.Error);
+        Assert.Empty((await cluster.RunAsync("consume", $"checked-{format}", "--from-beginning", "-e")).Rows);
+        Assert.Contains("add --from-beginning", (await cluster.RunAsync("consume", $"checked-{format}", "-e")).Error);
+    }
+
     [Fact]
     public async Task Produce_Csv_SendsTheRowsBeforeAnError()
     {

@@ -112,6 +112,26 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
     }
 
     [Fact]
+    public async Task MissingRight_OfAnyClient_IsNamedWithItsAcl()
+    {
+        SaslOptions guest = await node.Cluster.Security.CreateUserAsync("guest");
+        foreach ((string line, string right, string acl) in ((string, string, string)[])
+        [
+            ("topics create new", "CREATE on topic 'new'", "create --topic new"),
+            ("consume classified", "READ on topic 'classified'", "read --topic classified"),
+            ("produce x --transactional-id tx", "WRITE on transactional id 'tx'", "write --transactional-id tx"),
+            ("groups describe g", "DESCRIBE on group 'g'", "describe --group g"),
+            ("quotas list", "DESCRIBE_CONFIGS on the cluster", "describe-configs --cluster"),
+        ])
+        {
+            string error = (await RunAsync(node.Cluster, line, guest)).Error;
+
+            Assert.Contains($"cause: User:guest lacks {right}\n", error);
+            Assert.Contains($"acls add --principal User:guest --operation {acl}\n", error);
+        }
+    }
+
+    [Fact]
     public async Task DryRun_UserWhoMayOnlyLook_FailsLikeTheRealRun()
     {
         const string Reset = "groups reset-offsets planned classified --to-earliest";

@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Cli;
+
+/// <summary>Remembers what the brokers have denied to a command, to name the missing ACL. Thread-safe.</summary>
+internal sealed partial class MissingRights
+{
+    private readonly ConcurrentDictionary<(ErrorCode Error, string? Name), (Right Right, long Order)> _denied = new();
+    private readonly ConcurrentDictionary<Uuid, string> _topics = new();
+    private volatile ClientOptions? _client;
+    private volatile string? _producedTopic;
+    private long _order;
+
+    public void OnResponse(ClientOptions client, IApiMessage request, IApiMessage response)
+    {
+        _client = client;
+        (response as IApiResponse)?.VisitResults(
+            new Visitor(this, client, request), (request as IOwnedRequest)?.Owner ?? default);
+    }
+
+    /// <summary>Names the right behind an error, where the command knows better than the denied request.</summary>
+    public void Note(ErrorCode error, AclOperation operation, AclResourceType type, string? name) =>
+        _denied[(error, name)] = (new Right(operation, type, name), Interlocked.Increment(ref _order));
+
+    /// <summary>Returns the user, the operation and the resource of a denial; null for another error.</summary>
+    public Diagnosis? Explain(ErrorCode error, string message)
+    {
+        if (TypeOf(error) is not { } type)
+        {
+            return null;
+        }
+
+        string? user = UserOf(_client);
+        Right? right = Stated(message, type) ?? _denied.Where(one => one.Key.Error == error).Select(one => one.Value)
+            .OrderBy(one => (Fit(one.Right.Name, message), one.Order)).LastOrDefault().Right;
+        if (right is null)
+        {
+            return new($"{user ?? "this user"} lacks a right", "'kraftsharp events' shows it to an administrator");
+        }
+
+        string kind = JsonNamingPolicy.KebabCaseLower.ConvertName($"{right.Type}");
+        (string resource, string option) = right switch
+        {
+            { Type: AclResourceType.Cluster } => ("the cluster", "--cluster"),
+            { Name: { } name } => ($"{kind.Replace('-', ' ')} '{name}'", $"--{kind} {Quote(name)}"),
+            _ => ($"a {kind.Replace('-', ' ')}", $"--{kind} NAME"),
+        };
+        return new(
+            $"{user ?? "this user"} lacks {JsonNamingPolicy.SnakeCaseUpper.ConvertName($"{right.Operation}")} on "
+            + resource,
+            $"an administrator may allow it with: kraftsharp acls add --principal {Quote(user ?? "User:NAME")} "
+            + $"--operation {JsonNamingPolicy.KebabCaseLower.ConvertName($"{right.Operation}")} {option}");
+    }
+
+    // Of several denied resources, a message names its own. The longest name wins, because it can contain another.
+    private static int Fit(string? name, string message) =>
+        name is null ? -1 : Regex.IsMatch(message, $@"(?<![\w.-]){Regex.Escape(name)}(?![\w.])") ? name.Length : 0;
+
+    private static AclResourceType? TypeOf(ErrorCode error) => error switch
+    {
+        ErrorCode.TopicAuthorizationFailed => AclResourceType.Topic,
+        ErrorCode.GroupAuthorizationFailed => AclResourceType.Group,
+        ErrorCode.TransactionalIdAuthorizationFailed => AclResourceType.TransactionalId,
+        ErrorCode.ClusterAuthorizationFailed => AclResourceType.Cluster,
+        _ => null,
+    };
+
+    /// <summary>Returns null if only the broker knows the name, as for a token.</summary>
+    private static string? UserOf(ClientOptions? client) => client switch
+    {
+        null => null,
+        { UsesSasl: true } =>
+            client.Sasl is { IsDelegationToken: false, UserName: [_, ..] name } ? $"User:{name}" : null,
+        { UsesTls: true, Tls.ClientCertificate: { } own } =>
+            $"User:{own.Subject.Replace(", ", ",", StringComparison.Ordinal)}",
+        _ => "User:ANONYMOUS",
+    };
+
+    /// <summary>Reads the right from the message of a dry run, or of a broker that names it.</summary>
+    private static Right? Stated(string message, AclResourceType type) =>
+        Needs().Match(message) is { Success: true, Groups: var found }
+        && Enum.TryParse(found[1].Value.Replace("_", "", StringComparison.Ordinal), true, out AclOperation operation)
+            ? new(operation, type, found[2].Success ? found[2].Value : null)
+            : null;
+
+    private static string Quote(string word) =>
+        word.Length > 0 && word.All(letter => char.IsAsciiLetterOrDigit(letter) || "._-:=,@/".Contains(letter))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    [GeneratedRegex("needs ([A-Z_]+) on (?:the cluster|(?:topic|group) '(.*)')")]
+    private static partial Regex Needs();
+
+    private sealed record Right(AclOperation Operation, AclResourceType Type, string? Name);
+
+    private sealed class Visitor(MissingRights rights, ClientOptions client, IApiMessage request) : IResultVisitor
+    {
+        public void Visit(in ResultPlace place, ErrorCode errorCode, string? message)
+        {
+            // Fetch and Produce name a topic only by its id.
+            if (request.Key == ApiKey.Metadata && place is { Topic: [_, ..] topic, TopicId.IsZero: false })
+            {
+                rights._topics.TryAdd(place.TopicId, topic);
+                rights._producedTopic = client is ProducerOptions ? topic : rights._producedTopic;
+            }
+
+            if (errorCode == ErrorCode.ClusterAuthorizationFailed && client is ProducerOptions)
+            {
+                // A producer gets its id only with WRITE on some topic (KIP-679), and the broker names the cluster.
+                rights.Note(errorCode, AclOperation.Write, AclResourceType.Topic, rights._producedTopic);
+            }
+            else if (TypeOf(errorCode) is { } type && NeededOperations.Of(client, request, type) is { } operation)
+            {
+                string?[] names = type switch
+                {
+                    AclResourceType.Topic => [place.Topic, rights._topics.GetValueOrDefault(place.TopicId), place.Name],
+                    AclResourceType.Group => [place.Group, place.Name, (request as FindCoordinatorRequest)?.Key],
+                    AclResourceType.TransactionalId =>
+                        [place.TransactionalId, place.Name, (request as FindCoordinatorRequest)?.Key],
+                    _ => [],
+                };
+                rights.Note(errorCode, operation, type, Array.Find(names, name => !string.IsNullOrEmpty(name)));
+            }
+        }
+    }
+}

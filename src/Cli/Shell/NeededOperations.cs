@@ -1,0 +1,52 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Cli;
+
+/// <summary>The operations that Kafka's requests need. A denial names only the type of the resource.</summary>
+internal static class NeededOperations
+{
+    /// <summary>Returns the operation that a denied request lacks, or null if the tool never sends it.</summary>
+    public static AclOperation? Of(ClientOptions client, IApiMessage request, AclResourceType denied)
+    {
+        // The lookups of a producer or consumer need only DESCRIBE, which comes with the right that it needs next.
+        if (client is not AdminOptions)
+        {
+            return client is ProducerOptions && denied != AclResourceType.Group
+                ? AclOperation.Write
+                : AclOperation.Read;
+        }
+
+        return Array.Exists(
+            OwnMessages.CarriedBy(request.Key), own => own.Right == OwnRight.Alter && own.IsIn(request.UnknownTags))
+            ? AclOperation.Alter
+            : Of(request.Key, denied);
+    }
+
+    private static AclOperation? Of(ApiKey key, AclResourceType denied) => key switch
+    {
+        ApiKey.Metadata or ApiKey.DescribeTopicPartitions or ApiKey.ListOffsets or ApiKey.OffsetForLeaderEpoch
+            or ApiKey.FindCoordinator or ApiKey.DescribeGroups or ApiKey.ConsumerGroupDescribe
+            or ApiKey.ShareGroupDescribe or ApiKey.StreamsGroupDescribe or ApiKey.OffsetFetch
+            or ApiKey.DescribeShareGroupOffsets or ApiKey.DescribeTransactions or ApiKey.DescribeCluster
+            or ApiKey.DescribeAcls or ApiKey.DescribeLogDirs or ApiKey.DescribeQuorum
+            or ApiKey.DescribeUserScramCredentials or ApiKey.ListPartitionReassignments => AclOperation.Describe,
+        ApiKey.Fetch or ApiKey.OffsetCommit or ApiKey.LeaveGroup or ApiKey.AlterShareGroupOffsets
+            or ApiKey.DescribeProducers => AclOperation.Read,
+        ApiKey.Produce or ApiKey.InitProducerId => AclOperation.Write,
+        ApiKey.CreateTopics => AclOperation.Create,
+        ApiKey.DeleteTopics or ApiKey.DeleteRecords or ApiKey.DeleteGroups => AclOperation.Delete,
+        ApiKey.OffsetDelete or ApiKey.DeleteShareGroupOffsets =>
+            denied == AclResourceType.Group ? AclOperation.Delete : AclOperation.Read,
+        ApiKey.CreatePartitions or ApiKey.CreateAcls or ApiKey.DeleteAcls or ApiKey.AlterUserScramCredentials
+            or ApiKey.AlterReplicaLogDirs or ApiKey.ElectLeaders or ApiKey.AlterPartitionReassignments
+            or ApiKey.UpdateFeatures or ApiKey.AddRaftVoter or ApiKey.RemoveRaftVoter or ApiKey.UnregisterBroker
+            or ApiKey.UnregisterController or ApiKey.WriteTxnMarkers => AclOperation.Alter,
+        ApiKey.DescribeConfigs or ApiKey.DescribeClientQuotas or ApiKey.ListConfigResources =>
+            AclOperation.DescribeConfigs,
+        ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs or ApiKey.AlterClientQuotas => AclOperation.AlterConfigs,
+        _ => null,
+    };
+}

@@ -120,8 +120,7 @@ internal sealed class ProduceCommand
             await using KafkaProducer producer = KafkaProducer.Create(options);
             Task Send() => SendAllAsync(
                 context, producer, topic, source, delivery,
-                take => UnpackAsync(context, source, input => records.ReadAsync(
-                    input, isChecked ? static _ => { } : context.Warn, take, cancellation)),
+                take => UnpackAsync(context, source, input => records.ReadAsync(input, Note, take, cancellation)),
                 cancellation);
             await new DeliveryWatch(context, producer, delivery).DuringAsync(
                 options.TransactionalId is null ? Send : () => InTransactionAsync(producer, Send, cancellation),
@@ -147,6 +146,14 @@ internal sealed class ProduceCommand
         }
 
         return delivery.FirstError is null ? 0 : throw delivery.FirstError;
+
+        void Note(string text)
+        {
+            if (!isChecked)
+            {
+                context.Warn(text);
+            }
+        }
     }
 
     private static async Task InTransactionAsync(

@@ -63,9 +63,11 @@ internal static class CommandErrors
         ToolContext context, string message, ErrorCode error, string? hint)
     {
         ClusterWatch cluster = context.Cluster;
-        Diagnosis? found = cluster.Rights.Explain(error, message) is { } denial
-            ? denial with { Hint = hint ?? denial.Hint }
-            : context.Outage.Current is null ? cluster.Addresses.Explain(error) : null;
+        Diagnosis? found = cluster.Rights.Explain(error, message) switch
+        {
+            { } denial => denial with { Hint = hint ?? denial.Hint },
+            _ => context.Outage.Current is null ? cluster.Addresses.Explain(error) : null,
+        };
         if (found is not null)
         {
             return context.IsNewCause(found.Cause) || context.Screen.IsJson ? (found.Cause, found.Hint) : default;

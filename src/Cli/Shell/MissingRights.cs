@@ -60,8 +60,11 @@ internal sealed partial class MissingRights
     }
 
     // Of several denied resources, a message names its own. The longest name wins, because it can contain another.
-    private static int Fit(string? name, string message) =>
-        name is null ? -1 : Regex.IsMatch(message, $@"(?<![\w.-]){Regex.Escape(name)}(?![\w.])") ? name.Length : 0;
+    private static int Fit(string? name, string message) => name switch
+    {
+        null => -1,
+        _ => Regex.IsMatch(message, $@"(?<![\w.-]){Regex.Escape(name)}(?![\w.])") ? name.Length : 0,
+    };
 
     private static AclResourceType? TypeOf(ErrorCode error) => error switch
     {

@@ -31,6 +31,8 @@ public static partial class AclWarnings
         _ => [All, CreateTokens, DescribeTokens],
     };
 
+    internal static bool IsSpacedSubject(string name) => SpacedSubject().IsMatch(name);
+
     private static string? OfPrincipal(AclBinding acl) => acl.Principal.Split(':', 2) switch
     {
         [not "User", ..] or [_] =>
@@ -40,7 +42,7 @@ public static partial class AclWarnings
             $"The principal '{acl.Principal}' is no pattern: only '{AclRule.AnyPrincipal}' stands for several users.",
         [_, var name] when name.Length == 0 || name != name.Trim() =>
             $"The principal '{acl.Principal}' has an empty name, or a space at an end of it.",
-        [_, var name] when SpacedSubject().IsMatch(name) =>
+        [_, var name] when IsSpacedSubject(name) =>
             $"The principal '{acl.Principal}' matches no certificate: a subject has no spaces around its commas.",
         _ => null,
     };

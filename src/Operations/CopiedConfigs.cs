@@ -39,6 +39,10 @@ public sealed class CopiedConfigs
     /// <summary>The values of the original in whose place the copy has those of its own cluster.</summary>
     public SortedDictionary<string, string> Differing { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The keys of <see cref="Values"/> that the original inherits, and whose default here would keep other
+    /// records.</summary>
+    public List<string> Inherited { get; } = [];
+
     /// <summary>The configs of the original that we do not know or accept, as <c>key=value</c>.</summary>
     public List<string> Skipped { get; } = [];
 
@@ -147,6 +151,11 @@ public sealed class CopiedConfigs
         if (isWanted && TopicConfigs.All.TryGet(name, out ConfigKey? key) && key.Check(value) is null)
         {
             Values[name] = value;
+            if (differs && entry.Source != (sbyte)ConfigSource.DynamicTopic
+                && (RetentionPolicy.TopicKeys.Contains(name) || IsCompaction(name)))
+            {
+                Inherited.Add(name);
+            }
         }
         else if (isWanted)
         {

@@ -4,4 +4,8 @@ namespace KRaftSharp.Operations;
 /// <param name="Sentences">The change and its effect, for each topic.</param>
 /// <param name="Records">An upper bound, because only whole segments are deleted; null if it is not known.</param>
 /// <param name="Bytes">Their size in one replica, from the average record; null if it is not known.</param>
-public sealed record DataLoss(IReadOnlyList<string> Sentences, long? Records, long? Bytes);
+public sealed record DataLoss(IReadOnlyList<string> Sentences, long? Records, long? Bytes)
+{
+    /// <summary>True if the cluster loses state of its own.</summary>
+    internal bool HarmsInternalTopic { get; init; }
+}

@@ -20,4 +20,16 @@ public static class InternalTopics
         TopicNames.RemoteLogMetadata => "The list of remote segments is lost, and with it all tiered records.",
         _ => null,
     };
+
+    /// <summary>Returns the effect of more partitions; null for a user's topic.</summary>
+    internal static string? LossByGrowthOf(string topic) => topic switch
+    {
+        SchemasTopic.Name => "The registry needs it to have one partition, which keeps the schemas in order.",
+        _ when LossOf(topic) is { } loss => $"The number of its partitions decides where its state is found. {loss}",
+        _ => null,
+    };
+
+    /// <summary>True for an internal topic whose state survives compaction.</summary>
+    internal static bool IsCompacted(string topic) =>
+        topic is SchemasTopic.Name or TopicNames.ConsumerOffsets or TopicNames.TransactionState;
 }

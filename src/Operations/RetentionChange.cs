@@ -41,7 +41,12 @@ public static class RetentionChange
             sentences.Add($"The change affects {Amounts.Of(topics.Length, "topic")}. {Effect(losses)}");
         }
 
-        return new(sentences, Sum(losses, loss => loss.Records), Sum(losses, loss => loss.Bytes));
+        return new(sentences, Sum(losses, loss => loss.Records), Sum(losses, loss => loss.Bytes))
+        {
+            // A broker's default reaches internal topics unasked. It counts only where it deletes records at once.
+            HarmsInternalTopic = losses.Any(loss => InternalTopics.Contains(loss.Topic) && loss.Stored != 0
+                && (resource.Type == ConfigResourceType.Topic ? loss.IsEndangered : loss.IsOverLimit)),
+        };
     }
 
     /// <summary>Returns the partitions for which the change needs a warning on at least one broker.</summary>
@@ -126,7 +131,10 @@ public static class RetentionChange
                 _ when change.IsAgeUnknown || bounds.Contains(null) => null,
                 _ => bounds.Max(),
             };
-            return new(partition.Topic, change, stored, records, records == 0 ? 0 : Share(size, records, stored));
+            return new(partition.Topic, change, stored, records, records == 0 ? 0 : Share(size, records, stored))
+            {
+                IsOverLimit = bounds.Any(bound => bound > 0),
+            };
         }
     }
 
@@ -176,5 +184,11 @@ public static class RetentionChange
         losses.All(loss => value(loss) is not null) ? losses.Sum(value) : null;
 
     /// <summary>The records that a partition has, and those that it loses. An unknown number is null.</summary>
-    private sealed record PartitionLoss(string Topic, PolicyChange Change, long? Stored, long? Records, long? Bytes);
+    private sealed record PartitionLoss(string Topic, PolicyChange Change, long? Stored, long? Records, long? Bytes)
+    {
+        public bool IsOverLimit { get; init; }
+
+        public bool IsEndangered => Change.LowersAge || Change.LowersSize || Change.IsAgeUnknown
+            || (Change.StartsCompaction && !InternalTopics.IsCompacted(Topic));
+    }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Cluster;
 
@@ -55,8 +56,11 @@ internal static class FeaturesCommand
             FeatureUpdate[] updates = [.. KeyValueOption.Parse(context.Required(levels)).Select(
                 pair => new FeatureUpdate(pair.Key, ParseLevel(pair), type))];
             await using KafkaAdmin admin = context.Admin();
+            FeatureDescription before = await admin.Cluster.DescribeFeaturesAsync(cancellation);
             await admin.Cluster.UpdateFeaturesAsync(updates, context.Value(dryRun), cancellation);
-            ChangeReport changes = new();
+            ChangeReport changes = Confirmation.Tell(context, updates
+                .Where(one => before.Finalized.GetValueOrDefault(one.Feature) == one.Level)
+                .Select(one => Effect.Notice($"Nothing to change: {one.Feature} is already at level {one.Level}.")));
             foreach (FeatureUpdate update in updates)
             {
                 changes.Done(

@@ -4,6 +4,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Configs;
@@ -64,6 +65,13 @@ internal static class ConfigsCommand
             }
 
             context.Screen.Show(report);
+
+            // A broker hides the value of a key that it does not know, so it looks like a password.
+            Confirmation.Tell(context, entries
+                .Where(entry => entry.IsSensitive
+                    && (ConfigSource)entry.Source is ConfigSource.DynamicBroker or ConfigSource.DynamicDefaultBroker)
+                .Select(entry => ConfigEffects.OfUnreadKey(resource, entry.Name, new())).OfType<Effect>()
+                .Select(effect => Effect.Notice(effect.Text)));
             return 0;
         });
     }
@@ -99,16 +107,23 @@ internal static class ConfigsCommand
             Usage.RejectIf(changes.Length == 0, "nothing to change: give --set, --delete, --append or --subtract");
             bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
-            await ConfigEdits.AlterAsync(context, admin, resource, changes, confirmation, checkOnly, cancellation);
-            ChangeReport log = new();
+            ChangeReport log = await confirmation.ReviewAsync(
+                context, await ConfigEdits.PlanAsync(context, admin, resource, changes, cancellation), checkOnly,
+                cancellation);
+            if (!checkOnly)
+            {
+                await admin.Configs.AlterAsync(resource, changes, validateOnly: false, cancellation);
+            }
+
             foreach (ConfigChange change in changes)
             {
                 string what = change.Operation == ConfigOperation.Delete
                     ? $"{change.Name} reset to its default"
                     : $"{change.Name} {change.Operation.ToString().ToLowerInvariant()} {change.Value}";
-                log.Done(
-                    checkOnly ? $"{what}: allowed" : what, ("key", change.Name), ("value", change.Value),
-                    ("operation", change.Operation.ToString().ToLowerInvariant()), ("altered", !checkOnly));
+                log.AddFor(
+                    change.Name, Outcome.Ok, checkOnly ? $"{what}: allowed" : what, ("key", change.Name),
+                    ("value", change.Value), ("operation", change.Operation.ToString().ToLowerInvariant()),
+                    ("altered", !checkOnly));
             }
 
             return context.Finish(log);

@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -19,12 +20,16 @@ internal static class DeleteOffsetsCommand
             string group = context.Required(id);
             await using KafkaAdmin admin = context.Admin();
             List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
-            ChangeReport changes = new();
-            foreach ((TopicPartition partition, Outcome result) in await admin.Groups.DeleteOffsetsAsync(
-                group, partitions, cancellation))
+            var stored = await admin.Groups.ListOffsetsAsync(
+                group, partitions: null, requireStable: false, cancellation);
+            var results = await admin.Groups.DeleteOffsetsAsync(group, partitions, cancellation);
+            ChangeReport changes = Confirmation.Tell(context, GroupEffects.OfDeletedOffsets(
+                group, partitions.Where(one => results[one].IsOk),
+                [.. stored.Where(one => one.Value.Offset >= 0).Select(one => one.Key)]));
+            foreach ((TopicPartition partition, Outcome result) in results)
             {
-                changes.Add(
-                    result, $"deleted the offset of group {group} for {partition}",
+                changes.AddFor(
+                    partition, result, $"deleted the offset of group {group} for {partition}",
                     ("partition", partition.ToString()), ("group", group));
             }
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -9,20 +11,44 @@ internal static class GroupsDeleteCommand
     public static Command Create(ClusterOptions options)
     {
         Argument<string[]> ids = new("group") { Description = "Group ids", Arity = ArgumentArity.OneOrMore };
-        Command command = new("delete", "Delete empty groups and their offsets") { ids };
+        Confirmation confirmation = new();
+        Command command = new("delete", "Delete empty groups and their offsets") { ids, confirmation.Yes };
         ids.CompleteWith(Completions.Groups(options));
-        command.Run(options, async (context, cancellation) =>
+        return command.Run(options, async (context, admin, cancellation) =>
         {
-            await using KafkaAdmin admin = context.Admin();
-            ChangeReport changes = new();
-            foreach ((string id, Outcome result) in await admin.Groups.DeleteAsync(
-                context.Required(ids), cancellation))
+            string[] wanted = context.Required(ids);
+            ChangeReport changes = await confirmation.ReviewAsync(
+                context, Confirmation.IsWatched(context) ? await EffectsAsync(admin, wanted, cancellation) : [],
+                isDryRun: false, cancellation);
+            string[]? known = null;
+            foreach ((string id, Outcome result) in await admin.Groups.DeleteAsync(wanted, cancellation))
             {
-                changes.Add(result, $"deleted group {id}", ("group", id));
+                if (result.Error == ErrorCode.GroupIdNotFound && Hints.Suggest(
+                    id, known ??= await new ChangeFacts(context, admin, cancellation).GroupsAsync()) is { } question)
+                {
+                    changes.Fail(result.Error, $"group {id}: {result.Text}", question, ("group", id));
+                }
+                else
+                {
+                    changes.Add(result, $"deleted group {id}", ("group", id));
+                }
             }
 
-            return context.Finish(changes);
+            context.Finish(changes);
         });
-        return command;
+    }
+
+    // A group with members needs no question, because its coordinator rejects the deletion.
+    private static async Task<List<Effect>> EffectsAsync(KafkaAdmin admin, string[] ids, CancellationToken cancellation)
+    {
+        List<Effect> effects = [];
+        foreach (GroupListing group in (await admin.Groups.ListAvailableAsync(cancellation: cancellation))
+            .Where(group => ids.Contains(group.Id) && group.State is "" or "Empty"))
+        {
+            var offsets = await GroupLags.OffsetsAsync(admin, group.Id, group.Type == GroupType.Share, cancellation);
+            effects.AddRange(GroupEffects.OfDeletion(group.Id, offsets.Count));
+        }
+
+        return effects;
     }
 }

@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Groups;
@@ -35,20 +36,24 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
     {
         string group = context.Required(_group);
         await using KafkaAdmin admin = context.Admin();
-        bool isShare = (await admin.Groups.ListAvailableAsync(cancellation: cancellation)).Any(
-            one => one.Id == group && one.Type == GroupType.Share);
+        IReadOnlyList<GroupListing> groups = await admin.Groups.ListAvailableAsync(cancellation: cancellation);
+        bool isShare = groups.Any(one => one.Id == group && one.Type == GroupType.Share);
         Dictionary<TopicPartition, long> current = (await GroupLags.OffsetsAsync(admin, group, isShare, cancellation))
             .Where(pair => pair.Value.Offset >= 0).ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
         HashSet<TopicPartition> partitions = [.. await _partitions.FindAsync(context, admin, cancellation)];
         Dictionary<TopicPartition, long> target = await _target.ResolveAsync(
             context, admin, group, partitions, current, cancellation);
+        string[] known = current.Count > 0 ? [group] : [.. groups.Select(one => one.Id)];
         if (target.Count == 0)
         {
             throw new ToolException(
                 $"group '{group}' has no offsets to reset",
-                "add topics after the group id, or check it with 'kraftsharp groups list'", ErrorCode.GroupIdNotFound);
+                (known.Contains(group) ? null : Hints.Suggest(group, known))
+                ?? "add topics after the group id, or check it with 'kraftsharp groups list'",
+                ErrorCode.GroupIdNotFound);
         }
 
+        Confirmation.Tell(context, GroupEffects.OfReset(group, known, moves: target.Except(current).Any()));
         bool execute = context.Value(_execute);
         IReadOnlyDictionary<TopicPartition, Outcome>? results = execute
             ? await ApplyAsync(admin, group, isShare, target, cancellation)

@@ -2,8 +2,10 @@ using System.CommandLine;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
@@ -15,10 +17,21 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
     private const int Drift = 3;
 
     private readonly ClusterReader _cluster = new(admin, cancellation);
+    private HashSet<string>? _copies;
 
     public static Command Create(ClusterOptions options)
     {
-        Argument<string> path = new("file") { Description = "A YAML file, as 'kraftsharp export' writes it" };
+        Argument<string[]> paths = new("file")
+        {
+            Description = "A YAML file as 'kraftsharp export' writes it, a folder of them, or - for the standard input",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        Option<string[]> more = new("--filename", "-f")
+        {
+            Description = "The same as the argument, as in kubectl; repeatable",
+            HelpName = "file",
+        };
+        Option<bool> recursive = new("--recursive", "-R") { Description = "Also read the subfolders of a folder" };
         Option<bool> execute = new("--execute")
         {
             Description = $"Apply changes (default: dry run, with exit code {Drift} if the cluster differs)",
@@ -26,37 +39,40 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         Confirmation confirmation = new();
         Command command = new("apply", "Make topics, configs, ACLs and quotas match a file; a dry run by default")
         {
-            path, execute, confirmation.Yes,
+            paths, more, recursive, execute, confirmation.Yes,
         };
         return options.AddTo(command).Run(options, async (context, cancellation) =>
         {
-            Manifest file = ManifestReader.Parse(context.Required(path), TextFile.Read(context.Required(path)));
+            string[] named = [.. context.Value(paths) ?? [], .. context.Value(more) ?? []];
+            Usage.RejectIf(named.Length == 0, "no file selected: give a file, a folder, or - for the standard input");
+            Manifest file = ManifestReader.Parse(
+                await ManifestFiles.ReadAsync(context, named, context.Value(recursive), cancellation));
             await using KafkaAdmin admin = context.Admin();
             return await new ApplyCommand(context, admin, file, cancellation)
                 .RunAsync(context.Value(execute), confirmation);
         });
     }
 
-    /// <summary>Returns the line of a refused step. A broker's error has no field for the config that it means.
+    /// <summary>Returns the invalid configs of a refused step. A broker's error has no field for the one that it means.
     /// </summary>
-    private static string PlaceOf(Step step, ErrorCode error)
+    private static Setting[] SuspectsOf(Step step, ErrorCode error)
     {
-        IEnumerable<Setting> suspects = (step, error) switch
+        IEnumerable<Setting> sent = (step, error) switch
         {
             (Step.CreateTopic created, ErrorCode.InvalidConfig) => created.Topic.Configs,
             (Step.AlterConfigs altered, ErrorCode.InvalidConfig) =>
                 altered.Topic.Configs.IntersectBy(altered.Changes.Select(one => one.Name), config => config.Key),
             _ => [],
         };
-        return suspects.Where(one => !TopicConfigs.All.TryGet(one.Key, out var key) || key.Check(one.Value) is not null)
-            .ToArray() is [var only] ? only.Place : step.Place;
+        return [.. sent.Where(one => !TopicConfigs.All.TryGet(one.Key, out var key) || key.Check(one.Value) != null)];
     }
 
     private async Task<int> RunAsync(bool executes, Confirmation confirmation)
     {
         string[] others =
             [.. (await _cluster.TopicNamesAsync()).Except(file.Topics?.Entries.Select(topic => topic.Name) ?? [])];
-        List<Step> steps = await CompareAsync();
+        Manifest cluster = await _cluster.ReadAsync(file);
+        List<Step> steps = await CompareAsync(cluster);
         context.Screen.Show(new Report("action", "kind", "name", "detail") { Empty = "no changes" }.AddRange(
             steps.Select(Cell[] (step) => [step.Action, step.Kind, step.Name, step.Detail])));
         if (file.Topics is not null && others.Length > 0)
@@ -65,6 +81,11 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
                 + TextFile.Excerpt(string.Join(", ", others)));
         }
 
+        NodeFacts node = file is { Acls: null, Quotas: null }
+            ? new()
+            : await new ChangeFacts(context, admin, cancellation).NodeAsync();
+        PlanEffects effects = new(context, file, node, cancellation);
+        Confirmation.Tell(context, effects.OfFile());
         if (steps.Count == 0)
         {
             context.Warn("the cluster matches the file");
@@ -77,7 +98,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             return CommandErrors.Failed;
         }
 
-        await WarnAsync(steps, executes, confirmation);
+        await confirmation.ReviewAsync(context, await effects.OfStepsAsync(steps, cluster), !executes, cancellation);
         if (!executes)
         {
             context.Warn($"nothing was changed: add --execute to make {Amounts.Of(steps.Count, "change")}");
@@ -96,55 +117,51 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         return await WaitUntilVisibleAsync();
     }
 
-    private async Task<List<Step>> CompareAsync() => Differences.Between(file, await _cluster.ReadAsync(file));
+    private async Task<List<Step>> CompareAsync(Manifest cluster)
+    {
+        List<Step> steps = Differences.Between(file, cluster, _copies);
+        string[] reset =
+        [
+            .. steps.OfType<Step.AlterConfigs>()
+                .Where(step => step.Changes.Any(change => change.Operation == ConfigOperation.Delete))
+                .Select(step => step.Name),
+        ];
+        if (_copies is not null || reset.Length == 0)
+        {
+            return steps;
+        }
+
+        _copies = [.. reset.Where((await MirroredTopics.ReadAsync(context, cancellation)).Contains)];
+        if (_copies.Count > 0)
+        {
+            context.Warn($"keeps the unlisted configs of {Amounts.Of(_copies.Count, "topic")} that a mirror copies; "
+                + $"list them before the promotion: {TextFile.Excerpt(string.Join(", ", _copies))}");
+        }
+
+        return Differences.Between(file, cluster, _copies);
+    }
 
     private bool PrintFailures(Dictionary<Step, Outcome> results)
     {
         foreach ((Step step, Outcome result) in results.Where(pair => !pair.Value.IsOk))
         {
             ErrorCode error = step is Step.Conflict ? ErrorCode.None : result.Error;
+            Setting[] suspects = SuspectsOf(step, error);
+            string place = suspects is [var only] ? only.Place : step.Place;
             CommandErrors.PrintError(
-                context, $"{PlaceOf(step, error)}: {step.Kind} '{step.Name}': {result.Text}", error,
-                Hints.For(error, result.Text, context.Servers));
+                context, $"{place}: {step.Kind} '{step.Name}': {result.Text}", error,
+                ConfigEffects.Suggest(ConfigResourceType.Topic, suspects.Select(one => one.Key))
+                ?? Hints.For(error, result.Text, context.Servers));
         }
 
         return results.Values.Any(result => !result.IsOk);
-    }
-
-    private async Task WarnAsync(List<Step> steps, bool executes, Confirmation confirmation)
-    {
-        List<string> warnings =
-        [
-            .. steps.OfType<Step.AddAcl>()
-                .SelectMany(step => AclWarnings.Of(step.Acl).Select(warning => $"{step.Place}: {warning}")).Distinct(),
-        ];
-        int acls = steps.Count(step => step is Step.RemoveAcl);
-        int quotas = steps.Count(step => step is Step.AlterQuota { Value: null });
-        bool loses = acls + quotas > 0;
-        if (loses)
-        {
-            warnings.Add(
-                $"This removes {Amounts.Of(acls, "ACL")} and {Amounts.Of(quotas, "quota")} that the file lacks.");
-        }
-
-        foreach (Step.AlterConfigs step in steps.OfType<Step.AlterConfigs>())
-        {
-            if (await ConfigEdits.LossAsync(context, ConfigResource.Topic(step.Name), step.Changes, cancellation)
-                is { } loss)
-            {
-                warnings.AddRange(loss.Sentences);
-                loses |= loss.Records != 0;
-            }
-        }
-
-        await confirmation.WarnAsync(context, warnings, executes && loses, cancellation);
     }
 
     // Brokers learn of changes asynchronously, and the user's next command must find them.
     private async Task<int> WaitUntilVisibleAsync()
     {
         const int maxAttempts = 25;
-        for (int attempt = 1; await CompareAsync() is [var left, ..]; attempt++)
+        for (int attempt = 1; await LeftAsync() is [var left, ..]; attempt++)
         {
             if (attempt == maxAttempts)
             {
@@ -156,5 +173,19 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         }
 
         return 0;
+    }
+
+    private async Task<List<Step>> LeftAsync()
+    {
+        try
+        {
+            return await CompareAsync(await _cluster.ReadAsync(file));
+        }
+        catch (KafkaException error) when (
+            error.Code is ErrorCode.ClusterAuthorizationFailed or ErrorCode.TopicAuthorizationFailed)
+        {
+            context.Warn($"the result cannot be checked with the new ACLs: {error.Message}");
+            return [];
+        }
     }
 }

@@ -10,13 +10,16 @@ namespace KRaftSharp.Cli.Manifests;
 /// <summary>Compares a file with a cluster.</summary>
 internal static class Differences
 {
-    public static List<Step> Between(Manifest file, Manifest cluster)
+    /// <param name="copies">The topics whose configs a mirror sets. Those that the file lacks stay.</param>
+    public static List<Step> Between(Manifest file, Manifest cluster, IReadOnlySet<string>? copies = null)
     {
         var topics = (cluster.Topics?.Entries ?? []).ToDictionary(topic => topic.Name);
         return
         [
             .. (file.Topics?.Entries ?? []).SelectMany(
-                topic => topics.TryGetValue(topic.Name, out var found) ? OfTopic(topic, found) : [Creation(topic)]),
+                topic => topics.TryGetValue(topic.Name, out var found)
+                    ? OfTopic(topic, found, isCopy: copies?.Contains(topic.Name) == true)
+                    : [Creation(topic)]),
             .. file.Quotas is null ? [] : OfQuotas(file.Quotas, cluster.Quotas?.Entries ?? []),
             .. file.Acls is null ? [] : OfAcls(file.Acls, cluster.Acls?.Entries ?? []),
         ];
@@ -29,7 +32,7 @@ internal static class Differences
         .. topic.Configs.Select(config => $"{config.Key}: {InWords(config.Key, config.Value)}"),
     ]));
 
-    private static IEnumerable<Step> OfTopic(TopicEntry wanted, TopicEntry found)
+    private static IEnumerable<Step> OfTopic(TopicEntry wanted, TopicEntry found, bool isCopy)
     {
         string partitions = Change("partitions", Text(found.Partitions), Text(wanted.Partitions));
         if (wanted.Partitions > found.Partitions)
@@ -56,7 +59,7 @@ internal static class Differences
             .. from config in wanted.Configs
                where Normalize(config.Key, config.Value) != Normalize(config.Key, stored.GetValueOrDefault(config.Key))
                select ConfigChange.Set(config.Key, config.Value),
-            .. stored.Keys.Except(wanted.Configs.Select(config => config.Key)).Select(ConfigChange.Delete),
+            .. isCopy ? [] : stored.Keys.Except(wanted.Configs.Select(one => one.Key)).Select(ConfigChange.Delete),
         ];
         if (changes.Length > 0)
         {

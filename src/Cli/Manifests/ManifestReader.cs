@@ -19,18 +19,25 @@ internal static class ManifestReader
         ["principal", .. ResourceTypes.Select(KeyOf), "prefixed", "operations", "producer", "consumer", "host", "deny"];
 
     /// <exception cref="FormatException">The file is malformed. The message names the line.</exception>
-    public static Manifest Parse(string file, string text)
+    public static Manifest Parse(string file, string text) => Parse([(file, text)]);
+
+    /// <summary>Reads several files as one: each section has the entries of all of them.</summary>
+    /// <exception cref="FormatException">A file is malformed, or repeats an entry of another.</exception>
+    public static Manifest Parse(IEnumerable<(string Name, string Text)> files)
     {
-        YamlValue root = YamlTree.Parse(file, text);
-        root.AllowOnly(Sections);
-        if (root.Map().Count == 0)
+        YamlValue[] roots = [.. files.Select(file => YamlTree.Parse(file.Name, file.Text))];
+        foreach (YamlValue root in roots)
         {
-            throw root.Error("the file has no topics, acls or quotas");
+            root.AllowOnly(Sections);
+            if (root.Map().Count == 0)
+            {
+                throw root.Error("the file has no topics, acls or quotas");
+            }
         }
 
         Manifest manifest = new(
-            Read<TopicEntry>(root["topics"], item => [ReadTopic(item)]), Read(root["acls"], ReadAcls),
-            Read(root["quotas"], ReadQuotas));
+            Read<TopicEntry>(roots, "topics", item => [ReadTopic(item)]), Read(roots, "acls", ReadAcls),
+            Read(roots, "quotas", ReadQuotas));
         RejectRepeated(manifest.Topics, topic => ($"topic '{topic.Name}'", topic.Place));
         RejectRepeated(manifest.Quotas, quota => ($"{quota.Key} of {quota.Entity}", quota.Place));
         return manifest;
@@ -39,8 +46,10 @@ internal static class ManifestReader
     public static string KeyOf(AclResourceType type) =>
         type == AclResourceType.User ? "user-principal" : AclOptions.ToKebabCase(type);
 
-    private static Section<T>? Read<T>(YamlValue? section, Func<YamlValue, IEnumerable<T>> read) =>
-        section is null ? null : new([.. section.List().SelectMany(read)], section.Place);
+    private static Section<T>? Read<T>(YamlValue[] roots, string key, Func<YamlValue, IEnumerable<T>> read) =>
+        roots.Select(root => root[key]).OfType<YamlValue>().ToArray() is [var first, ..] sections
+            ? new([.. sections.SelectMany(section => section.List()).SelectMany(read)], first.Place)
+            : null;
 
     private static void RejectRepeated<T>(Section<T>? section, Func<T, (string Name, string Place)> describe)
     {

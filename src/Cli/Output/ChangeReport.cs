@@ -10,8 +10,15 @@ internal sealed class ChangeReport
     private readonly List<(string? Sentence, (string Name, Cell Value)[] Fields, Outcome Outcome)> _items = [];
     private readonly List<(string Message, ErrorCode Error, string? Hint)> _failures = [];
 
+    /// <summary>The items of which a warning has said that they do not change.</summary>
+    public IReadOnlySet<object> Unchanged { get; init; } = new HashSet<object>();
+
+    /// <summary>True to print no line for an unchanged item. Scripts keep the line that they have always got.</summary>
+    public bool IsForPerson { get; init; }
+
     /// <summary>The messages of the successful changes.</summary>
-    public IEnumerable<string> Lines => _items.Where(item => item.Outcome.IsOk).Select(item => item.Sentence!);
+    public IEnumerable<string> Lines =>
+        _items.Where(item => item.Outcome.IsOk).Select(item => item.Sentence).OfType<string>();
 
     /// <summary>The failed changes, for standard error.</summary>
     public IEnumerable<(string Message, ErrorCode Error, string? Hint)> Failures => _failures;
@@ -22,13 +29,20 @@ internal sealed class ChangeReport
     /// <param name="result">The result of the change.</param>
     /// <param name="sentence">The message to print on success.</param>
     /// <param name="fields">The JSON fields. The first one identifies the item.</param>
-    public void Add(Outcome result, string sentence, params (string Name, Cell Value)[] fields)
+    public void Add(Outcome result, string? sentence, params (string Name, Cell Value)[] fields)
     {
         _items.Add((sentence, fields, result));
         if (!result.IsOk)
         {
             _failures.Add(($"{fields[0].Name} {fields[0].Value.Text}: {result.Text}", result.Error, null));
         }
+    }
+
+    /// <summary>Adds the result for an item that can be one of <see cref="Unchanged"/>.</summary>
+    public void AddFor(object item, Outcome result, string sentence, params (string Name, Cell Value)[] fields)
+    {
+        bool changes = !Unchanged.Contains(item);
+        Add(result, changes || !IsForPerson ? sentence : null, [.. fields, ("changed", changes && result.IsOk)]);
     }
 
     /// <summary>Adds a failure with a message that names its item, in place of the broker's.</summary>

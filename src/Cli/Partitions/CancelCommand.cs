@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Partitions;
 
@@ -18,7 +19,8 @@ internal static class CancelCommand
             IEnumerable<TopicPartition> partitions = context.Value(where) is { Length: > 0 }
                 ? await where.FindAsync(context, admin, cancellation)
                 : (await admin.Partitions.ListReassignmentsAsync(partitions: null, cancellation)).Keys;
-            ChangeReport changes = new();
+            ChangeReport changes = Confirmation.Tell(
+                context, partitions.Any() ? [] : [Effect.Notice("Nothing to cancel: no partition is moving.")]);
             foreach ((TopicPartition partition, Outcome result) in await admin.Partitions.ReassignAsync(
                 partitions.ToDictionary(partition => partition, IReadOnlyList<int>? (_) => null), cancellation))
             {

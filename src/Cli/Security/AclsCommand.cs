@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Security;
 
@@ -21,28 +22,31 @@ internal static class AclsCommand
         aclOptions.AddTo(list);
         return list.Run(options, async (context, admin, cancellation) =>
         {
-            Warn(context, await ShowAsync(context, admin, aclOptions.Filters(context), cancellation));
+            HashSet<AclBinding> acls = Show(context, await FindAsync(admin, aclOptions.Filters(context), cancellation));
+            Confirmation.Tell(context, AclWarnings.Of(acls).Select(Effect.Notice));
         });
     }
 
     private static Command Add(ClusterOptions options)
     {
         AclOptions aclOptions = new();
+        Confirmation confirmation = new();
         Command add = new("add", "Add ACLs that allow or deny operations on resources");
         aclOptions.AddTo(add);
+        add.Add(confirmation.Yes);
         return add.Run(options, async (context, cancellation) =>
         {
             AclBinding[] acls = aclOptions.Bindings(context);
             await using KafkaAdmin admin = context.Admin();
-            ChangeReport changes = new();
+            AclEffects effects = await new ChangeFacts(context, admin, cancellation).AclsAsync() ?? new([], new());
+            ChangeReport changes =
+                await confirmation.ReviewAsync(context, effects.OfCreation(acls), isDryRun: false, cancellation);
             foreach ((AclBinding acl, Outcome result) in await admin.Acls.CreateAsync(acls, cancellation))
             {
-                changes.Add(result, $"added: {Describe(acl)}", Fields(acl));
+                changes.AddFor(acl, result, $"added: {Describe(acl)}", Fields(acl));
             }
 
-            context.Finish(changes);
-            Warn(context, acls);
-            return context.ExitCode;
+            return context.Finish(changes);
         });
     }
 
@@ -51,19 +55,28 @@ internal static class AclsCommand
         AclOptions aclOptions = new();
         Option<bool> execute = new("--execute") { Description = "Apply changes (default: dry run)" };
         Command remove = new("remove", "Remove the ACLs that the options match; a dry run by default") { execute };
+        Confirmation confirmation = new();
         aclOptions.AddTo(remove);
+        remove.Add(confirmation.Yes);
         return remove.Run(options, async (context, admin, cancellation) =>
         {
             AclFilter[] filters = aclOptions.Filters(context);
+            ChangeFacts facts = new(context, admin, cancellation);
             if (!context.Value(execute))
             {
-                await ShowAsync(context, admin, filters, cancellation);
+                var found = await FindAsync(admin, filters, cancellation);
+                bool isAny = Show(context, found).Count > 0;
                 await new PlanChecks(admin, cancellation).RequireAlterClusterAsync();
-                context.Warn("nothing was removed: add --execute to remove these ACLs");
+                await confirmation.ReviewAsync(
+                    context, (await facts.AclsAsync())?.OfRemoval(found) ?? [], isDryRun: true, cancellation);
+                context.Warn($"nothing was removed{(isAny ? ": add --execute to remove these ACLs" : "")}");
                 return;
             }
 
-            ChangeReport changes = new();
+            AclEffects? effects = await facts.AclsAsync();
+            ChangeReport changes = await confirmation.ReviewAsync(
+                context, effects is null ? [] : effects.OfRemoval(await FindAsync(admin, filters, cancellation)),
+                isDryRun: false, cancellation);
             foreach (Outcome<IReadOnlyList<AclBinding>> result in
                 (await admin.Acls.DeleteAsync(filters, cancellation)).Values)
             {
@@ -77,19 +90,23 @@ internal static class AclsCommand
         });
     }
 
-    private static void Warn(ToolContext context, IEnumerable<AclBinding> acls) =>
-        Array.ForEach(AclWarnings.Of(acls), warning => context.Warn($"warning: {warning}"));
-
-    /// <summary>Prints and returns the ACLs that match.</summary>
-    private static async Task<HashSet<AclBinding>> ShowAsync(
-        ToolContext context, KafkaAdmin admin, AclFilter[] filters, CancellationToken cancellation)
+    private static async Task<Dictionary<AclFilter, IReadOnlyList<AclBinding>>> FindAsync(
+        KafkaAdmin admin, AclFilter[] filters, CancellationToken cancellation)
     {
-        HashSet<AclBinding> acls = [];
+        Dictionary<AclFilter, IReadOnlyList<AclBinding>> matches = [];
         foreach (AclFilter filter in filters)
         {
-            acls.UnionWith(await admin.Acls.DescribeAsync(filter, cancellation));
+            matches[filter] = await admin.Acls.DescribeAsync(filter, cancellation);
         }
 
+        return matches;
+    }
+
+    /// <summary>Prints and returns the ACLs that match.</summary>
+    private static HashSet<AclBinding> Show(
+        ToolContext context, Dictionary<AclFilter, IReadOnlyList<AclBinding>> matches)
+    {
+        HashSet<AclBinding> acls = [.. matches.Values.SelectMany(some => some)];
         Report report = new("principal", "permission", "operation", "resource", "name", "pattern", "host")
         {
             Empty = "no ACL matches",

@@ -3,6 +3,7 @@ using System.Globalization;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Security;
 
@@ -26,6 +27,8 @@ internal sealed class QuotasCommand
             new QuotasCommand().List(options), new QuotasCommand().Set(options), new QuotasCommand().Remove(options),
         });
 
+    public static QuotaEffects EffectsWith(NodeFacts node) => new(node, $"the name '{DefaultName}'");
+
     /// <summary>Reads the value of a quota, which can have a unit.</summary>
     public static double ValueOf(string key, string value)
     {
@@ -45,12 +48,13 @@ internal sealed class QuotasCommand
             {
                 Empty = "there are no quotas",
             };
+            var stored = await admin.Quotas.DescribeAsync(
+                Parts(context).Select(part => part.Value is null
+                    ? new QuotaFilter(part.Key, QuotaMatch.Default)
+                    : new QuotaFilter(part.Key, QuotaMatch.Exact, part.Value)),
+                strict: false, cancellation);
             foreach ((QuotaEntity entity, IReadOnlyDictionary<string, double> values) in
-                (await admin.Quotas.DescribeAsync(
-                    Parts(context).Select(part => part.Value is null
-                        ? new QuotaFilter(part.Key, QuotaMatch.Default)
-                        : new QuotaFilter(part.Key, QuotaMatch.Exact, part.Value)),
-                    strict: false, cancellation)).OrderBy(pair => pair.Key.ToString(), StringComparer.Ordinal))
+                stored.OrderBy(pair => pair.Key.ToString(), StringComparer.Ordinal))
             {
                 foreach ((string quota, double value) in values.OrderBy(pair => pair.Key, StringComparer.Ordinal))
                 {
@@ -62,6 +66,7 @@ internal sealed class QuotasCommand
             }
 
             context.Screen.Show(report);
+            Confirmation.Tell(context, stored.Keys.SelectMany(EffectsWith(new()).OfNames));
         });
     }
 
@@ -96,14 +101,16 @@ internal sealed class QuotasCommand
         QuotaEntity entity = new(Parts(context));
         Usage.RejectIf(entity.Parts.Count == 0, "no entity selected: give --user, --client-id, both, or --ip");
         await using KafkaAdmin admin = context.Admin();
+        NodeFacts node = await new ChangeFacts(context, admin, cancellation).NodeAsync();
+        ChangeReport changes = Confirmation.Tell(context, EffectsWith(node).Of(
+            entity, values, await ChangeFacts.TryAsync(admin.Quotas.DescribeAsync(cancellation: cancellation))));
         Outcome result = (await admin.Quotas.AlterAsync(
             new Dictionary<QuotaEntity, IReadOnlyDictionary<string, double?>> { [entity] = values },
             validateOnly: false, cancellation))[entity];
-        ChangeReport changes = new();
         foreach ((string quota, double? value) in values)
         {
-            changes.Add(
-                result,
+            changes.AddFor(
+                quota, result,
                 value is { } number
                     ? string.Create(CultureInfo.InvariantCulture, $"{entity}: {quota} is {number}")
                     : $"{entity}: {quota} is removed",

@@ -5,6 +5,7 @@ using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
 
@@ -128,18 +129,31 @@ internal static class UsersCommand
     {
         Argument<string> name = new("user") { Description = "User name" };
         Option<string[]> mechanisms = MechanismOption();
+        Confirmation confirmation = new();
         Command delete = new("delete", "Delete a user's credentials. Its connections and tokens stay valid")
         {
-            name, mechanisms,
+            name, mechanisms, confirmation.Yes,
         };
         return delete.Run(options, async (context, cancellation) =>
         {
             string user = context.Required(name);
             await using KafkaAdmin admin = context.Admin();
-            ScramMechanism[] wanted = context.Value(mechanisms) is { Length: > 0 } given
-                ? Mechanisms(given)
-                : [.. (await admin.Users.DescribeAsync([user], cancellation))[user].Value.Select(
-                    credential => credential.Mechanism)];
+            var stored = (await admin.Users.DescribeAsync([user], cancellation))[user];
+            if (stored.Error == ErrorCode.ResourceNotFound)
+            {
+                throw new ToolException(
+                    $"user '{user}' has no SCRAM credential",
+                    Hints.Suggest(user, (await admin.Users.DescribeAsync(null, cancellation)).Keys)
+                    ?? "'kraftsharp users list' shows the users",
+                    stored.Error);
+            }
+
+            ScramMechanism[] all = [.. stored.Value.Select(credential => credential.Mechanism)];
+            ScramMechanism[] wanted = context.Value(mechanisms) is { Length: > 0 } given ? Mechanisms(given) : all;
+            NodeFacts node = await new ChangeFacts(context, admin, cancellation).NodeAsync();
+            await confirmation.ReviewAsync(
+                context, UserEffects.OfDeletion(user, keepsOne: all.Except(wanted).Any(), node), isDryRun: false,
+                cancellation);
             int code = await AlterAsync(
                 context, admin, user, wanted.Select(one => ScramChange.Delete(user, one)),
                 $"user {user} has no password for {string.Join(", ", wanted.Select(ScramNames.Name))}", cancellation);

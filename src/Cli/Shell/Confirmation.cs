@@ -1,35 +1,80 @@
 using System.CommandLine;
+using KRaftSharp.Cli.Output;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli;
 
-/// <summary>Warns before a loss of data. On a terminal it also asks; a script continues.</summary>
+/// <summary>Treats the effects of a command's change: it warns, asks or refuses, by their kind.</summary>
 internal sealed class Confirmation
 {
-    public Option<bool> Yes { get; } = new("--yes", "-y") { Description = "Do not ask before data is lost" };
-
-    /// <param name="asks">False if the warnings need no consent.</param>
-    /// <exception cref="ToolException">The user has not agreed.</exception>
-    public async Task WarnAsync(
-        ToolContext context, IReadOnlyCollection<string> warnings, bool asks, CancellationToken cancellation)
+    public Option<bool> Yes { get; } = new("--yes", "-y")
     {
-        foreach (string warning in warnings)
+        Description = "Do not ask before a loss, and make a change that is refused for its harm",
+    };
+
+    /// <summary>True if a person reads the warnings, so that they are worth further requests.</summary>
+    public static bool IsWatched(ToolContext context) =>
+        context.Configuration.CanAsk || context.Configuration.IsErrorTerminal;
+
+    /// <summary>Prints effects that need no consent.</summary>
+    /// <returns>The report for the results, which knows the items that do not change.</returns>
+    /// <exception cref="ToolException">The request has a mistake.</exception>
+    public static ChangeReport Tell(ToolContext context, params IEnumerable<Effect> effects)
+    {
+        Effect[] all = [.. effects];
+        if (all.Where(one => one.Kind == EffectKind.Mistake).Select(one => one.Text).ToArray() is [_, ..] mistakes)
         {
-            context.Warn($"warning: {warning}");
+            throw new ToolException(string.Join(' ', mistakes), "correct the name; nothing was changed");
         }
 
-        if (!asks || warnings.Count == 0 || !context.Configuration.CanAsk || context.Value(Yes))
+        foreach (string text in all.Select(effect => effect.Text).Distinct())
         {
-            return;
+            context.Warn($"warning: {text}");
         }
 
+        return new ChangeReport
+        {
+            Unchanged = all.Select(effect => effect.Item).OfType<object>().ToHashSet(),
+            IsForPerson = context.Screen.IsTerminal,
+        };
+    }
+
+    /// <summary>Like <see cref="Tell"/>. On a terminal it then asks before a loss or a harm. Elsewhere a loss goes on,
+    /// and a harm needs <see cref="Yes"/>.</summary>
+    /// <exception cref="ToolException">The request has a mistake, or the user has not agreed.</exception>
+    public async Task<ChangeReport> ReviewAsync(
+        ToolContext context, IEnumerable<Effect> effects, bool isDryRun, CancellationToken cancellation)
+    {
+        Effect[] all = [.. effects];
+        ChangeReport changes = Tell(context, all);
+        bool harms = all.Any(effect => effect.Kind == EffectKind.Harm);
+        if (context.Value(Yes) || !(harms || all.Any(effect => effect.Kind == EffectKind.Loss)))
+        {
+            return changes;
+        }
+
+        if (isDryRun)
+        {
+            if (harms)
+            {
+                context.Warn("without a terminal, the real run refuses this unless you add --yes");
+            }
+        }
+        else if (context.Configuration.CanAsk ? !await AskAsync(context, cancellation) : harms)
+        {
+            throw new ToolException("nothing was changed", "--yes makes the change without a question");
+        }
+
+        return changes;
+    }
+
+    private static async Task<bool> AskAsync(ToolContext context, CancellationToken cancellation)
+    {
         await context.Configuration.Error.WriteAsync("Continue? [y/N] ");
         using StreamReader input = new(context.Configuration.InputStream, leaveOpen: true);
 
         // A read from a terminal does not end when it is cancelled.
         string? line = await Task.Run(input.ReadLine, cancellation).WaitAsync(cancellation);
-        if (line?.Trim().ToLowerInvariant() is not ("y" or "yes"))
-        {
-            throw new ToolException("nothing was changed", "--yes continues without the question");
-        }
+        return line?.Trim().ToLowerInvariant() is "y" or "yes";
     }
 }

@@ -1,12 +1,15 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Subjects;
 
 /// <summary><c>schemas</c>: works with the schema registry.</summary>
 internal sealed class SchemasCommand(ClusterOptions options)
 {
+    private const int UnknownSubject = 40401;
+
     private readonly RegistryOption _registry = new();
     private readonly Argument<string> _subject = new("subject") { Description = "Subject, such as orders-value" };
     private readonly Argument<string> _file = new("file") { Description = "Schema file: .avsc, .json or .proto" };
@@ -112,12 +115,35 @@ internal sealed class SchemasCommand(ClusterOptions options)
         Command command = new("register", "Register a schema") { _subject, _file, _format, _references, normalize };
         return With(command, async (context, registry, cancellation) =>
         {
+            SchemaDefinition schema = ReadFile(context);
+            IReadOnlyList<int> before = await VersionsAsync(registry, context.Required(_subject), cancellation) ?? [];
             (int id, _, string subject, int version, _) = await registry.RegisterAsync(
-                context.Required(_subject), ReadFile(context), context.Value(normalize), cancellation);
+                context.Required(_subject), schema, context.Value(normalize), cancellation);
+            Confirmation.Tell(context, before.Contains(version)
+                ? [Effect.Notice($"Nothing to register: {subject} already has this schema.")]
+                : []);
             context.Done($"{subject} version {version} has id {id}", ("subject", subject), ("version", version),
                 ("id", id));
         });
     }
+
+    /// <summary>Returns no versions for an unknown subject, and null if the registry does not tell them.</summary>
+    private static async Task<IReadOnlyList<int>?> VersionsAsync(
+        SchemaRegistryClient registry, string subject, CancellationToken cancellation)
+    {
+        try
+        {
+            return await registry.ListVersionsAsync(subject, cancellation);
+        }
+        catch (SchemaRegistryException error) when (error.ErrorCode != 0)
+        {
+            return error.ErrorCode == UnknownSubject ? [] : null;
+        }
+    }
+
+    private static async Task<string> QuestionAsync(
+        SchemaRegistryClient registry, string subject, CancellationToken cancellation) => SimilarNames.Question(
+            subject, (await registry.ListAsync(withDeleted: false, cancellation)).Select(one => one.Subject));
 
     private Command Check() => With(
         new("check", "Exit with 1 unless a schema is compatible") { _subject, _file, _format, _references },
@@ -169,6 +195,14 @@ internal sealed class SchemasCommand(ClusterOptions options)
             if (context.Value(level)?.ToUpperInvariant() is { } wanted)
             {
                 await registry.SetCompatibilityAsync(subject, wanted == "DEFAULT" ? null : wanted, cancellation);
+
+                // A name that ends with a colon is a context.
+                if (subject is [.., not ':'] && await VersionsAsync(registry, subject, cancellation) is [])
+                {
+                    Confirmation.Tell(context, Effect.Notice(
+                        $"There is no subject '{subject}'.{await QuestionAsync(registry, subject, cancellation)} "
+                        + "The level applies when a schema is registered under this name."));
+                }
             }
 
             Report report = new("subject", "compatibility");

@@ -1,5 +1,8 @@
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Topics;
 
@@ -31,22 +34,35 @@ internal static class ConfigEdits
             new StoredRecords(side, cancellation), resource, changes, DateTimeOffset.UtcNow);
     }
 
-    /// <summary>Validates the changes and warns of the records that they delete. Applies them, except in a dry run.
-    /// </summary>
-    public static async Task AlterAsync(
+    /// <summary>Has the changes validated, and returns their effects.</summary>
+    public static async Task<List<Effect>> PlanAsync(
         ToolContext context, KafkaAdmin admin, ConfigResource resource, ConfigChange[] changes,
-        Confirmation confirmation, bool isDryRun, CancellationToken cancellation)
+        CancellationToken cancellation)
     {
-        await admin.Configs.AlterAsync(resource, changes, validateOnly: true, cancellation);
-        PrintInWords(context, changes);
-        if (await LossAsync(context, resource, changes, cancellation) is { } loss)
+        string[] keys = [.. changes.Select(change => change.Name)];
+        try
         {
-            await confirmation.WarnAsync(context, loss.Sentences, !isDryRun && loss.Records != 0, cancellation);
+            await admin.Configs.AlterAsync(resource, changes, validateOnly: true, cancellation);
+        }
+        catch (KafkaException error) when (error.Code is ErrorCode.InvalidConfig or ErrorCode.InvalidRequest
+            && resource.Type != ConfigResourceType.Broker && ConfigEffects.Suggest(resource.Type, keys) is { } question)
+        {
+            throw new ToolException(error.Message, question, error.Code);
         }
 
-        if (!isDryRun)
-        {
-            await admin.Configs.AlterAsync(resource, changes, validateOnly: false, cancellation);
-        }
+        ChangeFacts facts = new(context, admin, cancellation);
+        var current = (await admin.Configs.DescribeAsync([resource], new ConfigDetail(), cancellation))[resource];
+        List<Effect> effects =
+        [
+            .. ConfigEffects.Of(
+                resource, current.IsOk ? current.Value : null, changes,
+                resource.Type == ConfigResourceType.Broker ? await facts.NodeAsync(keys) : new()),
+            .. resource.Type == ConfigResourceType.Group
+                ? GroupEffects.OfConfigs(resource.Name, await facts.GroupsAsync())
+                : [],
+            .. ConfigEffects.Of(await LossAsync(context, resource, changes, cancellation)),
+        ];
+        PrintInWords(context, changes);
+        return effects;
     }
 }

@@ -32,12 +32,10 @@ internal static class DeleteRecordsCommand
             await using KafkaAdmin admin = context.Admin();
             List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, long> limits = moment is null
-                ? partitions.ToDictionary(partition => partition, _ => offset ?? DeletionWarnings.AllRecords)
+                ? partitions.ToDictionary(partition => partition, _ => offset ?? Deletions.AllRecords)
                 : await LimitsAsync(context, admin, partitions, moment.Value, cancellation);
-            await confirmation.WarnAsync(
-                context, await DeletionWarnings.OfRecordsAsync(context, limits, cancellation), asks: true,
-                cancellation);
-            ChangeReport changes = new();
+            ChangeReport changes = await confirmation.ReviewAsync(
+                context, await Deletions.OfRecordsAsync(context, limits, cancellation), isDryRun: false, cancellation);
             foreach ((TopicPartition partition, Outcome<long> result) in
                 (await admin.Logs.DeleteRecordsAsync(limits, cancellation)).OrderBy(
                     pair => pair.Key.Topic, StringComparer.Ordinal).ThenBy(pair => pair.Key.Partition))

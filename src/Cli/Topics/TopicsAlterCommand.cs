@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Topics;
 
@@ -41,19 +42,29 @@ internal static class TopicsAlterCommand
                 "nothing to change: give --partitions, --config or --delete-config");
             await using KafkaAdmin admin = context.Admin();
             await TopicLookup.FindAsync(admin, [topic], cancellation);
-            if (changes.Length > 0)
+            await GrowAsync(validateOnly: true); // so that a wrong number leaves the configs as they are
+            ConfigResource resource = ConfigResource.Topic(topic);
+            List<Effect> effects =
+            [
+                .. count is null ? [] : TopicEffects.OfGrowth(topic),
+                .. changes is [] ? [] : await ConfigEdits.PlanAsync(context, admin, resource, changes, cancellation),
+            ];
+            ChangeReport report = await confirmation.ReviewAsync(context, effects, checkOnly, cancellation);
+            if (!checkOnly)
             {
-                await GrowAsync(validateOnly: true); // so that a wrong number leaves the configs as they are
-                await ConfigEdits.AlterAsync(
-                    context, admin, ConfigResource.Topic(topic), changes, confirmation, checkOnly, cancellation);
+                await (changes is [] ? Task.CompletedTask : admin.Configs.AlterAsync(
+                    resource, changes, validateOnly: false, cancellation));
+                await GrowAsync(validateOnly: false);
             }
 
-            await GrowAsync(checkOnly);
-            return context.Done(
+            // The one line stands for the first thing that changes, if there is any.
+            string[] keys = [.. changes.Select(change => change.Name)];
+            report.AddFor(
+                count ?? (object)(keys.FirstOrDefault(key => !report.Unchanged.Contains(key)) ?? keys[0]), Outcome.Ok,
                 checkOnly ? $"topic {topic} could be altered" : $"altered topic {topic}",
-                ("topic", topic), ("altered", !checkOnly),
-                ("configs", (string[])[.. changes.Select(change => change.Name)]),
+                ("topic", topic), ("altered", !checkOnly), ("configs", keys),
                 ("partitions", count is { } number ? number : Cell.None));
+            return context.Finish(report);
 
             async Task GrowAsync(bool validateOnly)
             {

@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Topics;
@@ -50,12 +51,13 @@ internal static class TopicsCreateCommand
                     admin, [.. results.Where(one => one.Value.IsOk).Select(one => one.Key)], cancellation);
             }
 
-            return context.Finish(Describe(results, checkOnly, context.Value(ifNotExists)));
+            return context.Finish(Describe(results, settings, checkOnly, context.Value(ifNotExists)));
         });
     }
 
     private static ChangeReport Describe(
-        IReadOnlyDictionary<string, Outcome<CreatedTopic>> results, bool checkOnly, bool mayExist)
+        IReadOnlyDictionary<string, Outcome<CreatedTopic>> results, ConfigChange[] settings, bool checkOnly,
+        bool mayExist)
     {
         ChangeReport changes = new();
         foreach ((string name, Outcome<CreatedTopic> result) in results)
@@ -67,8 +69,11 @@ internal static class TopicsCreateCommand
             }
 
             CreatedTopic created = result.IsOk ? result.Value : new CreatedTopic(name, Uuid.Zero, -1, -1);
+            string? question = result.Error == ErrorCode.InvalidConfig
+                ? ConfigEffects.Suggest(ConfigResourceType.Topic, settings.Select(one => one.Name))
+                : null;
             changes.Add(
-                result,
+                question is null ? result : new Outcome(result.Error, $"{result.Text}. {question}"),
                 checkOnly
                     ? $"topic {name} could be created"
                     : $"created topic {name}: {Amounts.Of(created.Partitions, "partition")}, "

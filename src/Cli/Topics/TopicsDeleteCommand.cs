@@ -7,6 +7,8 @@ namespace KRaftSharp.Cli.Topics;
 
 internal static class TopicsDeleteCommand
 {
+    private const string Protection = Quorum.Configs.TopicConfigs.DeletionProtection;
+
     public static Command Create(ClusterOptions options)
     {
         Argument<string[]> names = ListArgument.Required("topic", "Topic names");
@@ -16,10 +18,9 @@ internal static class TopicsDeleteCommand
         names.CompleteWith(Completions.Topics(options));
         return command.Run(options, async (context, admin, cancellation) =>
         {
-            await confirmation.WarnAsync(
-                context, await DeletionWarnings.OfTopicsAsync(context, admin, context.Required(names), cancellation),
-                asks: true, cancellation);
-            ChangeReport changes = new();
+            ChangeReport changes = await confirmation.ReviewAsync(
+                context, await Deletions.OfTopicsAsync(context, admin, context.Required(names), cancellation),
+                isDryRun: false, cancellation);
             foreach ((string name, Outcome result) in await admin.Topics.DeleteAsync(
                 context.Required(names), cancellation))
             {
@@ -31,6 +32,14 @@ internal static class TopicsDeleteCommand
                 {
                     ToolException error = await TopicLookup.UnknownAsync(admin, name, cancellation);
                     changes.Fail(error.Error, error.Message, error.Hint, ("topic", name), ("deleted", false));
+                }
+                else if (result.Error == ErrorCode.PolicyViolation
+                    && result.Text.Contains(Protection, StringComparison.Ordinal))
+                {
+                    changes.Fail(
+                        result.Error, $"topic '{name}' is protected against deletion",
+                        $"'kraftsharp topics alter {name} --delete-config {Protection}' ends the protection",
+                        ("topic", name), ("deleted", false));
                 }
                 else
                 {

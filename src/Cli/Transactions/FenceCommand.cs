@@ -1,6 +1,8 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Transactions;
 
@@ -18,7 +20,8 @@ internal static class FenceCommand
         ids.CompleteWith(Completions.Transactions(options));
         return command.Run(options, async (context, admin, cancellation) =>
         {
-            ChangeReport changes = new();
+            ChangeReport changes =
+                Confirmation.Tell(context, await EffectsAsync(admin, context.Required(ids), cancellation));
             foreach ((string id, Outcome<FencedProducer> result) in await admin.Transactions.FenceAsync(
                 context.Required(ids), cancellation))
             {
@@ -31,5 +34,21 @@ internal static class FenceCommand
 
             context.Finish(changes);
         });
+    }
+
+    // A coordinator takes any id, as it does from a new producer.
+    private static async Task<IEnumerable<Effect>> EffectsAsync(
+        KafkaAdmin admin, string[] ids, CancellationToken cancellation)
+    {
+        string[] unknown =
+        [
+            .. (await admin.Transactions.DescribeAsync(ids, cancellation))
+                .Where(one => one.Value.Error == ErrorCode.TransactionalIdNotFound).Select(one => one.Key),
+        ];
+        IReadOnlyList<TransactionListing> known =
+            unknown is [] ? [] : await admin.Transactions.ListAvailableAsync(null, cancellation);
+        return unknown.Select(id => Effect.Notice(
+            $"Nothing to fence: no producer has the transactional id '{id}', so this creates it."
+            + SimilarNames.Question(id, known.Select(one => one.TransactionalId))));
     }
 }

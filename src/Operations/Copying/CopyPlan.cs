@@ -14,8 +14,9 @@ internal sealed class CopyPlan
 
     public IReadOnlyList<PlanItem> Items => _items;
 
-    /// <summary>The items that are not copied.</summary>
-    public IEnumerable<PlanItem> Named => _items.Where(item => item.Result != PlanResults.Copied);
+    /// <summary>The items that are not copied, or that need a step of the user.</summary>
+    public IEnumerable<PlanItem> Named =>
+        _items.Where(item => item.Result != PlanResults.Copied || item.Remedy is not null);
 
     /// <summary>The configs to set on each new topic and on each group.</summary>
     public Dictionary<ConfigResource, Dictionary<string, string>> Configs { get; } = [];
@@ -109,6 +110,10 @@ internal sealed class CopyPlan
                 kind, resource.Name, string.Join(", ", set.Select(one => $"{one.Key}={one.Value}"))));
         }
 
+        _items.AddRange(configs.Inherited.Where(set.ContainsKey).Select(key => new PlanItem(
+            kind, resource.Name, PlanResults.Copied,
+            $"{key}={set[key]} is a default of the original's cluster, and becomes a config of the topic here",
+            "If you use 'kraftsharp apply', its file must now list it")));
         _items.AddRange(
             from one in configs.Values.Except(set).Concat(configs.Differing)
             let ours = own.GetValueOrDefault(one.Key) ?? _here.Defaults.Of(resource.Type, one.Key)

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Quorum.Configs;
 
-/// <summary>The configs of topics, from Kafka 4.4.</summary>
+/// <summary>The configs of topics, from Kafka 4.4, and one of our own.</summary>
 internal static class TopicConfigTable
 {
     public static readonly ConfigKey[] Keys =
@@ -28,6 +28,10 @@ internal static class TopicConfigTable
             "Approximate number of log bytes between offset index entries."),
         new("internal.segment.bytes", ConfigType.Int, null, null,
             "Segment size for tests, which may be smaller than segment.bytes allows.")
+        { IsInternal = true },
+        // Hidden unless it is set, so that other topics are described as by Kafka.
+        new(TopicConfigs.DeletionProtection, ConfigType.Boolean, "false", null,
+            "Makes the controller reject the deletion of this topic.")
         { IsInternal = true },
         new("leader.replication.throttled.replicas", ConfigType.List, "", new ConfigValidator.ThrottledReplicas(),
             "Replicas throttled on the leader side, as partition:broker pairs, or * for all."),

@@ -8,7 +8,13 @@ namespace KRaftSharp.Quorum.Configs;
 /// <summary>The topic configs and their validation.</summary>
 public static class TopicConfigs
 {
+    public const string DeletionProtection = "kraftsharp.deletion.protection";
+
     public static ConfigTable All { get; } = new(TopicConfigTable.Keys);
+
+    /// <param name="configs">The configs that are set on a topic.</param>
+    public static bool IsProtected(IReadOnlyDictionary<string, string> configs) =>
+        ConfigValue.Normalize(All[DeletionProtection], configs.GetValueOrDefault(DeletionProtection)) == "true";
 
     /// <summary>Builds log options from topic configs, with broker configs as defaults.</summary>
     /// <param name="overrides">The topic's configs.</param>

@@ -89,7 +89,7 @@ internal sealed class AdminPart(
             own.Serve(ListenerKind.Broker, one, (json, context) => _mirrors.RespondAsync(one, json, context));
         }
 
-        new ClusterActivity(node, TimeProvider.System).Serve(own);
+        new ClusterActivity(node, TimeProvider.System).Serve(own, logins.Security);
         StartAdmin();
         RegistryEndpoint endpoint = new(node, _registry, options, logins, budget, logger);
         _registryServer = new(node.Config, endpoint, logger);

@@ -54,7 +54,7 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.Equal(0, script.Code);
         Assert.Contains(expected, script.Error); // so nothing was changed before
         Assert.DoesNotContain("Continue?", script.Error);
-        Assert.DoesNotContain("warning", (await RunAsync(command)).Error);
+        Assert.Matches(@"\A(.* means .*\n)?.*: warning: Nothing to .*\n\z", (await RunAsync(command)).Error);
     }
 
     [Theory]
@@ -86,7 +86,8 @@ public sealed class DataProtectionTests : IAsyncLifetime
         await CreateWithAgesAsync(72, 48, 30, 0);
         foreach ((string command, string expected) in new[]
         {
-            ("delete t", "up to 4 records, and keeps 0"), ("delete-records t --all", "up to 4 records"),
+            ("delete t", "This deletes the topic 't' and its 4 records."),
+            ("delete-records t --all", "up to 4 records."),
             ("delete-records t --before-offset 1", "up to 1 record, and keeps 3"),
             ("delete-records t --before-time 2999-01-01Z", "in the future"),
         })
@@ -111,11 +112,59 @@ public sealed class DataProtectionTests : IAsyncLifetime
 
         ToolRun declined = await TypeAsync($"apply {file} --execute", "\n");
         ToolRun script = await RunAsync($"apply {file} --execute");
+        await File.WriteAllTextAsync(file, "topics: [{name: first}, {name: t, configs: {retention.ms: 36h}}]");
+        ToolRun stated = await RunAsync($"apply {file} --execute");
 
         File.Delete(file);
-        Assert.Equal((1, 2), (declined.Code, script.Rows.Length));
-        Assert.All([declined, script], run => Assert.Contains("This deletes up to 2 records", run.Error));
+        Assert.Equal((1, 1, 2), (declined.Code, script.Code, stated.Rows.Length));
+        Assert.Contains("add to its configs: retention.ms: 2592000000", script.Error);
+        Assert.All([declined, script, stated], run => Assert.Contains("This deletes up to 2 records", run.Error));
         Assert.Contains("no authorizer", (await RunAsync("export")).Error);
+    }
+
+    [Fact]
+    public async Task Apply_FolderOrInput_IsReadAsOneFile()
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory();
+        folder.CreateSubdirectory("more");
+        foreach (string file in (string[])["a.yaml", "b.yml", "more/c.json", "d.txt", ".e.yaml"])
+        {
+            await File.WriteAllTextAsync(
+                Path.Combine(folder.FullName, file), $"topics: [{{name: {Path.GetFileNameWithoutExtension(file)}}}]");
+        }
+
+        ToolRun flat = await RunAsync($"apply {folder.FullName} --execute");
+        ToolRun deep = await RunAsync($"apply -R -f {folder.FullName} --execute");
+        ToolRun twice = await ToolCluster.RunLineAsync(
+            $"apply -f {folder.FullName} -f -", _cluster.BootstrapServers, "topics: [{name: b}]");
+
+        folder.Delete(recursive: true);
+        Assert.Equal(["a", "b", "c"], [.. flat.Rows.Select(row => row[2]), Assert.Single(deep.Rows)[2]]);
+        Assert.Contains("more; -R reads it too", flat.Error);
+        Assert.Contains("standard input, line 1: topic 'b' is also in", twice.Error);
+    }
+
+    [Fact]
+    public async Task GroupDeletion_OnATerminal_Asks()
+    {
+        await CreateWithAgesAsync();
+        await RunAsync("groups reset-offsets g t --to-earliest --execute");
+
+        ToolRun declined = await TypeAsync("groups delete g", "\n");
+
+        Assert.Contains("This deletes the group 'g' and its offsets for 1 partition.\nContinue?", declined.Error);
+        Assert.Equal(new ToolRun(0, "deleted group g\n", ""), await RunAsync("groups delete g"));
+    }
+
+    [Fact]
+    public async Task Change_OfNothing_KeepsItsLineOnlyForScripts()
+    {
+        const string Reset = "configs alter topic t --delete segment.ms";
+        await CreateWithAgesAsync();
+
+        Assert.Equal("segment.ms reset to its default\n", (await RunAsync(Reset)).Output);
+        Assert.False((await RunAsync($"{Reset} --output json")).Json[0].GetProperty("changed").GetBoolean());
+        Assert.Equal("", (await TypeAsync(Reset, "")).Output);
     }
 
     [Fact]
@@ -141,7 +190,8 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.Equal(1, declined.Code);
         Assert.Contains("All schemas are lost", declined.Error);
         Assert.True((await RunAsync("topics list --output json")).Json[0].GetProperty("internal").GetBoolean());
-        Assert.Contains("All schemas are lost", (await RunAsync(command)).Error);
+        Assert.Equal(1, (await RunAsync(command)).Code);
+        Assert.Contains("All schemas are lost", (await RunAsync($"{command} --yes")).Error);
     }
 
     [Theory]

@@ -55,7 +55,7 @@ public sealed class OffsetsTopicRepairTests
         Assert.Single(await admin.Groups.ListOffsetsAsync("billing"));
 
         // From now on, only the coordinator's memory has the offset.
-        await RunAsync($"configs alter topic {Offsets} --set retention.ms=1");
+        await RunAsync($"configs alter topic {Offsets} --set retention.ms=1 --yes");
         await Wait.UntilAsync(async () => (await cluster.ReadAllAsync(Offsets)).Count == 0);
         string health = (await RunAsync("cluster health")).Output;
         string[] steps = [.. MarkdownPage.Read(Repository.Root, "docs/groups.md").Lines("sh")

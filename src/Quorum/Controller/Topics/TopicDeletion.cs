@@ -1,6 +1,7 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
@@ -34,6 +35,15 @@ internal sealed class TopicDeletion(ControllerState state)
         List<VersionedRecord> records = [];
         foreach ((Uuid id, string name) in found)
         {
+            if (TopicConfigs.IsProtected(state.Image.Configs.For(ConfigResource.Topic(name))))
+            {
+                AddResult(response, name, id, new ApiError(
+                    ErrorCode.PolicyViolation,
+                    $"Topic {name} is protected against deletion. Remove its config "
+                    + $"{TopicConfigs.DeletionProtection} first."));
+                continue;
+            }
+
             bool isAllowed = quota.TryTake(state.Image.Topics.ById[id].Partitions.Count);
             AddResult(response, name, id, isAllowed ? ApiError.None : MutationQuota.Exceeded);
             if (isAllowed)

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Security;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Broker.Watching.Clients;
 using KRaftSharp.Protocol;
@@ -20,10 +21,10 @@ internal sealed class ClusterActivity(KafkaNode node, TimeProvider time)
     private readonly NodeCalls _calls = new(node, time);
 
     /// <summary>Answers the tool and the other nodes.</summary>
-    public void Serve(OwnHandlers own)
+    public void Serve(OwnHandlers own, NodeSecurity security)
     {
         own.Serve(ListenerKind.Broker, OwnMessages.ClusterActivity, (json, context) =>
-            Task.Run(() => RespondAsync(json, context)));
+            Task.Run(() => RespondAsync(json, context, new LocalFacts(node, security))));
         foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
         {
             own.Serve(kind, OwnMessages.NodeActivity, (json, _) => Task.Run(() => Parse(json) is { } query
@@ -91,13 +92,15 @@ internal sealed class ClusterActivity(KafkaNode node, TimeProvider time)
             [.. uses.OrderByDescending(static use => use.LastMs).DistinctBy(static use => use.Name)];
     }
 
-    private async Task<byte[]?> RespondAsync(byte[] json, RequestContext context)
+    private async Task<byte[]?> RespondAsync(byte[] json, RequestContext context, LocalFacts facts)
     {
         Permissions rights = node.Authorizer.For(new(context.Principal, context.Connection.ClientAddress), "").Silent;
         ActivityReader reader = new(context.Principal, (operation, type, name) => rights.Allows(operation, type, name));
         return Parse(json) switch
         {
             null => null,
+            { FactsWithKeys: { } keys } =>
+                JsonSerializer.SerializeToUtf8Bytes(facts.For(rights.Caller, keys), ActivityJson.Default.NodeFacts),
             { WantsClients: true } query => JsonSerializer.SerializeToUtf8Bytes(
                 await ClientsAsync(query, reader), ActivityJson.Default.ClientsData),
             var query =>

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Watching.Clients;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Server.Admin.Json;
 
@@ -12,6 +13,11 @@ internal sealed record ActivityQuery(
     string[]? Kinds = null,
     long SinceMs = 0, int Limit = 0, NodeCursor[]? After = null)
 {
+    /// <summary>Asks for the <see cref="NodeFacts"/> about the caller and these broker keys, in place of events.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? FactsWithKeys { get; init; }
+
     public bool Matches(NodeEvent one) => one.TimeMs >= SinceMs
         && Is(Topic, one.Topic) && Is(Group, one.Group) && (Is(Client, one.Client) || Is(Client, one.WaitedFor))
         && !(After ?? []).Any(cursor => cursor.Node == one.Node && cursor.Id >= one.Id);
@@ -55,4 +61,5 @@ internal sealed record ClientsData(IReadOnlyList<ClientReport> Clients, IReadOnl
 [JsonSerializable(typeof(NodeEvent[]))]
 [JsonSerializable(typeof(EventsData))]
 [JsonSerializable(typeof(ClientsData))]
+[JsonSerializable(typeof(NodeFacts))]
 internal sealed partial class ActivityJson : JsonSerializerContext;

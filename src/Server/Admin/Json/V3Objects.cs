@@ -79,7 +79,12 @@ internal sealed record AclData(
 }
 
 /// <summary>The deleted ACLs.</summary>
-internal sealed record AclDeletedData(IReadOnlyList<AclData> Data);
+internal sealed record AclDeletedData(IReadOnlyList<AclData> Data)
+{
+    /// <summary>The effects that the caller may not expect. Not in Confluent's API.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+}
 
 internal sealed record ConsumerGroupData(
     V3Metadata Metadata, string ClusterId, string ConsumerGroupId, bool IsSimple, string PartitionAssignor,

@@ -20,7 +20,7 @@ internal sealed class RetentionCalls(KafkaGateway kafka, ConfigCalls configs, Of
             .ToDictionary());
 
     public async Task<IReadOnlyDictionary<string, IReadOnlyList<ConfigEntry>>> DescribeConfigsAsync(
-        ConfigResourceType type, IReadOnlyCollection<string> names, IReadOnlyCollection<string> keys)
+        ConfigResourceType type, IReadOnlyCollection<string> names, IReadOnlyCollection<string>? keys)
     {
         // Only a broker describes its own configs, and one denied topic would fail a request for all.
         IEnumerable<string[]> batches = type == ConfigResourceType.Topic
@@ -28,7 +28,7 @@ internal sealed class RetentionCalls(KafkaGateway kafka, ConfigCalls configs, Of
                 Quorum.Acls.AclOperation.DescribeConfigs, Quorum.Acls.AclResourceType.Topic, name)).Chunk(500)
             : names.Chunk(1);
         var described = await EachAsync(
-            batches, batch => configs.DescribeAsync((Quorum.Metadata.ConfigResourceType)type, batch, [.. keys]));
+            batches, batch => configs.DescribeAsync((Quorum.Metadata.ConfigResourceType)type, batch, keys?.ToArray()));
         return described.ToDictionary(
             one => one.Name, IReadOnlyList<ConfigEntry> (one) => [.. one.Configs.Select(EntryOf)]);
     }

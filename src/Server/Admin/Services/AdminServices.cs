@@ -168,6 +168,8 @@ internal sealed class AdminServices : IDisposable
         }
     }
 
+    public ChangeGuards Guards(AdminCall call) => new(this, call);
+
     public void Dispose() => Peers.Dispose();
 
     /// <summary>Signals each new metadata image.</summary>

@@ -1,3 +1,4 @@
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
@@ -18,7 +19,7 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
         { Response = UsageJson.Default.ReplicaSizeArray },
         new("DELETE", "/v1/topics/{topic_name}/records", Right.DeleteRecords, "Deletes all records of a topic.",
             EmptyAsync)
-        { Response = UsageJson.Default.DeletedRecords, Query = [AdminQuery.DryRun] },
+        { Response = UsageJson.Default.DeletedRecords, Query = [AdminQuery.DryRun, EffectReview.Force] },
     ];
 
     private async ValueTask<AdminResponse> SizesAsync(AdminCall call)
@@ -60,6 +61,8 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
             throw AdminHttpException.Of(ErrorCode.LeaderNotAvailable, "A partition has no leader. Nothing was deleted");
         }
 
+        long records = ends.Values.Sum() - starts.Values.Sum();
+        call.Review(TopicEffects.OfDeletedRecords(topic.Name, records, kept: 0));
         var byLeader = keys.GroupBy(key => services.Kafka.LeaderOf(topic.Name, key.Partition));
         foreach (var led in call.IsDryRun ? [] : byLeader)
         {
@@ -70,7 +73,7 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
                 done.Topics[0].Partitions.Select(one => one.ErrorCode).FirstOrDefault(code => code != ErrorCode.None)));
         }
 
-        return AdminResponse.Ok(new(ends.Values.Sum() - starts.Values.Sum()), UsageJson.Default.DeletedRecords);
+        return AdminResponse.Ok(new(records), UsageJson.Default.DeletedRecords);
     }
 
     private void CheckPolicy(string topic)

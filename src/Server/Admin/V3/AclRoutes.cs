@@ -34,17 +34,17 @@ internal sealed class AclRoutes(AdminServices services)
             AclBody body = await call.ReadAsync(AdminJson.Default.AclBody);
             return await CreateAsync(call, [body]);
         })
-        { Body = AdminJson.Default.AclBody, Success = 201, Query = [AdminQuery.DryRun] },
+        { Body = AdminJson.Default.AclBody, Success = 201, Query = [AdminQuery.DryRun, EffectReview.Force] },
         new("POST", Acls + ":batch", Right.AlterCluster, "Creates several access control entries.", async call =>
         {
             AclBatchBody body = await call.ReadAsync(AdminJson.Default.AclBatchBody);
             return await CreateAsync(call, body.Data);
         })
-        { Body = AdminJson.Default.AclBatchBody, Success = 201, Query = [AdminQuery.DryRun] },
+        { Body = AdminJson.Default.AclBatchBody, Success = 201, Query = [AdminQuery.DryRun, EffectReview.Force] },
         new("DELETE", Acls, Right.AlterCluster,
             "Deletes the access control entries that match the query. resource_type, pattern_type, operation and "
             + "permission are required.", DeleteAsync)
-        { Response = AdminJson.Default.AclDeletedData, Query = [.. Filter, AdminQuery.DryRun] },
+        { Response = AdminJson.Default.AclDeletedData, Query = [.. Filter, AdminQuery.DryRun, EffectReview.Force] },
     ];
 
     private async ValueTask<AdminResponse> ListAsync(AdminCall call)
@@ -59,6 +59,7 @@ internal sealed class AclRoutes(AdminServices services)
     {
         V3Scope scope = services.Scope(call);
         List<AclBinding> entries = [.. bodies.Select(Entry)];
+        services.Guards(call).ReviewCreation(entries);
         await services.Acls.CreateAsync(entries, call.IsDryRun);
         return new AdminResponse(
             201, null, null, entries is [var only] ? scope.Related(PathOf(only)).Url : scope.Related("acls").Url);
@@ -75,9 +76,13 @@ internal sealed class AclRoutes(AdminServices services)
             }
         }
 
+        string[] warnings = services.Guards(call).ReviewRemoval(FilterOf(call));
         IReadOnlyList<AclBinding> entries = await services.Acls.DeleteAsync(FilterOf(call), call.IsDryRun);
-        return AdminResponse.Ok(
-            new AclDeletedData([.. entries.Select(entry => View(scope, entry))]), AdminJson.Default.AclDeletedData);
+        AclDeletedData deleted = new([.. entries.Select(entry => View(scope, entry))])
+        {
+            Warnings = warnings.Length > 0 ? warnings : null,
+        };
+        return AdminResponse.Ok(deleted, AdminJson.Default.AclDeletedData);
     }
 
     private static AclFilter FilterOf(AdminCall call) => new()

@@ -17,6 +17,7 @@ internal sealed class ConfigRoutes(AdminServices services)
     private const int GarbagePerTopic = 40_000;
 
     private static readonly AdminQuery[] Paging = [AdminQuery.PageSize, AdminQuery.PageToken];
+    private static readonly AdminQuery[] Changing = [AdminQuery.DryRun, EffectReview.Force];
 
     private static readonly AdminQuery Estimate = new(
         "estimate", "boolean", "In a dry run: return 200 with sentences, records and bytes if data can be deleted.");
@@ -43,17 +44,17 @@ internal sealed class ConfigRoutes(AdminServices services)
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
         new("POST", V3Scope.Root + path + ":alter", change, $"Changes configs of {owner} atomically.",
             call => AlterAsync(call, resource))
-        { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [AdminQuery.DryRun, Estimate] },
+        { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [.. Changing, Estimate] },
         new("GET", V3Scope.Root + path + "/{name}", read, $"A config of {owner}.",
             call => GetAsync(call, resource))
         { Response = AdminJson.Default.ConfigData },
         new("PUT", V3Scope.Root + path + "/{name}", change, $"Sets a config of {owner}.",
             async call => await SetAsync(
                 call, resource, (await call.ReadAsync(AdminJson.Default.UpdateConfigBody)).Value))
-        { Body = AdminJson.Default.UpdateConfigBody, Success = 204, Query = [AdminQuery.DryRun] },
+        { Body = AdminJson.Default.UpdateConfigBody, Success = 204, Query = Changing },
         new("DELETE", V3Scope.Root + path + "/{name}", change,
             $"Resets a config of {owner} to its default.", call => SetAsync(call, resource, null))
-        { Success = 204, Query = [AdminQuery.DryRun] },
+        { Success = 204, Query = Changing },
     ];
 
     private async ValueTask<AdminResponse> ListAsync(AdminCall call, Func<AdminCall, Resource> of)
@@ -78,14 +79,15 @@ internal sealed class ConfigRoutes(AdminServices services)
     {
         services.Scope(call);
         Resource resource = of(call);
-        if (resource.Type == ConfigResourceType.Topic)
+
+        // An internal key is described only while it is set.
+        if (resource.Type == ConfigResourceType.Topic && !TopicConfigs.All.TryGet(call.Route("name"), out _))
         {
             await FindAsync(resource, call.Route("name"));
         }
 
         ConfigValueUpdate change = new(call.Route("name"), ConfigCalls.Resolve(call.Route("name"), value));
-        await services.Configs.AlterAsync(resource.Type, resource.Name, [change], call.IsDryRun);
-        return AdminResponse.NoContent;
+        return await ChangeAsync(call, resource, [change], call.IsDryRun);
     }
 
     private async ValueTask<AdminResponse> AlterAsync(AdminCall call, Func<AdminCall, Resource> of)
@@ -102,21 +104,31 @@ internal sealed class ConfigRoutes(AdminServices services)
             var other =>
                 throw AdminHttpException.BadRequest($"{change.Name}: operation must be SET or DELETE, not {other}"),
         })];
-        bool isDryRun = call.IsDryRun || body.ValidateOnly == true;
-        await services.Configs.AlterAsync(resource.Type, resource.Name, changes, isDryRun);
-        return isDryRun && call.Flag(Estimate.Name) && await EstimateAsync(call, resource, changes) is { } loss
-            ? AdminResponse.Ok(loss, FormJson.Default.DataLoss)
-            : AdminResponse.NoContent;
+        return await ChangeAsync(call, resource, changes, call.IsDryRun || body.ValidateOnly == true);
     }
 
-    private Task<DataLoss?> EstimateAsync(AdminCall call, Resource resource, ConfigValueUpdate[] changes) =>
-        RetentionChange.EstimateAsync(
-            new RetentionCalls(services.Kafka, services.Configs, services.Offsets, call.Caller),
-            new Client.Admin.ConfigResource((Client.Admin.ConfigResourceType)resource.Type, resource.Name),
-            Array.ConvertAll(changes, change => change.Value is { } value
-                ? Client.Admin.ConfigChange.Set(change.Name, value)
-                : Client.Admin.ConfigChange.Delete(change.Name)),
-            services.Time.GetUtcNow());
+    private async Task<AdminResponse> ChangeAsync(
+        AdminCall call, Resource resource, ConfigValueUpdate[] updates, bool isDryRun)
+    {
+        await services.Configs.AlterAsync(resource.Type, resource.Name, updates, validateOnly: true);
+        Client.Admin.ConfigResource target = new((Client.Admin.ConfigResourceType)resource.Type, resource.Name);
+        Client.Admin.ConfigChange[] changes = Array.ConvertAll(updates, update => update.Value is { } value
+            ? Client.Admin.ConfigChange.Set(update.Name, value)
+            : Client.Admin.ConfigChange.Delete(update.Name));
+        DataLoss? loss = await services.Guards(call).EstimateAsync(target, changes);
+        if (isDryRun && call.Flag(Estimate.Name) && loss is not null)
+        {
+            return AdminResponse.Ok(loss, FormJson.Default.DataLoss);
+        }
+
+        await services.Guards(call).ReviewAsync(target, changes, loss);
+        if (!isDryRun)
+        {
+            await services.Configs.AlterAsync(resource.Type, resource.Name, updates, validateOnly: false);
+        }
+
+        return AdminResponse.NoContent;
+    }
 
     private async ValueTask<AdminResponse> OfAllTopics(AdminCall call)
     {

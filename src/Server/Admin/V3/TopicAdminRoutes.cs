@@ -1,3 +1,4 @@
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -34,10 +35,10 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         new("PATCH", One, Right.AlterTopic, "Increases the partition count of a topic.", Update)
         {
             Body = AdminJson.Default.UpdateTopicBody, Response = AdminJson.Default.TopicData,
-            Query = [AdminQuery.DryRun],
+            Query = [AdminQuery.DryRun, EffectReview.Force],
         },
         new("DELETE", One, Right.DeleteTopic, "Deletes a topic.", Delete)
-        { Success = 204, Query = [AdminQuery.DryRun] },
+        { Success = 204, Query = [AdminQuery.DryRun, EffectReview.Force] },
     ];
 
     private ValueTask<AdminResponse> List(AdminCall call)
@@ -106,6 +107,7 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         V3Scope scope = services.Scope(call);
         UpdateTopicBody body = await call.ReadAsync(AdminJson.Default.UpdateTopicBody);
         string name = scope.Topic(services.Image).Name;
+        call.Review(TopicEffects.OfGrowth(name));
         await services.Topics.GrowAsync(name, body.PartitionsCount, call.IsDryRun);
         TopicImage topic = call.IsDryRun
             ? scope.Topic(services.Image)
@@ -120,6 +122,7 @@ internal sealed class TopicAdminRoutes(AdminServices services)
     {
         V3Scope scope = services.Scope(call);
         TopicImage topic = scope.Topic(services.Image);
+        await services.Guards(call).ReviewDeletionAsync(topic);
         await services.Topics.DeleteAsync(topic.Name, call.IsDryRun);
         if (!call.IsDryRun)
         {

@@ -179,6 +179,28 @@ public sealed class TopicTests
     }
 
     [Fact]
+    public void Delete_ProtectedTopic_IsRefusedByNameAndById()
+    {
+        const string Key = "kraftsharp.deletion.protection";
+        ControllerBench bench = ControllerBench.WithBrokers(1);
+        bench.CreateTopic("a", 1, 1, (Key, "true"));
+        Uuid b = bench.CreateTopic("b", 1, 1, (Key, " TRUE")).TopicId;
+        bench.CreateTopic("c", 1, 1, (Key, "false"));
+        DeleteTopicsRequest request = new()
+        {
+            TimeoutMs = 1000,
+            Topics = [new() { Name = "a" }, new() { TopicId = b }, new() { Name = "c" }],
+        };
+
+        DeleteTopicsResponse response = bench.Call<DeleteTopicsResponse>(request, 6);
+
+        Assert.Equal(
+            [ErrorCode.PolicyViolation, ErrorCode.PolicyViolation, ErrorCode.None],
+            response.Responses.OrderBy(topic => topic.Name).Select(topic => topic.ErrorCode));
+        Assert.Equal(2, bench.Image.Topics.Count);
+    }
+
+    [Fact]
     public void Delete_TopicMeantTwice_IsRefused()
     {
         ControllerBench bench = ControllerBench.WithBrokers(1);

@@ -1,4 +1,5 @@
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -93,6 +94,8 @@ internal sealed class GroupAdminRoutes(AdminServices services)
             : await services.Groups.CommittedAsync(group);
         IReadOnlyList<OffsetChange> changes =
             await PlanAsync(SelectPartitions(call, body, committed.Keys), target, committed);
+        call.Review(GroupEffects.OfReset(
+            group, listed is null ? await GroupIdsAsync() : [group], changes.Any(one => one.After != one.Before)));
         if (!call.IsDryRun && changes.Count > 0)
         {
             var offsets = changes.Select(change => ((change.Topic, change.Partition), change.After));
@@ -100,6 +103,18 @@ internal sealed class GroupAdminRoutes(AdminServices services)
         }
 
         return AdminResponse.Ok(changes, AdminJson.Default.IReadOnlyListOffsetChange);
+    }
+
+    private async Task<string[]> GroupIdsAsync()
+    {
+        try
+        {
+            return [.. (await services.Groups.ListAsync()).Select(group => group.Id)];
+        }
+        catch (AdminHttpException)
+        {
+            return []; // they only serve as suggestions
+        }
     }
 
     private static ResetTarget TargetOf(ResetOffsetsBody body) => (body.To, body.Value) switch

@@ -43,6 +43,7 @@ internal sealed class QuotaRoutes(AdminServices services)
             entry.Ops.Add(new() { Key = key, Value = value ?? 0, Remove = value is null });
         }
 
+        services.Guards(call).Review(new Client.Admin.QuotaEntity(body.Entity), body.Values);
         AlterClientQuotasRequest request = new() { Entries = [entry], ValidateOnly = call.IsDryRun };
         return await services.Kafka.CallAnyAsync(request, (AlterClientQuotasResponse response) =>
         {

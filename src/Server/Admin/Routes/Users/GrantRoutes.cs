@@ -20,13 +20,14 @@ internal sealed class GrantRoutes(AdminServices services)
             CreateAsync)
         {
             Body = SecurityJson.Default.GrantBody, Response = SecurityJson.Default.GrantData, Success = 201,
-            Query = [AdminQuery.DryRun],
+            Query = [AdminQuery.DryRun, EffectReview.Force],
         },
     ];
 
     private async ValueTask<AdminResponse> CreateAsync(AdminCall call)
     {
         AclBinding[] acls = BindingsOf(await call.ReadAsync(SecurityJson.Default.GrantBody));
+        services.Guards(call).ReviewCreation(acls);
         await services.Acls.CreateAsync(acls, call.IsDryRun);
         AclBody[] bodies = Array.ConvertAll(acls, acl => new AclBody(
             AclNames.Of(acl.ResourceType), acl.ResourceName, AclNames.Of(acl.PatternType), acl.Principal, acl.Host,

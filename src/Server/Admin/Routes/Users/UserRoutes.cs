@@ -27,7 +27,11 @@ internal sealed class UserRoutes(AdminServices services)
             "Deletes the credentials of a user. Its connections, tokens and ACLs remain.", DeleteAsync)
         {
             Success = 204,
-            Query = [AdminQuery.DryRun, new("mechanism", "string", "SCRAM-SHA-256 or SCRAM-SHA-512 (default: both).")],
+            Query =
+            [
+                AdminQuery.DryRun, EffectReview.Force,
+                new("mechanism", "string", "SCRAM-SHA-256 or SCRAM-SHA-512 (default: both)."),
+            ],
         },
         new("POST", "/v1/users/{name}:remove", Right.AlterCluster,
             "Deletes the credentials and tokens of a user, and ends its connections and sessions on all brokers. "
@@ -79,14 +83,19 @@ internal sealed class UserRoutes(AdminServices services)
         string user = call.Route("name");
         ScramAlgorithm[] found =
             [.. Named(call.Query("mechanism")).Where(one => Find(services.Image, one, user) is not null)];
+        if (found.Length == 0)
+        {
+            throw AdminHttpException.NotFound($"User {user} has no such SCRAM credential");
+        }
+
+        services.Guards(call).ReviewDeletion(
+            user, keepsOne: ScramAlgorithm.All.Except(found).Any(one => Find(services.Image, one, user) is not null));
         foreach (ScramAlgorithm one in found)
         {
             await AlterAsync(call, new() { Deletions = [new() { Name = user, Mechanism = one.Number }] }, one);
         }
 
-        return found.Length > 0
-            ? AdminResponse.NoContent
-            : throw AdminHttpException.NotFound($"User {user} has no such SCRAM credential");
+        return AdminResponse.NoContent;
     }
 
     private async ValueTask<AdminResponse> RemoveAsync(AdminCall call)

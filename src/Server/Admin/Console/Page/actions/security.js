@@ -120,8 +120,7 @@ export const createAcl = user => ({
     operations: values.operation && [values.operation], producer: isProducer(values), consumer: isConsumer(values),
     pattern_type: values.pattern_type, permission: values.permission, host: values.host,
   }],
-  preview: ({ acls, warnings }) =>
-    [warnings.map(text => note('warn', text)), note('', acls.map(acl => h('div', aclText(acl))))],
+  preview: ({ acls }) => note('', acls.map(acl => h('div', aclText(acl)))),
   done: ({ acls }) => `Created ${plural(acls.length, 'ACL')}.`,
 });
 

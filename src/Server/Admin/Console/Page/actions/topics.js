@@ -63,15 +63,13 @@ export const emptyTopic = topic => ({
   },
 });
 
-/** `warning` names the harm for an internal topic. */
-export const deleteTopic = (topic, warning) => ({
+export const deleteTopic = topic => ({
   title: `Delete ${topic}`,
   danger: true,
   confirm: topic,
   request: () => ['DELETE', url`~/topics/${topic}`],
   command: () => ['topics', 'delete', topic],
-  preview: () => [warning && note('bad', `${topic} is an internal topic. ${warning}`),
-    note('warn', 'This permanently deletes the topic and all its records.')],
+  preview: () => note('warn', 'This permanently deletes the topic and all its records.'),
   done: () => {
     location.hash = '#/topics';
     return `Deleted topic ${topic}.`;

@@ -34,10 +34,14 @@ async function send(method, path, body, signal) {
   throw Object.assign(new Error(error.message ?? `HTTP ${response.status}`), { status: response.status });
 }
 
-export async function call(method, path, body, signal) {
-  const text = await (await send(method, path, body, signal)).text();
-  return text ? parse(text) : null;
+/** Returns the body as `result`, and the `warnings` that the node has for a change. */
+export async function change(method, path, body, signal) {
+  const response = await send(method, path, body, signal), text = await response.text();
+  const warnings = JSON.parse(`[${response.headers.get('kraftsharp-warning') ?? ''}]`);
+  return { result: text ? parse(text) : null, warnings };
 }
+
+export const call = async (method, path, body, signal) => (await change(method, path, body, signal)).result;
 
 export const get = (path, signal) => call('GET', path, undefined, signal);
 

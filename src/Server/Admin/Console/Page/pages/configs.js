@@ -1,6 +1,6 @@
 // The configs of a topic or a broker, edited in place.
 import { fill, h } from '../lib/dom.js';
-import { call, get, getAll, url } from '../lib/api.js';
+import { call, change, get, getAll, url } from '../lib/api.js';
 import { changeButton, changed, openAction } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
 import { showWords } from '../ui/units.js';
@@ -12,6 +12,8 @@ const SOURCES = { DYNAMIC_TOPIC_CONFIG: 'Topic', DYNAMIC_BROKER_CONFIG: 'Broker'
 const IMPORTANT = ['retention.ms', 'retention.hours', 'retention.bytes', 'cleanup.policy', 'min.insync.replicas',
   'max.message.bytes', 'message.max.bytes', 'compression.type', 'segment.ms', 'segment.bytes', 'delete.retention.ms',
   'min.compaction.lag.ms', 'max.compaction.lag.ms', 'unclean.leader.election.enable'];
+// Brokers describe this key only while it is set.
+const PROTECTION = { name: 'kraftsharp.deletion.protection', value: 'false', is_default: true, synonyms: [] };
 let schema;
 
 const rank = row => IMPORTANT.indexOf(row.name.replace(/^log\./, '')) + 1 || (row.ignored ? 200 : 100 + row.is_default);
@@ -50,8 +52,8 @@ export function configsTab(view, resource, owner) {
           preview: () => loss.sentences.map(text => note('warn', text)),
         });
       }
-      await call('POST', target, body);
-      changed(done());
+      const { warnings } = await change('POST', target, body);
+      changed(done(), warnings);
     } catch (error) {
       failure = error.message;
       fill(form.lastChild, note('bad', failure));
@@ -94,7 +96,9 @@ export function configsTab(view, resource, owner) {
 
   async function load() {
     schema ??= new Map((await get('/v1/config-schema')).map(key => [`${key.resource} ${key.name}`, key]));
-    return (await getAll(path)).map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config }))
+    const configs = await getAll(path);
+    if (resource === 'topic' && !configs.some(({ name }) => name === PROTECTION.name)) configs.push(PROTECTION);
+    return configs.map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config }))
       .filter(row => view.matches(row.name) && !(view.query.show && row.is_default))
       .sort((a, b) => isOwn(b) - isOwn(a) || rank(a) - rank(b));
   }

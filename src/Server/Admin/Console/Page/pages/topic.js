@@ -46,7 +46,7 @@ const buttons = (name, topic) => [
   topic?.is_internal ? pill('Internal') : copyState(topic) || [
     changeButton('Produce', () => produce(name), 'primary'),
     actionButton('Add partitions', growTopic(name)), actionButton('Empty', emptyTopic(name))],
-  actionButton('Delete', deleteTopic(name, topic?.warning)),
+  actionButton('Delete', deleteTopic(name)),
 ];
 
 function head(view, name, tabs) {

@@ -1,10 +1,13 @@
 // Dialogs that change the cluster.
 import { fill, h } from '../lib/dom.js';
-import { call, emit, on, session, withQuery } from '../lib/api.js';
+import { change, emit, on, session, withQuery } from '../lib/api.js';
 import { stringify } from '../lib/json.js';
 import { live } from '../lib/live.js';
 import { field, fieldSet } from './forms.js';
 import { button, code, note, toast } from './widgets.js';
+
+// The end of a 409 with which a node rejects a harmful change.
+const USE_FORCE = / ?Use force=true.*$/;
 
 const quote = text => /^[\w.:@%=,/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 const shell = words => code(words.flat(2).filter(word => word !== undefined).map(String).map(quote).join(' '));
@@ -33,17 +36,17 @@ export const actionButton = (text, action, style = '') =>
   changeButton(text, () => openAction({ submit: text, ...action }), `${style}.${action.danger ? 'danger' : ''}`);
 
 /** Reloads all panels, and again when the change has reached the other brokers. */
-export function changed(message) {
-  if (message) toast(message);
+export function changed(message, warnings = []) {
+  if (message || warnings.length) toast([message, ...warnings].filter(Boolean).join(' '));
   emit('changed');
   setTimeout(() => emit('changed'), 1000);
 }
 
-function commands(action, values) {
+function commands(action, values, force) {
   const [method, path, body] = action.request(values), words = action.command?.(values);
   return [
     words && shell(['kraftsharp', ...words, '--bootstrap-server', live.bootstrap]),
-    shell(['curl', '-X', method, location.origin + path, body && ['--json', stringify(body)]]),
+    shell(['curl', '-X', method, location.origin + withQuery(path, { force }), body && ['--json', stringify(body)]]),
   ];
 }
 
@@ -51,7 +54,9 @@ function commands(action, values) {
  *  - request(values): [method, path, body], or run(values, signal, show) for more than one request
  *  - preview(result, values): describes a dry run, which must succeed first; check(values) replaces the dry run,
  *    and its error can have `details` to show; checkButton: the text of a button for which the dry run waits
- *  - confirm: a name to type; command(values): the arguments of the tool; done(result, values): the final message */
+ *  - confirm: a name to type; command(values): the arguments of the tool; done(result, values): the final message.
+ *  The node's warnings are shown with the preview, or else with the final message. If it rejects the change for its
+ *  harm, the form offers to force it. */
 export function openAction(action) {
   const { confirm, preview } = action, status = h('div', { role: 'status' }), equivalent = h('div');
   const fields = fieldSet(action.fields ?? []);
@@ -59,10 +64,21 @@ export function openAction(action) {
   const submit = h(`button.primary.${action.danger ? 'danger' : ''}`, action.submit);
   const show = (...content) => fill(status, content);
   const again = button('Check again', check, 'small');
-  let revision = 0, timer, isChecked = false, isRunning = false;
+  const force = h('input', { type: 'checkbox', name: 'consent', oninput: () => invalidate(0) });
+  const consent = h('label.check', { hidden: true }, force, 'I accept this. Do it anyway.');
+  const send = ([method, path, body], query) =>
+    change(method, withQuery(path, { ...query, force: force.checked }), body);
+  let revision = 0, timer, isChecked = false, isRunning = false, seen = [];
   const enable = () => {
     submit.disabled = isRunning || (!!preview && !isChecked) || typed.read().typed !== confirm;
   };
+
+  function explain(error) {
+    const hasOwnField = fields.element.querySelector('[name=force]');
+    if (error.status !== 409 || !USE_FORCE.test(error.message) || hasOwnField) return error.message;
+    consent.hidden = false;
+    return error.message.replace(USE_FORCE, '');
+  }
 
   async function check(click) {
     const current = revision;
@@ -70,15 +86,16 @@ export function openAction(action) {
     if (action.checkButton && !click) return show(button(action.checkButton, check, 'small'));
     if (click && preview) show(note('', 'Checking…'));
     try {
-      const values = await fields.resolve(), [method, path, body] = action.request?.(values) ?? [];
-      if (path) fill(equivalent, commands(action, values));
-      const result = preview
-        && await (action.check?.(values) ?? call(method, withQuery(path, { dry_run: true }), body));
+      const values = await fields.resolve(), request = action.request?.(values);
+      if (request) fill(equivalent, commands(action, values, force.checked));
+      const { result, warnings = [] } = !preview ? {}
+        : action.check ? { result: await action.check(values) } : await send(request, { dry_run: true });
       if (current !== revision) return;
-      show(preview?.(result, values));
+      seen = warnings;
+      show(warnings.map(text => note('warn', text)), preview?.(result, values));
       isChecked = true;
     } catch (error) {
-      if (current === revision && preview) show(note('bad', error.message, ' ', error.details ?? again));
+      if (current === revision && preview) show(note('bad', explain(error), ' ', error.details ?? again));
     }
     enable();
   }
@@ -91,6 +108,13 @@ export function openAction(action) {
     timer = setTimeout(check, delay);
   }
 
+  // A consent is for one change only.
+  function onedit() {
+    force.checked = false;
+    consent.hidden = true;
+    invalidate(250);
+  }
+
   async function onsubmit(event) {
     event.preventDefault();
     clearTimeout(timer);
@@ -99,11 +123,12 @@ export function openAction(action) {
     enable();
     try {
       const values = await fields.resolve();
-      const result = await (action.run?.(values, dialog.signal, show) ?? call(...action.request(values)));
-      changed(action.done(result, values));
+      const { result, warnings = [] } = action.run
+        ? { result: await action.run(values, dialog.signal, show) } : await send(action.request(values));
+      changed(action.done(result, values), seen.length ? [] : warnings);
       dialog.close();
     } catch (error) {
-      if (dialog.isConnected) show(note('bad', error.message));
+      if (dialog.isConnected) show(note('bad', explain(error)));
       else if (error.name !== 'AbortError') toast(`${action.title} failed: ${error.message}`);
     }
     isRunning = false;
@@ -111,7 +136,7 @@ export function openAction(action) {
   }
 
   const dialog = openDialog(action.title, action.style ?? '', h('form', { onsubmit },
-    action.about && h('p.soft', action.about), h('div', { oninput: () => invalidate(250) }, fields.element), status,
+    action.about && h('p.soft', action.about), h('div', { oninput: onedit }, fields.element), status, consent,
     h('div', { oninput: enable }, typed.element),
     action.request && h('details', h('summary', 'Command line'), equivalent),
     h('div.footer', button('Cancel', () => dialog.close()), submit)));

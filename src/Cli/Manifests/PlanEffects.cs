@@ -1,0 +1,96 @@
+using KRaftSharp.Cli.Security;
+using KRaftSharp.Cli.Topics;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
+using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
+
+namespace KRaftSharp.Cli.Manifests;
+
+/// <summary>The effects of a plan. Beyond the rules of the single commands, what a file merely leaves out must not
+/// delete records or end a topic's protection.</summary>
+internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts node, CancellationToken cancellation)
+{
+    /// <summary>Returns the effects that last while the cluster matches the file.</summary>
+    public IEnumerable<Effect> OfFile() =>
+    [
+        .. (file.Acls?.Entries ?? []).SelectMany(
+            entry => At(entry.Place, AclWarnings.Of(entry.Acl).Select(Effect.Notice))),
+        .. (file.Quotas?.Entries ?? []).DistinctBy(quota => quota.Entity)
+            .SelectMany(quota => At(quota.Place, QuotasCommand.EffectsWith(node).OfNames(quota.Entity))),
+    ];
+
+    /// <param name="steps">Steps that the cluster has validated.</param>
+    public async Task<List<Effect>> OfStepsAsync(List<Step> steps, Manifest cluster)
+    {
+        AclBinding[] removed = [.. steps.OfType<Step.RemoveAcl>().Select(step => step.Acl)];
+        int quotas = steps.Count(step => step is Step.AlterQuota { Value: null });
+        AclEffects acls = new([.. cluster.Acls?.Entries.Select(one => one.Acl) ?? []], node) { Needed = [.. Needed()] };
+        List<Effect> effects =
+        [
+            .. steps.OfType<Step.AddPartitions>().SelectMany(step => At(step.Place, TopicEffects.OfGrowth(step.Name))),
+            .. acls.Of([.. steps.OfType<Step.AddAcl>().Select(step => step.Acl)], removed),
+        ];
+        if (removed.Length + quotas > 0)
+        {
+            effects.Insert(0, Effect.Loss(
+                $"This removes {Amounts.Of(removed.Length, "ACL")} and {Amounts.Of(quotas, "quota")} that the file "
+                + "lacks."));
+        }
+
+        var topics = (cluster.Topics?.Entries ?? []).ToDictionary(topic => topic.Name);
+        foreach (Step.AlterConfigs step in steps.OfType<Step.AlterConfigs>())
+        {
+            effects.AddRange(await OfConfigsAsync(step, topics[step.Name].Configs));
+        }
+
+        return effects;
+    }
+
+    private static IEnumerable<Effect> At(string place, IEnumerable<Effect> effects) =>
+        effects.Select(effect => effect with { Text = $"{place}: {effect.Text}" });
+
+    /// <summary>Returns the rights without which the next run could not read what the file describes.</summary>
+    private IEnumerable<AclRight> Needed() =>
+    [
+        AclRight.OnCluster(AclOperation.Describe),
+        .. file.Quotas is null ? [] : (AclRight[])[AclRight.OnCluster(AclOperation.DescribeConfigs)],
+        .. from topic in file.Topics?.Entries ?? []
+           from operation in (AclOperation[])[AclOperation.Describe, AclOperation.DescribeConfigs]
+           select new AclRight(operation, AclResourceType.Topic, topic.Name),
+    ];
+
+    private async Task<List<Effect>> OfConfigsAsync(Step.AlterConfigs step, IReadOnlyList<Setting> stored)
+    {
+        Dictionary<string, string> unlisted = stored.Where(one => step.Changes.Any(
+            change => change.Operation == ConfigOperation.Delete && change.Name == one.Key))
+            .ToDictionary(one => one.Key, one => one.Value);
+        DataLoss? loss = await LossAsync(step.Changes);
+        List<Effect> effects = [.. ConfigEffects.Of(loss)];
+        string[] deciding = [.. RetentionPolicy.TopicKeys.Where(unlisted.ContainsKey)];
+        if (deciding.Length > 0 && loss is { Records: not 0 })
+        {
+            DataLoss? stated = await LossAsync([.. step.Changes.Where(change => !unlisted.ContainsKey(change.Name))]);
+            if (stated is null || !(loss.Records <= stated.Records))
+            {
+                effects.Add(Effect.Harm(
+                    $"{step.Place}: Topic '{step.Name}' loses records by values that the file does not state. To keep "
+                    + $"them, add to its configs: {string.Join(", ", deciding.Select(Line))}"));
+            }
+        }
+
+        if (TopicConfigs.IsProtected(unlisted))
+        {
+            effects.Add(Effect.Harm(
+                $"{step.Place}: Topic '{step.Name}' loses its protection against deletion, because the file does not "
+                + $"state it. Add {TopicConfigs.DeletionProtection} to its configs, with true or false."));
+        }
+
+        return effects;
+
+        string Line(string key) => $"{key}: {unlisted[key]}";
+
+        Task<DataLoss?> LossAsync(ConfigChange[] changes) =>
+            ConfigEdits.LossAsync(context, ConfigResource.Topic(step.Name), changes, cancellation);
+    }
+}

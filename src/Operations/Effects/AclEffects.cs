@@ -1,0 +1,77 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Copying;
+
+namespace KRaftSharp.Operations.Effects;
+
+/// <summary>The effects of a change of ACLs: those that exist or never match, filters without a match, the removal of
+/// all, and the rights of the caller and the nodes.</summary>
+/// <param name="stored">All ACLs of the cluster.</param>
+internal sealed class AclEffects(IReadOnlyCollection<AclBinding> stored, NodeFacts node)
+{
+    private const int MaxListed = 5;
+
+    /// <summary>The rights that the caller needs to repair the change, besides ALTER on the cluster.</summary>
+    public IReadOnlyList<AclRight> Needed { get; init; } = [];
+
+    public IEnumerable<Effect> OfCreation(IReadOnlyCollection<AclBinding> added) =>
+    [
+        .. AclWarnings.Of(added).Select(Effect.Notice),
+        .. added.Intersect(stored).Select(acl => Effect.Nothing(acl, $"Nothing to add: '{TextOf(acl)}' exists.")),
+        .. Of(added, []),
+    ];
+
+    /// <param name="matches">The ACLs that each filter matches.</param>
+    public IEnumerable<Effect> OfRemoval(IReadOnlyDictionary<AclFilter, IReadOnlyList<AclBinding>> matches) =>
+    [
+        .. matches.Where(one => one.Value.Count == 0).Select((one, index) => Effect.Nothing(
+            one.Key, $"Nothing to remove: no ACL {TextOf(one.Key)}.{(index < MaxListed ? Nearest(one.Key) : "")}")),
+        .. Of([], [.. matches.Values.SelectMany(acls => acls).Distinct()]),
+    ];
+
+    public IEnumerable<Effect> Of(IReadOnlyCollection<AclBinding> added, IReadOnlyCollection<AclBinding> removed)
+    {
+        AclBinding[] after = [.. stored.Except(removed).Union(added)];
+        if (removed.Count > 0 && after.Length == 0)
+        {
+            yield return Effect.Loss($"This removes every ACL of the cluster, {removed.Count} in all. Afterwards, "
+                + (node.AllowsWithoutAcl ? "every user has all rights." : "only super users have rights."));
+        }
+
+        foreach (Effect effect in new LostRights(stored, after, node).Of([.. added, .. removed], Needed))
+        {
+            yield return effect;
+        }
+    }
+
+    private static string TextOf(AclBinding acl) => CopiedAcls.TextOf(acl);
+
+    private static string TextOf(AclFilter filter)
+    {
+        string?[] parts =
+        [
+            filter.Principal is null ? null : $"principal '{filter.Principal}'",
+            filter.Permission == AclPermission.Any ? null : $"permission {filter.Permission}",
+            filter.Operation == AclOperation.Any ? null : $"operation {filter.Operation}",
+            filter.ResourceType == AclResourceType.Any ? null : $"resource type {filter.ResourceType}",
+            filter.ResourceName is null ? null : $"name '{filter.ResourceName}'",
+            filter.PatternType == AclPatternType.Any ? null : $"pattern {filter.PatternType}",
+            filter.Host is null ? null : $"host '{filter.Host}'",
+        ];
+        return parts.Any(part => part is not null) ? $"has {string.Join(", ", parts.OfType<string>())}" : "exists";
+    }
+
+    private string Nearest(AclFilter filter)
+    {
+        // Another operation is a smaller slip than another name, of which a few letters may differ.
+        const int OtherChoice = 3;
+        return stored.MinBy(acl => Distance(filter.Principal, acl.Principal, "User:")
+            + Distance(filter.ResourceName, acl.ResourceName) + Distance(filter.Host, acl.Host)
+            + (filter.ResourceType == AclResourceType.Any || filter.ResourceType == acl.ResourceType ? 0 : OtherChoice)
+            + (filter.Operation == AclOperation.Any || filter.Operation == acl.Operation ? 0 : OtherChoice))
+            is { } nearest ? $" The nearest is '{TextOf(nearest)}'." : "";
+
+        static int Distance(string? wanted, string name, string prefix = "") => wanted is null
+            ? 0
+            : Math.Min(SimilarNames.Distance(wanted, name), SimilarNames.Distance(prefix + wanted, name));
+    }
+}

@@ -1,0 +1,167 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol.Properties;
+using KRaftSharp.Quorum.Configs;
+using ConfigEntry = KRaftSharp.Client.Admin.ConfigEntry;
+using LossMark = KRaftSharp.Quorum.Metadata.LossMark;
+
+namespace KRaftSharp.Operations.Effects;
+
+/// <summary>The effects of a change of configs: unread keys, values that stay, and deleted records.</summary>
+internal static class ConfigEffects
+{
+    private const string OwnPrefix = "kraftsharp.";
+
+    /// <param name="current">All configs of the resource, as a broker describes them; null if it does not.</param>
+    /// <param name="changes">Changes that the cluster has validated.</param>
+    public static IEnumerable<Effect> Of(
+        ConfigResource resource, IReadOnlyList<ConfigEntry>? current, IEnumerable<ConfigChange> changes,
+        NodeFacts node) =>
+        changes.Select(change => change.Operation == ConfigOperation.Delete
+            ? OfReset(resource, current, change.Name)
+            : OfUnreadKey(resource, change.Name, node) ?? OfSameValue(resource, current, change)).OfType<Effect>();
+
+    public static IEnumerable<Effect> Of(DataLoss? loss) => loss?.Sentences.Select(text => new Effect(
+        loss switch
+        {
+            { HarmsInternalTopic: true } => EffectKind.Harm,
+            { Records: 0 } => EffectKind.Notice,
+            _ => EffectKind.Loss,
+        },
+        text)) ?? [];
+
+    /// <summary>Returns a question for the first unknown key that resembles a known one, or null.</summary>
+    public static string? Suggest(ConfigResourceType type, IEnumerable<string> keys) => keys
+        .Where(key => TableOf(type)?.TryGet(key, out _) == false).Select(key => Question(type, key, []).Trim())
+        .FirstOrDefault(question => question.Length > 0);
+
+    /// <summary>Names a key that brokers store, as Kafka does for its plugins, but do not read.</summary>
+    public static Effect? OfUnreadKey(ConfigResource resource, string key, NodeFacts node)
+    {
+        if (resource.Type != ConfigResourceType.Broker)
+        {
+            return null;
+        }
+
+        if (!IsKnown(resource.Type, key))
+        {
+            string question = Question(resource.Type, key, []);
+            return IsOwn(key)
+                ? Effect.Mistake($"The key '{key}' is not known.{question}")
+                : Effect.Notice($"The key '{key}' has no effect: it is not known to brokers.{question}");
+        }
+
+        string? reason = OwnConfigs.All.TryGet(key, out _) && BrokerConfigs.FindDynamic(key) is null
+            ? "a node reads it only from its config file"
+            : node.IgnoredKeys?.GetValueOrDefault(key);
+        return reason is null ? null : Effect.Notice($"The key '{key}' has no effect: {reason}.");
+    }
+
+    private static Effect? OfReset(ConfigResource resource, IReadOnlyList<ConfigEntry>? current, string key)
+    {
+        if (current is null || resource.Type == ConfigResourceType.BrokerLogger
+            || current.Any(entry => entry.Name == key && IsSetOn(resource, entry)))
+        {
+            return null;
+        }
+
+        string[] set = [.. current.Where(entry => IsSetOn(resource, entry)).Select(entry => entry.Name)];
+
+        // Another vendor's broker describes keys that our tables lack.
+        bool isKnown = IsKnown(resource.Type, key) || current.Any(entry => entry.Name == key);
+        if (!isKnown && (resource.Type != ConfigResourceType.Broker || IsOwn(key)))
+        {
+            return Effect.Mistake($"The key '{key}' is not known.{Question(resource.Type, key, set)}");
+        }
+
+        string more = current.FirstOrDefault(entry => entry.Name == key)?.Source switch
+        {
+            (sbyte)ConfigSource.DynamicDefaultBroker => " Its value is the default of all brokers.",
+            (sbyte)ConfigSource.DynamicBroker => " Its value comes from the broker.",
+            (sbyte)ConfigSource.StaticBroker => " Its value comes from the broker's config file.",
+            _ => isKnown ? SimilarNames.Question(key, set) : Question(resource.Type, key, set),
+        };
+        return Effect.Nothing(key, $"Nothing to reset: {key} is not set on {NameOf(resource)}.{more}");
+    }
+
+    private static Effect? OfSameValue(
+        ConfigResource resource, IReadOnlyList<ConfigEntry>? current, ConfigChange change)
+    {
+        string key = change.Name;
+
+        // A broker reads a file again when its name is set again.
+        if (current?.FirstOrDefault(entry => entry.Name == key) is not { Value: { } old } entry
+            || key.EndsWith(".location", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        IReadOnlyList<string> items = ConfigValue.ParseList(old), operand = ConfigValue.ParseList(change.Value ?? "");
+        string? text = change.Operation switch
+        {
+            ConfigOperation.Subtract when operand.Except(items).FirstOrDefault() is { } absent
+                && !operand.Intersect(items).Any() =>
+                $"Nothing to subtract: {key} is '{old}', which lacks '{absent}'.{SimilarNames.Question(absent, items)}",
+            _ when !IsSetOn(resource, entry) => null,
+            ConfigOperation.Append when !operand.Except(items).Any() => $"Nothing to append: {key} is already '{old}'.",
+            ConfigOperation.Set when Normalize(change.Value) == Normalize(old) =>
+                $"Nothing to set: {key} is already '{old}'.",
+            _ => null,
+        };
+        return text is null ? null : Effect.Nothing(key, text);
+
+        string? Normalize(string? value) => TableOf(resource.Type)?.TryGet(key, out ConfigKey? known) == true
+            ? ConfigValue.Normalize(known, value)
+            : value;
+    }
+
+    private static bool IsSetOn(ConfigResource resource, ConfigEntry entry) =>
+        (ConfigSource)entry.Source == resource switch
+        {
+            { Type: ConfigResourceType.Topic } => ConfigSource.DynamicTopic,
+            { Type: ConfigResourceType.Broker, Name: "" } => ConfigSource.DynamicDefaultBroker,
+            { Type: ConfigResourceType.Broker } => ConfigSource.DynamicBroker,
+            { Type: ConfigResourceType.Group } => ConfigSource.Group,
+            { Type: ConfigResourceType.ClientMetrics } => ConfigSource.ClientMetrics,
+            _ => ConfigSource.DynamicBrokerLogger,
+        };
+
+    private static bool IsOwn(string key) => key.StartsWith(OwnPrefix, StringComparison.Ordinal);
+
+    // The key of a listener can also have the prefix of a SASL mechanism.
+    private static bool IsKnown(ConfigResourceType type, string key) => type == ConfigResourceType.Broker
+        ? (BrokerConfigs.FindDynamic(key) ?? BrokerConfigs.Find(key)) is not null || OwnConfigs.All.TryGet(key, out _)
+            || (key.Split('.', 5) is ["listener", "name", _, _, var bare] && BrokerConfigs.Find(bare) is not null)
+            || BalanceConfigs.IsRunKey(key) || ConfigVariables.IsProviderKey(key) || key == LossMark.Key
+        : TableOf(type)?.TryGet(key, out _) != false;
+
+    /// <summary>The most common slip is a topic's key for a broker, or the reverse.</summary>
+    private static string Question(ConfigResourceType type, string key, string[] set)
+    {
+        ConfigKey[] heirs = [.. TopicConfigs.All.All, .. GroupConfigs.All.All];
+        string? twin = type == ConfigResourceType.Broker
+            ? heirs.FirstOrDefault(one => one.Name == key && one.Synonyms.Count > 0)?.Synonyms[0].Name
+            : TableOf(type)?.All.FirstOrDefault(one => one.Synonyms.Any(synonym => synonym.Name == key))?.Name;
+        IEnumerable<string> known = (TableOf(type)?.All ?? []).Select(one => one.Name);
+        return twin is not null
+            ? $" Did you mean '{twin}'?"
+            : SimilarNames.Question(key, SimilarNames.Of(key, set.Concat(known)).Take(1));
+    }
+
+    private static ConfigTable? TableOf(ConfigResourceType type) => type switch
+    {
+        ConfigResourceType.Topic => TopicConfigs.All,
+        ConfigResourceType.Broker => BrokerConfigs.Dynamic,
+        ConfigResourceType.Group => GroupConfigs.All,
+        ConfigResourceType.ClientMetrics => ClientMetricsConfigs.All,
+        _ => null,
+    };
+
+    private static string NameOf(ConfigResource resource) => resource switch
+    {
+        { Type: ConfigResourceType.Topic } => $"topic '{resource.Name}'",
+        { Type: ConfigResourceType.Broker, Name: "" } => "the default of all brokers",
+        { Type: ConfigResourceType.Broker } => $"broker {resource.Name}",
+        { Type: ConfigResourceType.Group } => $"group '{resource.Name}'",
+        _ => $"'{resource.Name}'",
+    };
+}

@@ -1,0 +1,42 @@
+using KRaftSharp.Client;
+
+namespace KRaftSharp.Operations.Effects;
+
+/// <summary>The effects of changing the offsets of a group.</summary>
+internal static class GroupEffects
+{
+    public static IEnumerable<Effect> OfDeletion(string group, int offsets) => offsets > 0
+        ? [Effect.Loss($"This deletes the group '{group}' and its offsets for {Amounts.Of(offsets, "partition")}.")]
+        : [];
+
+    /// <param name="stored">The partitions for which the group has an offset.</param>
+    public static IEnumerable<Effect> OfDeletedOffsets(
+        string id, IEnumerable<TopicPartition> partitions, IReadOnlyCollection<TopicPartition> stored) =>
+        from partition in partitions.Except(stored)
+        group partition by partition.Topic into topic
+        let text = $"Nothing to delete: group '{id}' has no offset for {string.Join(", ", topic)}."
+            + SimilarNames.Question(topic.Key, stored.Select(one => one.Topic).Except([topic.Key]))
+        from partition in topic
+        select Effect.Nothing(partition, text);
+
+    /// <param name="groups">The groups that the caller can see.</param>
+    /// <param name="moves">True if a partition gets another offset.</param>
+    public static IEnumerable<Effect> OfReset(string group, IReadOnlyCollection<string> groups, bool moves)
+    {
+        if (!groups.Contains(group))
+        {
+            return [Effect.Notice($"{Unknown(group, groups)} The reset creates a new group.")];
+        }
+
+        return moves ? [] : [Effect.Nothing(group, $"Nothing moves: group '{group}' already has these offsets.")];
+    }
+
+    /// <summary>A group can get its configs before it starts, so brokers take any name.</summary>
+    public static IEnumerable<Effect> OfConfigs(string group, IReadOnlyCollection<string> groups) =>
+        groups.Contains(group)
+            ? []
+            : [Effect.Notice($"{Unknown(group, groups)} The configs apply when a group of this name starts.")];
+
+    private static string Unknown(string group, IEnumerable<string> groups) =>
+        $"There is no group '{group}'.{SimilarNames.Question(group, groups)}";
+}

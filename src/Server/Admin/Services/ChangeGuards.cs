@@ -1,0 +1,88 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
+using KRaftSharp.Server.Admin.Activity;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Kafka;
+using Metadata = KRaftSharp.Quorum.Metadata;
+
+namespace KRaftSharp.Server.Admin.Services;
+
+/// <summary>Reads the state for the rules of <see cref="Effect"/>, and reviews the change of one request by them.
+/// </summary>
+internal sealed class ChangeGuards(AdminServices services, AdminCall call)
+{
+    public async Task ReviewDeletionAsync(Metadata.TopicImage topic)
+    {
+        // To count can wait for a leader, and to delete a user's topic is what the request says.
+        if (InternalTopics.Contains(topic.Name))
+        {
+            (string, int)[] keys = [.. topic.Partitions.Keys.Select(partition => (topic.Name, partition))];
+            var starts = await services.Offsets.ListAsync(keys, OffsetCalls.Earliest);
+            var ends = await services.Offsets.ListAsync(keys, OffsetCalls.Latest);
+            call.Review(TopicEffects.OfDeletion(
+                topic.Name,
+                Math.Min(starts.Count, ends.Count) < keys.Length ? null : ends.Values.Sum() - starts.Values.Sum()));
+        }
+    }
+
+    /// <param name="changes">Changes that the cluster has validated.</param>
+    public async Task ReviewAsync(ConfigResource resource, ConfigChange[] changes, DataLoss? loss)
+    {
+        var current = await Retention().DescribeConfigsAsync(resource.Type, [resource.Name], keys: null);
+        call.Review(
+        [
+            .. ConfigEffects.Of(
+                resource, current.GetValueOrDefault(resource.Name), changes, Facts(changes.Select(one => one.Name))),
+            .. ConfigEffects.Of(loss),
+        ]);
+    }
+
+    public Task<DataLoss?> EstimateAsync(ConfigResource resource, ConfigChange[] changes) =>
+        RetentionChange.EstimateAsync(Retention(), resource, changes, services.Time.GetUtcNow());
+
+    public void ReviewCreation(IReadOnlyCollection<AclBinding> acls) =>
+        call.Review(services.Node.Authorizer.IsEnabled ? Acls().OfCreation(acls) : []);
+
+    /// <summary>Returns the warnings.</summary>
+    public string[] ReviewRemoval(AclFilter filter)
+    {
+        Metadata.AclSelector selector = new(
+            (sbyte)filter.ResourceType, filter.ResourceName, (sbyte)filter.PatternType, filter.Principal, filter.Host,
+            (sbyte)filter.Operation, (sbyte)filter.Permission);
+        Dictionary<AclFilter, IReadOnlyList<AclBinding>> matches = new()
+        {
+            [filter] = [.. services.Image.Acls.Entries.Values.Where(selector.Selects).Select(BindingOf)],
+        };
+        Effect[] effects = [.. services.Node.Authorizer.IsEnabled ? Acls().OfRemoval(matches) : []];
+        call.Review(effects);
+        return Array.ConvertAll(effects, effect => effect.Text);
+    }
+
+    public void Review(QuotaEntity entity, IReadOnlyDictionary<string, double?> values)
+    {
+        var stored = services.Image.ClientQuotas.Quotas.GroupBy(one => new QuotaEntity(one.Key.Entity)).ToDictionary(
+            same => same.Key,
+            IReadOnlyDictionary<string, double> (same) => same.ToDictionary(one => one.Key.Key, one => one.Value));
+        QuotaEffects effects = new(Facts(), "a null name, or <default> in the console");
+        call.Review(effects.Of(entity, values, stored));
+    }
+
+    public void ReviewDeletion(string user, bool keepsOne) =>
+        call.Review(UserEffects.OfDeletion(user, keepsOne, Facts()));
+
+    private static AclBinding BindingOf(Metadata.AclEntry acl) =>
+        new((AclResourceType)acl.ResourceType, acl.ResourceName, acl.Principal, (AclOperation)acl.Operation)
+        {
+            PatternType = (AclPatternType)acl.PatternType,
+            Host = acl.Host,
+            Permission = (AclPermission)acl.PermissionType,
+        };
+
+    private AclEffects Acls() => new([.. services.Image.Acls.Entries.Values.Select(BindingOf)], Facts());
+
+    private RetentionCalls Retention() => new(services.Kafka, services.Configs, services.Offsets, call.Caller);
+
+    private NodeFacts Facts(params IEnumerable<string> keys) =>
+        new LocalFacts(services.Node, services.Logins.Security).For(call.Caller.User, keys);
+}

@@ -1,0 +1,124 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Security;
+using KRaftSharp.Tests.Integration.Admin;
+
+namespace KRaftSharp.Tests.Integration.Tool;
+
+/// <summary>Takes each harmful change to the tool, to <c>apply</c> and to the routes.</summary>
+public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureFixture>
+{
+    private const string Offsets = "__consumer_offsets";
+    private const string Protection = "kraftsharp.deletion.protection";
+
+    [Fact]
+    public async Task InternalTopic_AtEveryDoor_NeedsConsent()
+    {
+        const string Loss = "All groups lose their committed offsets";
+        using HttpClient http = node.Connect(node.Cluster.Security.Admin);
+        await SucceedAsync("groups reset-offsets billing classified --to-earliest --execute");
+
+        await RefuseAsync(Loss, RunAsync($"topics alter {Offsets} --partitions 99"));
+        await RefuseAsync(Loss, RunAsync($"topics alter {Offsets} -c cleanup.policy=delete"));
+        await RefuseAsync(Loss, RunAsync($"topics delete {Offsets}"));
+        await RefuseAsync(Loss, ApplyAsync($"topics: [{{name: {Offsets}, partitions: 99}}]"));
+        foreach (string line in (string[])
+        [
+            $"PATCH ~/topics/{Offsets} {{'partitions_count':99}}", $"DELETE ~/topics/{Offsets}",
+            $"DELETE ~/topics/{Offsets}/configs/cleanup.policy",
+        ])
+        {
+            Assert.Contains(Loss, await node.ExpectAsync(409, http, line));
+        }
+
+        await node.ExpectAsync(204, http, $"DELETE ~/topics/{Offsets}?force=true&dry_run=true");
+        Assert.Contains("unless you add --yes", (await SucceedAsync($"topics alter {Offsets} -p 99 --dry-run")).Error);
+        Assert.Single((await SucceedAsync("groups reset-offsets billing --to-current")).Rows);
+    }
+
+    [Fact]
+    public async Task OwnRights_AtEveryDoor_NeedConsent()
+    {
+        const string Harm = "This locks you out: User:ci loses ALTER on the cluster";
+        const string Own = "{principal: 'User:ci', cluster: true, operations: all}";
+        SaslOptions ci = await node.Cluster.Security.CreateUserAsync("ci");
+        await node.AllowAsync("ci", AclOperation.All);
+        await node.AllowAsync("ci", AclOperation.All, "*");
+        using HttpClient http = node.Connect(ci);
+
+        await RefuseAsync(Harm, RunAsync("acls remove --principal User:ci --cluster --execute", ci));
+        await RefuseAsync(Harm, RunAsync("acls add --principal User:* --cluster --operation alter --deny", ci));
+        await RefuseAsync("your own user", RunAsync("users delete ci", ci));
+        await RefuseAsync(Harm, ApplyAsync("acls: []", user: ci));
+        await RefuseAsync("DESCRIBE on Topic 'new'", ApplyAsync($"topics: [{{name: new}}]\nacls: [{Own}]", user: ci));
+        Assert.Contains(Harm, await node.ExpectAsync(
+            409, http, "DELETE ~/acls?resource_type=ANY&pattern_type=ANY&operation=ANY&permission=ANY"));
+        Assert.Contains(Harm, await node.ExpectAsync(
+            409, http, "POST /v1/acls {'principal':'User:ci','resources':[{'type':'CLUSTER','name':'kafka-cluster'}],"
+            + "'operations':['ALL'],'permission':'DENY'}"));
+        await node.ExpectAsync(409, http, "DELETE /v1/users/ci");
+        Assert.Contains("every ACL of the cluster, 2 in all", (await SucceedAsync("acls remove")).Error);
+
+        Assert.Equal(0, (await ApplyAsync("acls: []", "--execute --yes", ci)).Code);
+        Assert.Empty((await SucceedAsync("acls list")).Rows);
+    }
+
+    [Fact]
+    public async Task ProtectedTopic_AtEveryDoor_StaysUntilTheKeyIsRemoved()
+    {
+        using HttpClient http = node.Connect(node.Cluster.Security.Admin);
+        await SucceedAsync("topics create ledger");
+        Assert.DoesNotContain(Protection, (await SucceedAsync("configs describe topic ledger --all")).Output);
+        await node.ExpectAsync(204, http, $"PUT ~/topics/ledger/configs/{Protection} {{'value':'true'}}");
+
+        await RefuseAsync($"--delete-config {Protection}", RunAsync("topics delete ledger --yes"));
+        await node.ExpectAsync(403, http, "DELETE ~/topics/ledger?force=true");
+        await node.ExpectAsync(403, http, "DELETE ~/topics/ledger?dry_run=true");
+        await RefuseAsync("loses its protection", ApplyAsync("topics: [{name: ledger}]"));
+        Assert.Contains($"{Protection}: true", (await SucceedAsync("export")).Output);
+
+        Assert.Equal(0, (await ApplyAsync($"topics: [{{name: ledger, configs: {{{Protection}: false}}}}]")).Code);
+        await SucceedAsync("topics delete ledger");
+    }
+
+    [Theory]
+    [InlineData("POST", "/v1/quotas:alter", """{"entity":{"user":"é*"},"values":{"request_percentage":1}}""", "u00e9")]
+    [InlineData("PUT", "~/broker-configs/retention.ms", """{"value":"1d"}""", "Did you mean 'log.retention.ms'?")]
+    [InlineData("DELETE", "~/topics/classified/configs/segment.ms", "", "Nothing to reset")]
+    [InlineData("DELETE", "/v1/topics/classified/records", "", "deletes up to 1 record")]
+    public async Task Route_WithAnUnexpectedEffect_WarnsInAHeader(string method, string path, string body, string text)
+    {
+        using HttpClient http = node.Connect(node.Cluster.Security.Admin);
+        using HttpRequestMessage request =
+            new(new HttpMethod(method), $"{path.Replace("~", $"/v3/clusters/{node.Cluster.ClusterId}")}?dry_run=true");
+        request.Content = new StringContent(body);
+
+        using HttpResponseMessage response = (await http.SendAsync(request)).EnsureSuccessStatusCode();
+
+        Assert.Contains(text, Assert.Single(response.Headers.GetValues("KRaftSharp-Warning")));
+    }
+
+    private static async Task RefuseAsync(string words, Task<ToolRun> running)
+    {
+        ToolRun run = await running;
+        Assert.True(run.Code == 1 && run.Error.Contains(words, StringComparison.Ordinal), $"{run}");
+    }
+
+    private Task<ToolRun> RunAsync(string line, SaslOptions? user = null) =>
+        SecureClusterTests.RunAsync(node.Cluster, line, user);
+
+    private async Task<ToolRun> SucceedAsync(string line)
+    {
+        ToolRun run = await RunAsync(line);
+        Assert.True(run.Code == 0, $"{line}: {run.Error}");
+        return run;
+    }
+
+    private async Task<ToolRun> ApplyAsync(string yaml, string options = "--execute", SaslOptions? user = null)
+    {
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, yaml);
+        ToolRun run = await RunAsync($"apply {file} {options}", user);
+        File.Delete(file);
+        return run;
+    }
+}

@@ -1,0 +1,120 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
+
+namespace KRaftSharp.Tests.Unit.Server.Operations;
+
+public sealed class EffectTests
+{
+    private static readonly NodeFacts Ci = new("User:ci", "10.0.0.1", ["User:root"], ["User:root"]);
+
+    [Theory]
+    [InlineData("", "retention.ms=1", "Notice", "it is not known to brokers. Did you mean 'log.retention.ms'")]
+    [InlineData("", "kraftsharp.balance.enabled=true", "Mistake", "Did you mean 'kraftsharp.balance.enable'?")]
+    [InlineData("", "kraftsharp.cluster.name=a", "Notice", "only from its config file")]
+    [InlineData("", "num.io.threads=1", "Notice", "no effect: a reason")]
+    [InlineData("", "log.retenion.ms", "Nothing", "Did you mean 'log.retention.ms'?")]
+    [InlineData("", "kraftsharp.old", null, "")]
+    [InlineData("", "listener.name.in.plain.sasl.jaas.config=x", null, "")]
+    [InlineData("t", "retenion.ms", "Mistake", "Did you mean 'retention.ms'?")]
+    [InlineData("t", "log.retention.hours", "Mistake", "Did you mean 'retention.ms'?")]
+    [InlineData("t", "segment.ms", "Nothing", "is not set on topic 't'. Its value is the default of all brokers")]
+    [InlineData("t", "vendor.key", "Nothing", "is not set")]
+    [InlineData("t", "retention.ms=+5", "Nothing", "is already '5'")]
+    [InlineData("t", "segment.ms=7", null, "")]
+    [InlineData("t", "retention.ms", null, "")]
+    public void Config_Change_HasItsEffect(string topic, string change, string? kind, string text)
+    {
+        ConfigEntry[] current = topic.Length == 0
+            ? [new("kraftsharp.old", null, 3, true, true)]
+            :
+            [
+                new("retention.ms", "5", 1, false, false), new("segment.ms", "7", 3, false, false),
+                new("vendor.key", "", 5, false, false),
+            ];
+
+        AssertOne(kind, text, ConfigEffects.Of(
+            topic.Length == 0 ? ConfigResource.AllBrokers : ConfigResource.Topic(topic), current,
+            [change.Split('=') is [var key, var value] ? ConfigChange.Set(key, value) : ConfigChange.Delete(change)],
+            new(IgnoredKeys: new Dictionary<string, string> { ["num.io.threads"] = "a reason" })));
+    }
+
+    [Theory]
+    [InlineData("user", "User:shop", "Use the user 'shop'")]
+    [InlineData("user", "*", "For all, use the name 'default'")]
+    [InlineData("client-id", "<default>", "For all, use the name 'default'")]
+    [InlineData("client-id", "shop-*", "no wildcard")]
+    [InlineData("user", "shop ", "with a space")]
+    [InlineData("user", "CN=shop, O=Inc", "no spaces around its commas")]
+    [InlineData("ip", "0.0.0.0", "no client has this address")]
+    [InlineData("user", "default", "")]
+    [InlineData("user", "CN=shop,O=Inc", "")]
+    public void Quota_Name_IsNamedIfItMatchesNobody(string type, string name, string text) => AssertOne(
+        text.Length == 0 ? null : "Notice", text,
+        new QuotaEffects(new(), "the name 'default'").OfNames(new([new(type, name)])));
+
+    [Theory]
+    [InlineData("ci all", "-ci all", "Harm", "This locks you out: User:ci loses ALTER on the cluster")]
+    [InlineData("ci all", "+ci alter deny", "Harm", "locks you out")]
+    [InlineData("ci all", "+* all deny", "Harm", "locks you out")]
+    [InlineData("* alter", "-* alter", "Harm", "locks you out")]
+    [InlineData("ci all", "-ci all,+ci all 10.0.0.2", "Harm", "locks you out")]
+    [InlineData("ci all", "-ci all,+ci all 10.0.0.0/8", null, "")]
+    [InlineData("ci all", "+ci alter deny 10.0.0.2", null, "")]
+    [InlineData("ci all", "-ci all,+ci alter", "Loss", "Your own user User:ci loses CREATE on the cluster")]
+    [InlineData("ci all,old all", "-old all", null, "")]
+    public void Acls_Change_IsJudgedByTheCallersRights(string stored, string change, string? kind, string text) =>
+        AssertOne(kind, text, Change(Ci, $"{stored},other read", change));
+
+    [Fact]
+    public void Acls_ChangeBySuperUser_IsJudgedByTheNodesAndByWhatIsLeft()
+    {
+        NodeFacts root = Ci with { Caller = "User:root" };
+
+        AssertOne(null, "", Change(root, "root all,node all", "-root all"));
+        AssertOne("Loss", "every ACL of the cluster, 2 in all", Change(root, "root all,a all", "-root all,-a all"));
+        AssertOne("Harm", "the nodes log in as", Change(root with { NodeUsers = ["User:n"] }, "n all,a all", "-n all"));
+        root = root with { NodeUsers = null };
+        AssertOne("Loss", "If the nodes log in as", Change(root, "n all,a all", "-n all"));
+        AssertOne("Harm", "If the nodes log in as", Change(root, "n clusterAction,a all", "-n clusterAction"));
+    }
+
+    [Fact]
+    public void Acls_FirstOneOfAnOpenCluster_LocksTheCallerOut()
+    {
+        AssertOne("Harm", "locks you out", Change(Ci with { AllowsWithoutAcl = true }, "", "+other describe"));
+        AssertOne(null, "", Change(Ci with { AllowsWithoutAcl = true }, "", "+other describe,+ci all"));
+    }
+
+    [Theory]
+    [InlineData("User:alcie")]
+    [InlineData("alice")]
+    public void Acls_FilterWithoutAMatch_NamesTheNearest(string principal) => AssertOne(
+        "Nothing", "The nearest is 'Allow User:alice All",
+        new AclEffects([Acl("al all"), Acl("alice all"), Acl("bob all")], Ci).OfRemoval(
+            new Dictionary<AclFilter, IReadOnlyList<AclBinding>> { [new() { Principal = principal }] = [] }));
+
+    private static IEnumerable<Effect> Change(NodeFacts node, string stored, string change)
+    {
+        ILookup<char, AclBinding> acls = change.Split(',').ToLookup(one => one[0], one => Acl(one[1..]));
+        return new AclEffects([.. stored.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Acl)], node)
+            .Of([.. acls['+']], [.. acls['-']]);
+    }
+
+    /// <param name="text">A user and an operation on the cluster; then "deny", a host, or both.</param>
+    private static AclBinding Acl(string text)
+    {
+        string[] words = text.Split(' ');
+        AclOperation operation = Enum.Parse<AclOperation>(words[1], ignoreCase: true);
+        return new(AclResourceType.Cluster, AclBinding.ClusterName, $"User:{words[0]}", operation)
+        {
+            Permission = words.Contains("deny") ? AclPermission.Deny : AclPermission.Allow,
+            Host = char.IsDigit(words[^1][0]) ? words[^1] : "*",
+        };
+    }
+
+    private static void AssertOne(string? kind, string text, IEnumerable<Effect> effects)
+    {
+        Effect? effect = effects.SingleOrDefault();
+        Assert.True(effect?.Kind.ToString() == kind && (effect?.Text ?? "").Contains(text), $"{effect}");
+    }
+}

@@ -22,6 +22,11 @@ internal static class DeleteOffsetsCommand
             List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             var stored = await admin.Groups.ListOffsetsAsync(
                 group, partitions: null, requireStable: false, cancellation);
+            if (stored.Count == 0)
+            {
+                await new ChangeFacts(context, admin, cancellation).ExplainMissAsync(group);
+            }
+
             var results = await admin.Groups.DeleteOffsetsAsync(group, partitions, cancellation);
             ChangeReport changes = Confirmation.Tell(context, GroupEffects.OfDeletedOffsets(
                 group, partitions.Where(one => results[one].IsOk),

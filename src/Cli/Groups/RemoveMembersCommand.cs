@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -40,6 +41,11 @@ internal static class RemoveMembersCommand
             {
                 string name = member.InstanceId ?? member.MemberId;
                 changes.Add(result, $"removed {name} from group {group}", ("member", name), ("group", group));
+            }
+
+            if (changes.Failures.Any(one => one.Error is ErrorCode.UnknownMemberId or ErrorCode.GroupIdNotFound))
+            {
+                await new ChangeFacts(context, admin, cancellation).ExplainMissAsync(group);
             }
 
             return context.Finish(changes);

@@ -88,6 +88,7 @@ internal sealed class ReassignCommand(ClusterOptions options)
 
         if (changes.Count == 0)
         {
+            context.Warn("no partition needs to move");
             return 0;
         }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Security;
@@ -26,6 +27,13 @@ internal static class RemoveUserCommand
             UserRemoval removal = new(new AdminUserCluster(admin, cancellation), user);
             RemovedUser result = await removal.RunAsync(context.Value(dryRun));
             Print(context, user, result);
+            if (result is { Mechanisms: [], Tokens: [], Connections: 0, Sessions: 0, Failures: [] }
+                && await ChangeFacts.TryAsync(admin.Users.DescribeAsync(null, cancellation)) is { } users)
+            {
+                Confirmation.Tell(context, Effect.Notice(
+                    $"Nothing to remove for user '{user}'.{SimilarNames.Question(user, users.Keys)}"));
+            }
+
             if (context.Value(dryRun) && result.Failures.Count == 0)
             {
                 await new PlanChecks(admin, cancellation).RequireAlterClusterAsync();

@@ -57,6 +57,10 @@ internal sealed class ChangeFacts(ToolContext context, KafkaAdmin admin, Cancell
     public async Task<string[]> GroupsAsync() =>
         [.. (await admin.Groups.ListAvailableAsync(cancellation: cancellation)).Select(group => group.Id)];
 
+    /// <summary>Says so if a group in which a request has found nothing does not exist.</summary>
+    public async Task ExplainMissAsync(string group) =>
+        Confirmation.Tell(context, GroupEffects.OfMiss(group, await GroupsAsync()));
+
     // Only the broker knows how it maps a certificate, a ticket or a token to a principal.
     private string? OwnPrincipal() => context.Config(warns: false).Build(AdminOptions.FromProperties) switch
     {

@@ -173,6 +173,12 @@ internal sealed class SchemasCommand(ClusterOptions options)
         return With(command, async (context, registry, cancellation) =>
         {
             string subject = context.Required(_subject);
+            if (!context.Value(permanent) && await VersionsAsync(registry, subject, cancellation) is []
+                && await QuestionAsync(registry, subject, cancellation) is [_, ..] question)
+            {
+                Confirmation.Tell(context, Effect.Notice($"There is no subject '{subject}'.{question}"));
+            }
+
             Cell versions =
                 Cell.Ids(await registry.DeleteAsync(
                     subject, context.Value(version), context.Value(permanent), cancellation));

@@ -31,6 +31,10 @@ internal static class GroupEffects
         return moves ? [] : [Effect.Nothing(group, $"Nothing moves: group '{group}' already has these offsets.")];
     }
 
+    /// <summary>Names the nearest group, for a request that has found nothing in this one.</summary>
+    public static IEnumerable<Effect> OfMiss(string group, IReadOnlyCollection<string> groups) =>
+        groups.Contains(group) ? [] : [Effect.Notice(Unknown(group, groups))];
+
     /// <summary>A group can get its configs before it starts, so brokers take any name.</summary>
     public static IEnumerable<Effect> OfConfigs(string group, IReadOnlyCollection<string> groups) =>
         groups.Contains(group)

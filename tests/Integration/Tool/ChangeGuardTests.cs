@@ -100,7 +100,7 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
     private static async Task RefuseAsync(string words, Task<ToolRun> running)
     {
         ToolRun run = await running;
-        Assert.True(run.Code == 1 && run.Error.Contains(words, StringComparison.Ordinal), $"{run}");
+        Assert.True(run.Code == 1 && run.Error.Contains(words, StringComparison.Ordinal), run.Error);
     }
 
     private Task<ToolRun> RunAsync(string line, SaslOptions? user = null) =>

@@ -11,6 +11,7 @@ using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Peers;
+using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Activity;
 

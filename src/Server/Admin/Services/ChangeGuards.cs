@@ -1,7 +1,6 @@
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
-using KRaftSharp.Server.Admin.Activity;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Kafka;
 using Metadata = KRaftSharp.Quorum.Metadata;

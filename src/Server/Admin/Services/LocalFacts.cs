@@ -6,7 +6,7 @@ using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Operations.Effects;
 using KRaftSharp.Quorum.Acls;
 
-namespace KRaftSharp.Server.Admin.Activity;
+namespace KRaftSharp.Server.Admin.Services;
 
 /// <summary>Tells this node's <see cref="NodeFacts"/> to the tool and the routes, as far as the caller's changes can
 /// need them.</summary>
@@ -54,6 +54,7 @@ internal sealed class LocalFacts(KafkaNode node, NodeSecurity security)
             { BrokerLogin: { } login } => $"User:{login.User}",
             _ => null,
         };
-        return atBrokers is null ? null : security.ToControllers is null ? [atBrokers, Anonymous] : [atBrokers];
+        string[] atControllers = security.ToControllers is null ? [Anonymous] : [];
+        return atBrokers is null ? null : [atBrokers, .. atControllers];
     }
 }

@@ -109,8 +109,11 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.ShowsAsync("Nothing matches");
         await page.GoAsync("topics/_schemas");
         await page.Expect(".top button").ToHaveTextAsync(["Delete"]);
-        await page.BeginAsync("Delete");
+        await page.BeginAsync("Delete", "Type _schemas to confirm", "_schemas");
         await page.ShowsAsync("All schemas are lost", "dialog");
+        await page.Expect("dialog button.primary").ToBeDisabledAsync();
+        await page.Page.Locator("dialog [name=consent]").CheckAsync();
+        await page.Expect("dialog button.primary").ToBeEnabledAsync();
     }
 
     [Fact]

@@ -56,7 +56,7 @@ export const emptyTopic = topic => ({
   danger: true,
   confirm: topic,
   request: () => ['DELETE', url`/v1/topics/${topic}/records`],
-  preview: ({ records }) => note('warn', `This permanently deletes ${plural(records, 'record')}.`),
+  preview: ({ records }) => records > 0 && note('warn', 'This cannot be undone.'),
   done: ({ records }) => {
     emit('records');
     return `Deleted ${plural(records, 'record')}.`;

@@ -25,6 +25,9 @@ public sealed class ChangingCommandsTests
     private static readonly string[] AlwaysChanging =
         ["produce", "perf", "users set", "tokens create", "backup create"];
 
+    // These need a second cluster. They print a plan with each item, which their own tests check.
+    private static readonly string[] Copying = ["schemas copy", "mirror create"];
+
     private static readonly string[] Preparation =
     [
         "topics create orders -c retention.ms=1d", "groups reset-offsets billing orders --to-earliest --execute",
@@ -60,7 +63,6 @@ public sealed class ChangingCommandsTests
         ("schemas register orders-value {dir}/order.avsc {registry}", 0, "Nothing to register"),
         ("schemas delete oders-value {registry}", 1, "Did you mean 'orders-value'?"),
         ("schemas config oders-value --compatibility NONE {registry}", 0, "Did you mean 'orders-value'?"),
-        ("schemas copy --source {url} {registry}", 0, "cannot read the source"),
         ("dead-letters replay carts", 0, "replayed 0 of 0"),
         ("backup prune {dir}/backup --older-than 1d --execute", 0, "removed 0 points"),
         ("restore {dir}/backup --topics oders --execute", 1, "no topic of the restore point matches"),
@@ -71,7 +73,6 @@ public sealed class ChangingCommandsTests
         ("partitions cancel", 0, "Nothing to cancel"),
         ("partitions recover --execute", 0, "no partition is without a leader"),
         ("partitions accept-loss orders --execute", 0, "no damage is known"),
-        ("mirror create self --source {servers}", 1, "Cannot log in to the source"),
         ("mirror alter gone --acls", 1, "gone"),
         ("mirror promote gone", 1, "gone"),
         ("mirror failover gone", 1, "gone"),
@@ -99,7 +100,7 @@ public sealed class ChangingCommandsTests
     [Fact]
     public void EveryCommand_OfTheTool_HasARequestOrAReasonForNone()
     {
-        string[] covered = [.. Reading, .. Local, .. AlwaysChanging];
+        string[] covered = [.. Reading, .. Local, .. AlwaysChanging, .. Copying];
 
         Assert.DoesNotContain(PathsOf(Cli.Tool.CreateRoot()), path =>
             !covered.Any(one => Starts(path, one)) && !Requests.Any(request => Starts(request.Line, path)));
@@ -139,7 +140,6 @@ public sealed class ChangingCommandsTests
         Assert.True(silent.Count == 0, string.Join('\n', silent));
 
         Task<ToolRun> RunAsync(string line) => SecureClusterTests.RunAsync(cluster, line
-            .Replace("{dir}", folder.FullName).Replace("{registry}", "--registry {url}")
-            .Replace("{url}", cluster.SchemaRegistryUrls).Replace("{servers}", cluster.BootstrapServers));
+            .Replace("{dir}", folder.FullName).Replace("{registry}", $"--registry {cluster.SchemaRegistryUrls}"));
     }
 }

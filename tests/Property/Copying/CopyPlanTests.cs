@@ -83,7 +83,7 @@ public sealed class CopyPlanTests
 
         CopyPlan plan = CopyPlan.Of(new(new TopicPattern(null), [topic]) { Groups = [group] }, here);
 
-        string named = string.Join('\n', PlanText.Lines(plan.Named));
+        string named = string.Join('\n', PlanText.Lines(plan.Named.Except(plan.With(PlanResults.Copied))));
         Dictionary<string, string> set = plan.Configs.Values.SelectMany(values => values).ToDictionary();
         Assert.All(Keys.Zip(configs), one => Assert.NotEqual(
             set.GetValueOrDefault(one.First.Key, broker[one.First.BrokerKey]) == one.Second.Value,

@@ -15,7 +15,7 @@ public sealed class ChangingCommandsTests
         "partitions moves", "partitions offsets", "partitions verify", "mirror status", "mirror verify",
         "cluster describe", "cluster health", "cluster log-dirs", "quorum describe", "features describe", "users list",
         "acls list", "quotas list", "tokens list", "transactions list", "transactions describe",
-        "transactions producers", "transactions find-hanging",
+        "transactions producers", "transactions find-hanging", "groups wait",
     ];
 
     // These change only files and processes of this machine.

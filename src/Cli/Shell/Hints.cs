@@ -1,3 +1,4 @@
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Configs;
@@ -99,36 +100,5 @@ internal static class Hints
 
     /// <summary>Returns a question that offers the similar names, or null if there are none.</summary>
     public static string? Suggest(string wrong, IEnumerable<string> known) =>
-        Similar(wrong, known) is [_, ..] similar ? $"did you mean '{string.Join("' or '", similar)}'?" : null;
-
-    /// <summary>Returns up to three similar names, the closest first.</summary>
-    public static IReadOnlyList<string> Similar(string wrong, IEnumerable<string> known)
-    {
-        int max = wrong.Length <= 3 ? 1 : Math.Max(wrong.Length / 3, 2);
-        return [.. known.Select(name => (name, distance: Distance(wrong, name)))
-            .Where(pair => pair.distance <= max || pair.name.StartsWith(wrong, StringComparison.OrdinalIgnoreCase))
-            .OrderBy(pair => pair.distance).ThenBy(pair => pair.name, StringComparer.Ordinal)
-            .Take(3).Select(pair => pair.name)];
-    }
-
-    // Levenshtein distance, ignoring case.
-    private static int Distance(string one, string other)
-    {
-        int[] row = [.. Enumerable.Range(0, other.Length + 1)];
-        for (int i = 1; i <= one.Length; i++)
-        {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= other.Length; j++)
-            {
-                int replaced = diagonal + (char.ToLowerInvariant(one[i - 1]) == char.ToLowerInvariant(other[j - 1])
-                    ? 0
-                    : 1);
-                diagonal = row[j];
-                row[j] = Math.Min(replaced, Math.Min(row[j], row[j - 1]) + 1);
-            }
-        }
-
-        return row[^1];
-    }
+        SimilarNames.Of(wrong, known) is [_, ..] similar ? $"did you mean '{string.Join("' or '", similar)}'?" : null;
 }

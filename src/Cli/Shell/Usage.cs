@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Diagnostics.CodeAnalysis;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli;
 
@@ -83,7 +84,7 @@ internal static class Usage
         IEnumerable<string> known = isOption
             ? command.Options.Where(option => !option.Hidden).Select(option => option.Name)
             : command.Subcommands.Where(sub => !sub.Hidden).Select(sub => sub.Name);
-        IReadOnlyList<string> similar = Hints.Similar(unknown, known);
+        IReadOnlyList<string> similar = SimilarNames.Of(unknown, known);
         string wordKind = command.Subcommands.Count > 0 ? "command" : "argument";
         return $"unknown {(isOption ? "option" : wordKind)} '{unknown}'"
             + (similar.Count > 0 ? $"; did you mean {string.Join(" or ", similar)}?" : "");

@@ -1,5 +1,4 @@
 using KRaftSharp.Testing;
-using Xunit;
 
 namespace Samples.Testing;
 

@@ -119,6 +119,9 @@ public sealed class KafkaTestCluster : IAsyncDisposable
 
     internal ServiceRunner Services { get; }
 
+    /// <summary>Null outside a sweep.</summary>
+    internal Func<string, Task>? OnStep { get; set; }
+
     /// <summary>The store of tiered storage, unless the properties name a folder.</summary>
     internal MemoryStore RemoteStore { get; }
 
@@ -206,6 +209,11 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     /// opened since that code began.</remarks>
     /// <exception cref="InvalidOperationException">No service was started.</exception>
     public Task CrashServicesAsync() => Services.CrashAsync();
+
+    /// <summary>Announces work that no broker sees, such as a write to a database, so that a sweep can crash the
+    /// service just before it. Call it from the test's stand-in for that work. Outside a sweep it does nothing.
+    /// </summary>
+    public Task StepAsync(string name) => OnStep?.Invoke(name) ?? Task.CompletedTask;
 
     /// <summary>Like <see cref="AddTopicAsync"/>, but the rules for an API, such as <c>Faults.Fail</c>, hit it.
     /// </summary>

@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Network;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Server.Waiting;
 
@@ -21,15 +22,15 @@ internal sealed class OwnClients
 
         // The cluster's own timeout comes first, because it tells more.
         TimeSpan longer = timeout + TimeSpan.FromMinutes(1);
-        _admin = new(() => KafkaAdmin.Create(Configure(new AdminOptions { ApiTimeout = longer })));
-        _producer = new(() => KafkaProducer.Create(Configure(new ProducerOptions
+        _admin = new(() => Create(KafkaAdmin.Create, (ClientOptions)new AdminOptions { ApiTimeout = longer }));
+        _producer = new(() => Create(KafkaProducer.Create, new ProducerOptions
         {
             Linger = TimeSpan.Zero,
             MaxBlock = longer,
             DeliveryTimeout = longer,
             MaxRequestSize = 32 * 1024 * 1024,
             Partitioner = partitioner,
-        })));
+        }));
     }
 
     /// <summary>A name that no application can guess.</summary>
@@ -39,11 +40,11 @@ internal sealed class OwnClients
 
     public KafkaProducer Producer => _producer.Value;
 
-    public KafkaConsumer NewConsumer(bool onlyCommitted = true) => KafkaConsumer.Create(Configure(new ConsumerOptions
+    public KafkaConsumer NewConsumer(bool onlyCommitted = true) => Create(KafkaConsumer.Create, new ConsumerOptions
     {
         IsolationLevel = onlyCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted,
         OffsetReset = OffsetReset.Earliest,
-    }));
+    });
 
     public ClientGroupSource NewGroupSource() => new(Admin, () => NewConsumer());
 
@@ -60,11 +61,17 @@ internal sealed class OwnClients
         }
     }
 
-    private T Configure<T>(T options)
-        where T : ClientOptions => _cluster.ConfigureClient(options) with
+    private TClient Create<TOptions, TClient>(Func<TOptions, ClientRuntime, TClient> create, TOptions options)
+        where TOptions : ClientOptions
+    {
+        TOptions own = _cluster.ConfigureClient(options) with
         {
             ClientId = ClientId,
             RetryBackoff = TimeSpan.FromMilliseconds(10),
             RetryBackoffMax = TimeSpan.FromMilliseconds(200),
         };
+
+        // Their waits during a failover are no news for the test's output.
+        return create(own, SocketRuntime.Create(own) with { WriteError = null });
+    }
 }

@@ -36,7 +36,7 @@ public sealed class TestGroup
     public Task CaughtUpAsync(params string[] topics)
     {
         GroupWait wait = NewWait(members: null, topics);
-        return _cluster.Deadline.RepeatAsync(() => $"{wait}{Missing(wait)}", limit => RunAsync(wait, limit));
+        return _cluster.Deadline.RepeatAsync(() => Explain(wait), limit => RunAsync(wait, limit));
     }
 
     /// <summary>Waits until the group is stable with at least this many members, and they know where to start. So they
@@ -45,7 +45,7 @@ public sealed class TestGroup
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(members, 1);
         GroupWait wait = NewWait(members);
-        return _cluster.Deadline.RepeatAsync(() => $"{wait}{Missing(wait)}", limit => StartedAsync(wait, limit));
+        return _cluster.Deadline.RepeatAsync(() => Explain(wait), limit => StartedAsync(wait, limit));
     }
 
     /// <summary>Returns the number of committed records beyond the group's offsets.</summary>
@@ -178,7 +178,9 @@ public sealed class TestGroup
         return members.Length;
     }
 
-    private static string Missing(GroupWait wait) => wait.Last is { Group: null } ? ", which does not exist" : "";
+    // The report on the cluster follows. It has each group that exists, with the topics that the group reads.
+    private static string Explain(GroupWait wait) => string.Join(
+        Environment.NewLine, [$"{wait}", .. wait is { Topics.Count: > 0 } or { Last.Group: null } ? wait.Lines() : []]);
 
     private GroupWait NewWait(int? members, string[]? topics = null) => new(Id, members, topics ?? []);
 

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Testing.Records;
 
 namespace KRaftSharp.Testing;
@@ -26,7 +27,11 @@ public sealed class TestTopic
     /// <summary>Writes a record with headers, a partition or a timestamp, and waits for its acknowledgement.</summary>
     public Task<RecordMetadata> ProduceAsync(NewTestRecord record) => _cluster.Deadline.RunAsync(
         () => $"the acknowledgement of a record for {Name}",
-        async limit => await _cluster.Own.Producer.SendAsync(record.For(Name, _cluster.Clock.GetUtcNow()), limit));
+        async limit =>
+        {
+            RequirePartition(record.Partition);
+            return await _cluster.Own.Producer.SendAsync(record.For(Name, _cluster.Clock.GetUtcNow()), limit);
+        });
 
     /// <summary>Returns what a <c>read_committed</c> consumer can read now, sorted by partition and offset. It does not
     /// wait for an open transaction.</summary>
@@ -79,5 +84,22 @@ public sealed class TestTopic
 
     public override string ToString() => Name;
 
-    private Leadership LeadershipOf(int partition) => new(_cluster, new TopicPartition(Name, partition));
+    private Leadership LeadershipOf(int partition)
+    {
+        RequirePartition(partition);
+        return new(_cluster, new TopicPartition(Name, partition));
+    }
+
+    // A client would wait for the partition to be added.
+    private void RequirePartition(int? partition)
+    {
+        int? count = _cluster.Nodes.Max(
+            node => node.Node is { } running && running.Image.Topics.TryGet(Name, out TopicImage? topic)
+                ? topic.Partitions.Count
+                : (int?)null);
+        if (partition < 0 || partition >= count)
+        {
+            throw new ArgumentOutOfRangeException(nameof(partition), $"{Name} has no partition {partition}");
+        }
+    }
 }

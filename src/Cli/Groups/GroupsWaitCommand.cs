@@ -58,8 +58,8 @@ internal static class GroupsWaitCommand
         ToolContext context, KafkaAdmin admin, GroupWait wait, int limitMs, CancellationToken cancellation)
     {
         context.Warn($"timed out after {limitMs} ms waiting for {wait}");
-        IEnumerable<string> lines = wait.Last is { } standing
-            ? [.. standing.Lines(), .. (await GroupRebalances.ReadAsync(context, admin, [wait.Group], cancellation))
+        IEnumerable<string> lines = wait.Last is not null
+            ? [.. wait.Lines(), .. (await GroupRebalances.ReadAsync(context, admin, [wait.Group], cancellation))
                 .LinesOf(wait.Group).Select(line => $"  {line}")]
             : [$"the cluster at {context.Servers} has not described the group in that time"];
         foreach (string line in lines)

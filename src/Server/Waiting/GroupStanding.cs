@@ -72,8 +72,8 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
         ? [$"group {Id} does not exist: no consumer has joined it or committed for it"]
         :
         [
-            $"group {Id} is {Group.State}, with {Amounts.Of(Members.Count, "member")} and a lag of "
-                + $"{Partitions.Sum(one => one.Lag)}",
+            $"group {Id} is {Group.State}, with {Amounts.Of(Members.Count, "member")} and "
+                + (Partitions.Count > 0 ? $"a lag of {Partitions.Sum(one => one.Lag)}" : "no known topic"),
             .. Some([.. Partitions.Where(one => one.Lag > 0 || one.Range is null).Select(LineOf)]),
             .. Some([.. Members.Select(LineOf)]),
         ];

@@ -41,6 +41,13 @@ internal sealed record GroupWait(string Group, int? Members, IReadOnlyCollection
         ? $"group {Group} to have {Amounts.Of(members, "member")} with partitions"
         : $"group {Group} to catch up{(Topics.Count > 0 ? $" on {string.Join(", ", Topics)}" : "")}";
 
+    /// <summary>Returns what the wait has seen last.</summary>
+    public IEnumerable<string> Lines() =>
+        Last is null ? [] : [.. Missing(Last).Select(topic => $"topic {topic} does not exist"), .. Last.Lines()];
+
+    private IEnumerable<string> Missing(GroupStanding standing) =>
+        Topics.Except(standing.Partitions.Select(static one => one.Partition.Topic));
+
     private async Task<bool> IsReachedAsync(IGroupSource source, CancellationToken cancellation)
     {
         try
@@ -48,8 +55,7 @@ internal sealed record GroupWait(string Group, int? Members, IReadOnlyCollection
             Last = await GroupStanding.ReadAsync(source, Group, Topics, cancellation);
             return Members is { } members
                 ? Last.IsAssigned(members)
-                : Topics.All(topic => Last.Partitions.Any(one => one.Partition.Topic == topic))
-                    && await Last.IsCaughtUpAsync(source, cancellation);
+                : !Missing(Last).Any() && await Last.IsCaughtUpAsync(source, cancellation);
         }
         catch (KafkaException error) when (IsPassing(error) && Last is not null)
         {

@@ -16,7 +16,8 @@ internal sealed class TopicReader(KafkaAdmin admin, string topic, bool onlyCommi
     /// <summary>Returns the offsets that a consumer can read.</summary>
     public async Task<Dictionary<TopicPartition, (long Start, long End)>> RangesAsync(CancellationToken cancellation)
     {
-        TopicView view = await admin.Topics.DescribeAsync(topic, cancellation);
+        Outcome<TopicView> found = (await admin.Topics.DescribeAsync([topic], cancellation))[topic];
+        TopicView view = found.IsOk ? found.Value : throw new KafkaException(found.Error, $"{topic}: {found.Text}");
         TopicPartition[] partitions = [.. view.Partitions.Select(entry => new TopicPartition(topic, entry.Index))];
         Dictionary<TopicPartition, long> starts = await ListAsync(OffsetSpec.Earliest, isStable: false);
         Dictionary<TopicPartition, long> ends = await ListAsync(OffsetSpec.Latest, isStable: false);

@@ -24,7 +24,8 @@ internal sealed class ServiceRun : IDisposable
             task =>
             {
                 Exception reason = task.Exception?.InnerException
-                    ?? new InvalidOperationException("the service has ended before it was asked to stop");
+                    ?? new InvalidOperationException("the service has returned before it was asked to stop; a generic "
+                        + "host does that after it has logged the exception of a BackgroundService");
                 if (!stopping.IsCancellationRequested)
                 {
                     failed(reason);

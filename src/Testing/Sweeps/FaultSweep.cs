@@ -10,7 +10,11 @@ namespace KRaftSharp.Testing;
 public static class FaultSweep
 {
     private const int Attempts = 2;
-    private static readonly TimeSpan MinCommitWait = TimeSpan.FromMilliseconds(50);
+
+    private const string NoStepInHandler = "No crash was tried during the handling of a record: the service writes "
+        + "nothing to Kafka. Call StepAsync before its other work.";
+
+    private static readonly TimeSpan MinCommitWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxCommitWait = TimeSpan.FromSeconds(6);
 
     /// <summary>Runs the scenario without a fault to note its steps, and then on a new cluster for each case.</summary>
@@ -42,6 +46,7 @@ public static class FaultSweep
             [.. cases.Where(reached.Contains).Select(one => one.Name)],
             [
                 .. casesByObstacle.Select(same => same.Key).OfType<string>(),
+                .. HasOnlyCommits(first) ? [NoStepInHandler] : Array.Empty<string>(),
                 .. cases.Except(reached).Select(
                     one => $"{one.Name} was not tried: the scenario ended before that step."),
             ]);
@@ -50,6 +55,9 @@ public static class FaultSweep
             .. result.Skipped.DefaultIfEmpty("The application has not written or committed before the scenario ended."),
         ]));
     }
+
+    private static bool HasOnlyCommits(SweepRun run) =>
+        run.Steps.Count > 0 && run.Steps.All(static step => step.Kind == StepKind.Commit);
 
     private static string? ObstacleTo(SweepCase one, SweepRun first, FaultSweepOptions options) => one.Mishap switch
     {

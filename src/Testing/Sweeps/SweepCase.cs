@@ -18,7 +18,9 @@ internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
 {
     private static readonly (Mishap Mishap, string Name, string Story, StepKind[] Kinds)[] Table =
     [
-        (Mishap.Refuse, "refuse", "{0} is refused, with an error that the client does not retry", [StepKind.Write]),
+        (Mishap.Refuse, "refuse",
+            "{0} is refused, and so are its next tries for up to three seconds, with an error that the client reports",
+            [StepKind.Write]),
         (Mishap.Redeliver, "redeliver-at",
             "the member loses its partitions just before {0}, so the records since its last commit are delivered again",
             [StepKind.Commit]),
@@ -28,8 +30,8 @@ internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
             [StepKind.Commit]),
         (Mishap.CrashAfter, "crash-after", "the service crashes just after {0} is stored, and is started again",
             [StepKind.Commit, StepKind.Transaction]),
-        (Mishap.CrashBefore, "crash-before", "the service crashes just before {0} is stored, and is started again",
-            [StepKind.Write, StepKind.Commit, StepKind.Transaction]),
+        (Mishap.CrashBefore, "crash-before", "the service crashes just before {0}, and is started again",
+            [StepKind.Write, StepKind.Commit, StepKind.Transaction, StepKind.Step]),
         (Mishap.KillNode, "kill-node-at", "the node dies when it has stored {0}, before its acknowledgement",
             [StepKind.Write, StepKind.Commit, StepKind.Transaction]),
     ];

@@ -16,7 +16,7 @@ internal sealed record SweepRun(
     {
         KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(options);
         SweepStage stage = new(cluster, chosen, commitWait);
-        cluster.Requests.Sweep = stage.InterceptAsync;
+        (cluster.Requests.Sweep, cluster.OnStep) = (stage.InterceptAsync, stage.StepAsync);
         Exception? failure = await FailureOfAsync(
             () => RunAsync(scenario, cluster, options.WaitTimeout * WaitsOfScenario, abort));
         IReadOnlyList<SweepStep> steps = stage.End();

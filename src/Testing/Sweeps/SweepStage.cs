@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Faults;
+using KRaftSharp.Testing.Faults;
 
 namespace KRaftSharp.Testing.Sweeps;
 
@@ -10,15 +11,18 @@ namespace KRaftSharp.Testing.Sweeps;
 /// <param name="commitWait">How long a crash before a write waits for a commit that overtakes that write.</param>
 internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, TimeSpan commitWait)
 {
+    private const int MaxRefusals = 12;
+    private static readonly TimeSpan MaxRefusalTime = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AckDelay = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly StepCounter _counter = new();
     private readonly List<SweepStep> _steps = [];
     private readonly TaskCompletionSource _committed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long? _firstUncommittedWrite;
+    private Refusal? _refusal;
     private bool _isTaken;
-    private bool _isEnded;
 
     /// <summary>What has happened, in plain words. Null until the mishap has.</summary>
     public string? Story { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
@@ -35,31 +39,45 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     {
         lock (_gate)
         {
-            _isEnded = true;
+            _ended.TrySetResult();
             return _steps;
         }
     }
 
     public ValueTask<IApiMessage?> InterceptAsync(ClientRequest request, Func<ValueTask<IApiMessage?>> next) =>
-        Note(request) switch
+        Note(() => _counter.Count(request)) switch
         {
             (null, _) => next(),
             ({ } step, IsChosen: true) => HappenAsync(request, step, next),
             ({ Kind: StepKind.Commit }, _) when Story is not null => NoteCommitAsync(next()),
+            ({ Kind: StepKind.Write }, _) when Volatile.Read(ref _refusal) is { } refusal =>
+                RefuseAsync(request, refusal, next),
             _ => next(),
         };
 
-    private (SweepStep? Step, bool IsChosen) Note(ClientRequest request)
+    /// <summary>Does not return if the service crashes here, because the work must not be done.</summary>
+    public async Task StepAsync(string name)
+    {
+        if (Note(() => _counter.Count(name)) is ({ } step, IsChosen: true))
+        {
+            Story = chosen!.StoryOf(step);
+            await CrashAsync(commitWait);
+            await _ended.Task;
+            throw new OperationCanceledException("the service has crashed");
+        }
+    }
+
+    private (SweepStep? Step, bool IsChosen) Note(Func<SweepStep?> count)
     {
         lock (_gate)
         {
-            if (_isEnded || _counter.Count(request) is not { } step)
+            if (_ended.Task.IsCompleted || count() is not { } step)
             {
                 return (null, false);
             }
 
             _steps.Add(step);
-            if (step.Kind == StepKind.Write)
+            if (step.Kind is StepKind.Write or StepKind.Step)
             {
                 _firstUncommittedWrite ??= Stopwatch.GetTimestamp();
             }
@@ -86,11 +104,29 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
         Story = chosen.StoryOf(step);
         return chosen.Mishap switch
         {
-            Mishap.Refuse => Refusals.RefuseAsync(request, FaultKind.RefuseWrites.Rule),
+            Mishap.Refuse => RefuseAsync(request, BeginRefusal(request), next),
             Mishap.Redeliver => request.AfterAsync(ExpireAsync(request), next),
             _ => request.AfterAsync(CrashAsync(request, step.Kind == StepKind.Write ? commitWait : default), next),
         };
     }
+
+    private Refusal BeginRefusal(ClientRequest request)
+    {
+        // Only one topic is refused, so that a write of the record to a topic for dead letters succeeds.
+        FaultRule rule =
+            FaultKind.RefuseWrites.Rule with { Topic = request.Partitions.First().Topic, Times = MaxRefusals };
+        Refusal refusal = new(new MemoryFault(rule), Stopwatch.GetTimestamp());
+        Volatile.Write(ref _refusal, refusal);
+        return refusal;
+    }
+
+    // A service can give up after a few tries. So the refusal lasts until it commits, or has shown that it persists.
+    private ValueTask<IApiMessage?> RefuseAsync(
+        ClientRequest request, Refusal refusal, Func<ValueTask<IApiMessage?>> next) =>
+        refusal.Fault.Rule.Selects(request) && !_committed.Task.IsCompleted
+        && Stopwatch.GetElapsedTime(refusal.Begun) < MaxRefusalTime && refusal.Fault.TryHit()
+            ? Refusals.RefuseAsync(request, refusal.Fault.Rule)
+            : next();
 
     private async ValueTask<IApiMessage?> HappenAfterAsync(
         ClientRequest request, SweepStep step, ValueTask<IApiMessage?> handling)
@@ -141,12 +177,19 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
 
     private async Task<bool> CrashAsync(ClientRequest request, TimeSpan wait)
     {
+        await CrashAsync(wait);
+        return await cluster.Services.SurvivesAsync(request);
+    }
+
+    private async Task CrashAsync(TimeSpan wait)
+    {
         await Quietly(_committed.Task.WaitAsync(wait));
         await Quietly(cluster.Services.CrashAsync());
-        return await cluster.Services.SurvivesAsync(request);
     }
 
     // The scenario can end meanwhile, and take the cluster with it.
     private static ConfiguredTaskAwaitable Quietly(Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private sealed record Refusal(MemoryFault Fault, long Begun);
 }

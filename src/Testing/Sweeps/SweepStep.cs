@@ -10,6 +10,9 @@ internal enum StepKind
     Write,
     Commit,
     Transaction,
+
+    /// <summary>Work that no broker sees, and that the application announces itself.</summary>
+    Step,
 }
 
 /// <summary>A request with which the application writes, commits offsets, or commits a transaction.</summary>
@@ -35,6 +38,8 @@ internal sealed class StepCounter
         EndTxnRequest end => End(end),
         _ => null,
     };
+
+    public SweepStep Count(string name) => Next(StepKind.Step, 1, $"the step '{name}'")!;
 
     private static long RecordsIn(ProduceRequest.PartitionProduceData data) =>
         data.Records is { } bytes && RecordBatchView.TryParse(bytes.Span, out RecordBatchView batch)

@@ -31,6 +31,7 @@ public sealed class KitCallTests
         Assert.Equal(("äbc", null), (read.Header("trace"), read.Header("none")));
         Assert.NotEqual(new TestRecord(1, 0, @"\xC8a", ""), read);
         Assert.Equal(new TestRecord(1, 0, "b", ""), read with { Key = "b" });
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => topic.ProduceAsync(new() { Partition = 2 }));
     }
 
     [Fact]

@@ -42,16 +42,19 @@ internal sealed class OrderService(
             string order = await client.ConsumeAsync(stopping);
             await (bug == PlantedBug.CommitFirst ? client.CommitAsync() : Task.CompletedTask);
             Handled.Enqueue(order);
-            try
-            {
-                await client.ProduceAsync("receipts", order, stopping: stopping);
-            }
-            catch (Exception) when (bug == PlantedBug.IgnoredDeliveryError && !stopping.IsCancellationRequested)
-            {
-                // That is the bug.
-            }
-
+            await WriteReceiptAsync(client, order, stopping);
             await (bug == PlantedBug.CommitFirst ? Task.CompletedTask : client.CommitAsync());
+        }
+    }
+
+    private async Task WriteReceiptAsync(AppClient client, string order, CancellationToken stopping)
+    {
+        for (int triesLeft = bug == PlantedBug.IgnoredDeliveryError ? 3 : int.MaxValue; triesLeft > 0; triesLeft--)
+        {
+            if (await AppClient.ErrorOfAsync(() => client.ProduceAsync("receipts", order, null, stopping)) == default)
+            {
+                return;
+            }
         }
     }
 }

@@ -62,6 +62,27 @@ public sealed class SweepTests
         Assert.IsType<Xunit.Sdk.XunitException>(failure.InnerException, exactMatch: false);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Sweep_OfAStepBesideAutoCommit_FailsOnlyIfTheOffsetIsStoredEarly(bool isEarly)
+    {
+        Exception? failure = await Record.ExceptionAsync(() => FaultSweep.RunAsync(
+            async kafka =>
+            {
+                TestTopic orders = await kafka.AddTopicAsync("orders");
+                int charges = 0;
+                kafka.StartService(stopping => ChargeAsync(kafka, isEarly, () => charges++, stopping));
+                await orders.ProduceAsync("a", "1");
+                await kafka.Group("billing").CaughtUpAsync();
+                Assert.Equal(1, charges);
+            },
+            new() { Only = "crash-before-step-1", Cluster = new() }));
+
+        Assert.Equal(
+            isEarly ? "crash-before-step-1" : null, failure is FaultSweepException one ? one.Case : failure?.Message);
+    }
+
     [Fact]
     public async Task Sweep_OfTransactions_WritesEachResultOnce()
     {
@@ -79,6 +100,29 @@ public sealed class SweepTests
 
         Assert.Equal(4, result.Passed.Count(name => name.EndsWith("transaction-1", StringComparison.Ordinal)));
         Assert.Empty(result.Skipped);
+    }
+
+    private static async Task ChargeAsync(
+        KafkaTestCluster kafka, bool isEarly, Action charge, CancellationToken stopping)
+    {
+        using var consumer = new Confluent.Kafka.ConsumerBuilder<string, string>(new Confluent.Kafka.ConsumerConfig
+        {
+            BootstrapServers = kafka.BootstrapServers,
+            GroupId = "billing",
+            AutoOffsetReset = Confluent.Kafka.AutoOffsetReset.Earliest,
+            AutoCommitIntervalMs = 100,
+            EnableAutoOffsetStore = isEarly,
+        }).SetLogHandler((_, _) => { }).Build();
+        consumer.Subscribe("orders");
+        while (consumer.Consume(stopping) is var order)
+        {
+            await kafka.StepAsync("charge");
+            charge();
+            if (!isEarly)
+            {
+                consumer.StoreOffset(order);
+            }
+        }
     }
 
     private static void Copy(string servers, CancellationToken stopping)

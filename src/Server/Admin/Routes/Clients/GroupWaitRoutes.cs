@@ -98,7 +98,7 @@ internal sealed class GroupWaitRoutes(AdminServices services) : IGroupSource
         {
             await _limit.RunAsync(
                 call, limit => wait.RunAsync(this, services.Time, limit),
-                () => string.Join("; ", [$"{wait}", .. wait.Last?.Lines().Select(line => line.Trim()) ?? []]));
+                () => string.Join("; ", [$"{wait}", .. wait.Lines().Select(line => line.Trim())]));
         }
         catch (KafkaException error)
         {

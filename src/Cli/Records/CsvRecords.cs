@@ -20,6 +20,7 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
     private readonly List<string> _titles = [];
     private char? _delimiter = layout.Delimiter;
     private CsvColumns? _columns;
+    private (char Delimiter, List<string> Names)[] _rivals = [];
     private int _key;
     private long _lines;
     private bool _isInQuotes;
@@ -59,7 +60,7 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
         {
             _delimiter ??= named;
         }
-        else if (!row.AsSpan().Trim(Delimiters + "\" ").IsEmpty)
+        else if (!row.AsSpan().Trim(Delimiters + "\" ").IsEmpty && !IsPowerShellType(row))
         {
             ReadHeader(row);
         }
@@ -83,14 +84,25 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
 
     private static FormatException Malformed() => new($"a cell in quotes has a stray quote; {QuoteRule}");
 
-    private FormatException NoKeyColumn() => new(
-        $"no header row has the column '{layout.KeyColumn}'; the input begins with '{_titles[0]}'");
+    private static FormatException Ambiguous(char one, char other) =>
+        new($"both '{one}' and '{other}' can separate the columns; choose with --delimiter");
+
+    private static int Filled(List<string>? cells) => cells?.Count(cell => !string.IsNullOrWhiteSpace(cell)) ?? 0;
+
+    private bool IsPowerShellType(string row) =>
+        Line == 1 && row.Split(' ') is ["#TYPE", var name] && !name.AsSpan().ContainsAny(Delimiters);
+
+    private FormatException NoKeyColumn(string more = "") => new(
+        $"no header row has the column '{layout.KeyColumn}'; the input begins with '{TextFile.Excerpt(_titles[0])}'"
+        + more);
 
     private string Decode(ReadOnlySpan<byte> line)
     {
         if (_columns is null && line.Contains((byte)0))
         {
-            throw new FormatException("the input is a workbook or other binary data; save it as CSV in UTF-8");
+            throw new FormatException(
+                "the input is a workbook, other binary data, or UTF-16 without a byte order mark; "
+                + "save it as CSV in UTF-8");
         }
 
         if (layout.Encoding is not null || Utf8.IsValid(line))
@@ -120,7 +132,7 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
         ];
         if (readings.Length == 0)
         {
-            _titles.Add(layout.KeyColumn is null ? throw Malformed() : TextFile.Excerpt(row));
+            _titles.Add(layout.KeyColumn is null ? throw Malformed() : row);
             if (_titles.Count > MaxTitleRows)
             {
                 throw NoKeyColumn();
@@ -132,8 +144,15 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
         List<string> names = readings[0].Names;
         if (names.Count > 1 && readings is [var first, var second, ..] && second.Names.Count == names.Count)
         {
-            throw new FormatException(
-                $"both '{first.Delimiter}' and '{second.Delimiter}' can separate the columns; choose with --delimiter");
+            throw Ambiguous(first.Delimiter, second.Delimiter);
+        }
+
+        // A title is narrower than its table. With one column, only the number of rows tells them apart.
+        if ((Filled(names) > 1 || _titles.Count > 1)
+            && _titles.Exists(title => Filled(CsvRow.Split(title, readings[0].Delimiter)) >= Filled(names)))
+        {
+            throw NoKeyColumn(". This line has the name, but is no wider than a row above it; if that is a title, "
+                + "remove it");
         }
 
         if (_titles.Count > 0)
@@ -141,6 +160,8 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
             warn($"skipped {Amounts.Of(_titles.Count, "row")} above the header in line {Line}");
         }
 
+        // Names and numbers often contain commas, so their majority in the header proves nothing.
+        _rivals = readings[0].Delimiter == ',' ? [.. readings.Skip(1).Where(one => one.Names.Count > 1)] : [];
         (_columns, _key) = (new(names, warn), KeyOf(names));
         _isPadded = CsvRow.Split(row, readings[0].Delimiter) is [_, _, ..] raw
             && raw.Skip(1).All(name => name.StartsWith(' '));
@@ -170,6 +191,13 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
             return null;
         }
 
+        if (Array.Find(_rivals, one => CsvRow.Split(row, one.Delimiter)?.Count == one.Names.Count)
+            is { Names: not null } rival)
+        {
+            throw Ambiguous(delimiter, rival.Delimiter);
+        }
+
+        _rivals = [];
         Check(cells, names);
         ProducerRecord record = template with
         {

@@ -28,12 +28,15 @@ public sealed class CsvRecordsTests
     [InlineData("id,n\n1,5' pipe\n2,6' pipe", @"1 {'id':'1','n':'5\' pipe'}2 {'id':'2','n':'6\' pipe'}")]
     [InlineData("id,n\n1,'Tea' for two", @"1 {'id':'1','n':'\'Tea\' for two'}")]
     [InlineData("id,n\n, a ", "null {'id':'','n':' a '}")]
+    [InlineData("id,n;m,o\n1,2,3\n4,5;6,7", "1 {'id':'1','n;m':'2','o':'3'}4 {'id':'4','n;m':'5;6','o':'7'}")]
+    [InlineData("Orders\nid\n1", "1 {'id':'1'}")]
     [InlineData("id\n'a,b'", "a,b {'id':'a,b'}")]
     public void Cells_KeepTheirText(string text, string expected) =>
         Assert.Equal(expected, Read(text, new("id", AllowsMissingKey: true)));
 
     [Theory]
     [InlineData("'','n'\n'1','a'", "{'column1':'1','n':'a'}", 1)]
+    [InlineData("n, m;;o\n1,5;2;3", "{'n, m':'1,5','column2':'2','o':'3'}", 1)]
     [InlineData("n,n,n_2,n\n1,2,3,4", "{'n':'1','n_3':'2','n_2':'3','n_4':'4'}", 2)]
     [InlineData(",column1,\n1,2,", "{'column1_2':'1','column1':'2'}", 1)]
     public void Columns_WithoutANameOfTheirOwn_GetOneWithANote(string text, string expected, int notes)
@@ -41,6 +44,10 @@ public sealed class CsvRecordsTests
         Assert.Equal($"null {expected}null {expected}", Read($"{text}\n{text.Split('\n')[1]}", new()));
         Assert.Equal(notes, _warnings.Count);
     }
+
+    [Fact]
+    public void Rows_BelowThePowerShellType_NeedNoKeyColumn() => Assert.Equal(
+        "null {'id':'1','n':'a'}", Read("#TYPE System.Management.Automation.PSCustomObject\n'id','n'\n1,a", new()));
 
     [Fact]
     public void Split_GeneratedCells_ComeBackAndAgreeWithTheSearchForTheEnd()
@@ -83,6 +90,11 @@ public sealed class CsvRecordsTests
     [InlineData("id,n\n1,2", "key", "begins with 'id,n'")]
     [InlineData("Orders\nid;n", null, "below a title")]
     [InlineData("a,b;c", null, "--delimiter")]
+    [InlineData("Preis, netto;Menge, Stk\n1,5;2,5", null, "both ',' and ';'")]
+    [InlineData("key,label\n1,a\n2,name\n3,c", "name", "begins with 'key,label'")]
+    [InlineData("key,label\n\n1,name\n\n2,c", "name", "begins with 'key,label'")]
+    [InlineData("label\na\nname\nc", "name", "begins with 'label'")]
+    [InlineData("i\0d\0", null, "UTF-16 without")]
     [InlineData("PK\0", null, "workbook")]
     [InlineData("", null, "no header")]
     public void Rows_Unclear_AreRefused(string text, string? key, string expected) =>

@@ -2,12 +2,14 @@ using Spectre.Console;
 
 namespace KRaftSharp.Cli.Output;
 
-/// <summary>Lays out a table that is too wide for its borders. While it still does not fit, its widest column moves
-/// below each row. No word or number is cut, so that each can be copied.</summary>
+/// <summary>Lays out a table that is too wide for its borders. While it still does not fit, a column moves below
+/// each row: first long texts, then zeros, then the widest. No word or number is cut, so that each can be copied.
+/// </summary>
 internal sealed class NarrowTable(Report report, int width, Func<Tone, Style> styleOf)
 {
     private const string Gap = "  ";
     private const string Indent = "    ";
+    private const int ShortText = 16;
 
     public Paragraph Draw()
     {
@@ -16,7 +18,8 @@ internal sealed class NarrowTable(Report report, int width, Func<Tone, Style> st
             .Concat(report.Columns[i].Split(' ')).Max(text => text.Length))];
         while (kept.Count > 1 && kept.Sum(i => widths[i] + Gap.Length) - Gap.Length > width)
         {
-            kept.Remove(kept.Skip(1).MaxBy(i => (widths[i], i)));
+            kept.Remove(kept.Skip(1).MaxBy(
+                i => (widths[i] > ShortText, report.Rows.All(row => row[i].Text == "0"), widths[i], i)));
         }
 
         Paragraph page = new();
@@ -31,10 +34,11 @@ internal sealed class NarrowTable(Report report, int width, Func<Tone, Style> st
         foreach (Cell[] row in report.Rows)
         {
             AddLine(i => (row[i].Text, styleOf(row[i].Tone)));
-            foreach (int i in moved.Where(i => row[i].Text != "-"))
+            foreach (IGrouping<Tone, int> alike in moved.Where(i => row[i].Text != "-").GroupBy(i => row[i].Tone))
             {
-                Words.Wrap($"{report.Columns[i]}: {row[i].Text}", width - Indent.Length)
-                    .ForEach(line => page.Append($"{Indent}{line}\n", styleOf(row[i].Tone)));
+                string text = string.Join("; ", alike.Select(i => $"{report.Columns[i]}: {row[i].Text}"));
+                Words.Wrap(text, width - Indent.Length)
+                    .ForEach(line => page.Append($"{Indent}{line}\n", styleOf(alike.Key)));
             }
         }
 

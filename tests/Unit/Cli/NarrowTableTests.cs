@@ -20,4 +20,16 @@ public sealed class NarrowTableTests
 
         Assert.Equal(expected, output.ToString().ReplaceLineEndings("\n").TrimEnd().Split('\n'));
     }
+
+    [Fact]
+    public void Table_OfShortCells_MovesItsZerosIntoOneLine()
+    {
+        using StringWriter output = new();
+        Report report = new("topic", "replication", "size", "lost");
+        report.Add("orders-of-the-last-year", 3, 0, 0);
+
+        new Screen(new() { Output = output, IsOutputTerminal = true, Width = 40 }, OutputFormat.Text).Show(report);
+
+        Assert.Matches(@"year +3\s+size: 0; lost: 0\s*$", output.ToString());
+    }
 }

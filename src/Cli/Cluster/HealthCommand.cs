@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Cli.Cluster;
@@ -13,6 +14,7 @@ internal static class HealthCommand
     private const int Red = 4;
     private const int EffectExamples = 3;
     private const string Indent = "         ";
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
     public static Command Create(ClusterOptions options)
     {
@@ -28,15 +30,23 @@ internal static class HealthCommand
             byte[] json = context.IsGiven(endpoints.Urls)
                 ? await AskEndpointsAsync(context, endpoints.Given(context), cancellation)
                 : await AskBrokerAsync(context, cancellation);
+            int code;
             try
             {
                 using JsonDocument document = JsonDocument.Parse(json);
-                return Print(context, document.RootElement);
+                code = Print(context, document.RootElement);
             }
             catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException)
             {
                 throw new ToolException($"the response is no health report: {error.Message}", "check the address");
             }
+
+            if (code == 0 && !context.IsGiven(endpoints.Urls))
+            {
+                await TryAddressesAsync(context, cancellation);
+            }
+
+            return code;
         });
     }
 
@@ -56,6 +66,22 @@ internal static class HealthCommand
             "this needs a current KRaftSharp broker; 'kraftsharp topics list --unavailable' works with any");
         context.Outage.Observe(null); // the report is newer, and names an outage itself
         return json;
+    }
+
+    /// <summary>A node cannot know whether its clients reach the address that it advertises. After an attempt, the
+    /// command's <see cref="AddressFindings"/> do.</summary>
+    private static async Task TryAddressesAsync(ToolContext context, CancellationToken cancellation)
+    {
+        await using KafkaAdmin side = context.SideAdmin(ProbeTimeout);
+        try
+        {
+            ClusterDescription cluster = await side.Cluster.DescribeAsync(cancellation: cancellation);
+            await Task.WhenAll(cluster.Brokers.Select(one => side.Cluster.DescribeApisAsync(one.Id, cancellation)));
+        }
+        catch (KafkaException)
+        {
+            // The findings have the cause, and the report stands.
+        }
     }
 
     private static async Task<byte[]> AskEndpointsAsync(ToolContext context, Uri[] urls, CancellationToken cancellation)

@@ -108,8 +108,8 @@ internal static class ConfigsCommand
             bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
             ChangeReport log = await confirmation.ReviewAsync(
-                context, await ConfigEdits.PlanAsync(context, admin, resource, changes, cancellation), checkOnly,
-                cancellation);
+                context, await ConfigEdits.PlanAsync(context, admin, resource, changes, cancellation),
+                resource.Type == ConfigResourceType.Topic ? [resource.Name] : [], checkOnly, cancellation);
             if (!checkOnly)
             {
                 await admin.Configs.AlterAsync(resource, changes, validateOnly: false, cancellation);

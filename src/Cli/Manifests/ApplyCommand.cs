@@ -98,7 +98,9 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             return CommandErrors.Failed;
         }
 
-        await confirmation.ReviewAsync(context, await effects.OfStepsAsync(steps, cluster), !executes, cancellation);
+        await confirmation.ReviewAsync(
+            context, await effects.OfStepsAsync(steps, cluster),
+            steps.OfType<Step.AlterConfigs>().Select(step => step.Name), !executes, cancellation);
         if (!executes)
         {
             context.Warn($"nothing was changed: add --execute to make {Amounts.Of(steps.Count, "change")}");

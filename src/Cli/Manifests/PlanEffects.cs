@@ -28,6 +28,7 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
         AclEffects acls = new([.. cluster.Acls?.Entries.Select(one => one.Acl) ?? []], node) { Needed = [.. Needed()] };
         List<Effect> effects =
         [
+            .. steps.OfType<Step.CreateTopic>().SelectMany(step => At(step.Place, TopicEffects.OfCreation(step.Name))),
             .. steps.OfType<Step.AddPartitions>().SelectMany(step => At(step.Place, TopicEffects.OfGrowth(step.Name))),
             .. acls.Of([.. steps.OfType<Step.AddAcl>().Select(step => step.Acl)], removed),
         ];

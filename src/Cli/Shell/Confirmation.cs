@@ -1,6 +1,8 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations.Effects;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli;
 
@@ -42,8 +44,15 @@ internal sealed class Confirmation
     /// <summary>Like <see cref="Tell"/>. On a terminal it then asks before a loss or a harm. Elsewhere a loss goes on,
     /// and a harm needs <see cref="Yes"/>.</summary>
     /// <exception cref="ToolException">The request has a mistake, or the user has not agreed.</exception>
+    public Task<ChangeReport> ReviewAsync(
+        ToolContext context, IEnumerable<Effect> effects, bool isDryRun, CancellationToken cancellation) =>
+        ReviewAsync(context, effects, [], isDryRun, cancellation);
+
+    /// <summary>Reviews a change of topics. The consent is void if one of them is created anew during the question.
+    /// </summary>
     public async Task<ChangeReport> ReviewAsync(
-        ToolContext context, IEnumerable<Effect> effects, bool isDryRun, CancellationToken cancellation)
+        ToolContext context, IEnumerable<Effect> effects, IEnumerable<string> topics, bool isDryRun,
+        CancellationToken cancellation)
     {
         Effect[] all = [.. effects];
         ChangeReport changes = Tell(context, all);
@@ -60,12 +69,37 @@ internal sealed class Confirmation
                 context.Warn("without a terminal, the real run refuses this unless you add --yes");
             }
         }
-        else if (context.Configuration.CanAsk ? !await AskAsync(context, cancellation) : harms)
+        else if (context.Configuration.CanAsk ? !await AskAsync(context, [.. topics.Distinct()], cancellation) : harms)
         {
             throw new ToolException("nothing was changed", "--yes makes the change without a question");
         }
 
         return changes;
+    }
+
+    private static async Task<bool> AskAsync(ToolContext context, string[] topics, CancellationToken cancellation)
+    {
+        if (topics.Length == 0)
+        {
+            return await AskAsync(context, cancellation);
+        }
+
+        await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
+        var before = await side.Topics.DescribeAsync(topics, cancellation);
+        if (!await AskAsync(context, cancellation))
+        {
+            return false;
+        }
+
+        var after = await side.Topics.DescribeAsync(topics, cancellation);
+        return Array.Find(topics, IsNew) is { } name
+            ? throw new ToolException(
+                $"topic '{name}' was created anew while the question was open", "nothing was changed; try again")
+            : true;
+
+        bool IsNew(string topic) => after[topic].IsOk && (before[topic].IsOk
+            ? before[topic].Value.Id != after[topic].Value.Id
+            : before[topic].Error == ErrorCode.UnknownTopicOrPartition);
     }
 
     private static async Task<bool> AskAsync(ToolContext context, CancellationToken cancellation)

@@ -49,6 +49,18 @@ internal static class ConfigEdits
         {
             throw new ToolException(error.Message, question, error.Code);
         }
+        catch (KafkaException error) when (
+            error.Code == ErrorCode.InvalidConfig && resource.Type == ConfigResourceType.BrokerLogger)
+        {
+            // Only the node knows its loggers.
+            var loggers = (await admin.Configs.DescribeAsync([resource], new ConfigDetail(), cancellation))[resource];
+            string[] known = loggers.IsOk ? [.. loggers.Value.Select(logger => logger.Name)] : [];
+            throw new ToolException(
+                error.Message,
+                keys.Except(known).Select(key => Hints.Suggest(key, known)).FirstOrDefault(hint => hint is not null)
+                ?? $"'kraftsharp configs describe broker-logger {resource.Name} --all' shows the loggers and levels",
+                error.Code);
+        }
 
         ChangeFacts facts = new(context, admin, cancellation);
         var current = (await admin.Configs.DescribeAsync([resource], new ConfigDetail(), cancellation))[resource];

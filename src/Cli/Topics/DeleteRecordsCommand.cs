@@ -11,7 +11,10 @@ internal static class DeleteRecordsCommand
     public static Command Create(ClusterOptions options)
     {
         PartitionsArgument where = new(options);
-        Option<long?> before = new("--before-offset") { Description = "Delete the records before this offset" };
+        Option<long?> before = new("--before-offset")
+        {
+            Description = "Delete the records before this offset; -1 deletes all, as in Kafka",
+        };
         Option<string?> time = new("--before-time")
         {
             Description = $"Delete the records older than this time: {TimeText.Examples}",
@@ -29,13 +32,20 @@ internal static class DeleteRecordsCommand
             Usage.RejectIf(
                 (offset is null ? 0 : 1) + (moment is null ? 0 : 1) + (context.Value(all) ? 1 : 0) != 1,
                 "give one of --before-offset, --before-time or --all");
+            if (offset == Deletions.AllRecords)
+            {
+                context.Warn("warning: As in Kafka, --before-offset -1 deletes every record, also the last one. "
+                    + "--all does the same without this warning.");
+            }
+
             await using KafkaAdmin admin = context.Admin();
             List<TopicPartition> partitions = await where.FindAsync(context, admin, cancellation);
             Dictionary<TopicPartition, long> limits = moment is null
                 ? partitions.ToDictionary(partition => partition, _ => offset ?? Deletions.AllRecords)
                 : await LimitsAsync(context, admin, partitions, moment.Value, cancellation);
             ChangeReport changes = await confirmation.ReviewAsync(
-                context, await Deletions.OfRecordsAsync(context, limits, cancellation), isDryRun: false, cancellation);
+                context, await Deletions.OfRecordsAsync(context, limits, cancellation),
+                partitions.Select(one => one.Topic), isDryRun: false, cancellation);
             foreach ((TopicPartition partition, Outcome<long> result) in
                 (await admin.Logs.DeleteRecordsAsync(limits, cancellation)).OrderBy(
                     pair => pair.Key.Topic, StringComparer.Ordinal).ThenBy(pair => pair.Key.Partition))

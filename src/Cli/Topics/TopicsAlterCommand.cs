@@ -49,7 +49,7 @@ internal static class TopicsAlterCommand
                 .. count is null ? [] : TopicEffects.OfGrowth(topic),
                 .. changes is [] ? [] : await ConfigEdits.PlanAsync(context, admin, resource, changes, cancellation),
             ];
-            ChangeReport report = await confirmation.ReviewAsync(context, effects, checkOnly, cancellation);
+            ChangeReport report = await confirmation.ReviewAsync(context, effects, [topic], checkOnly, cancellation);
             if (!checkOnly)
             {
                 await (changes is [] ? Task.CompletedTask : admin.Configs.AlterAsync(

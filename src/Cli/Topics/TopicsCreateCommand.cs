@@ -36,14 +36,25 @@ internal static class TopicsCreateCommand
             ConfigChange[] settings = [.. ConfigEdits.Parse(context.Value(configs))];
             bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
-            IReadOnlyDictionary<string, Outcome<CreatedTopic>> results = await admin.Topics.CreateAsync(
-                context.Required(names).Distinct().Select(name => new NewTopic(name)
+            NewTopic[] wanted =
+            [
+                .. context.Required(names).Distinct().Select(name => new NewTopic(name)
                 {
                     Partitions = context.Value(partitions) ?? -1,
                     ReplicationFactor = context.Value(replication) ?? -1,
                     Configs = settings.ToDictionary(one => one.Name, one => one.Value!),
                 }),
-                checkOnly, cancellation);
+            ];
+            var results = await admin.Topics.CreateAsync(wanted, checkOnly, cancellation);
+            Confirmation.Tell(
+                context, results.Where(one => one.Value.IsOk).SelectMany(one => TopicEffects.OfCreation(one.Key)));
+            if (context.Value(ifNotExists))
+            {
+                await WarnOfDifferencesAsync(
+                    context, admin, [.. wanted.Where(one => results[one.Name].Error == ErrorCode.TopicAlreadyExists)],
+                    cancellation);
+            }
+
             ConfigEdits.PrintInWords(context, results.Values.Any(result => result.IsOk) ? settings : []);
             if (!checkOnly)
             {
@@ -84,6 +95,23 @@ internal static class TopicsCreateCommand
         }
 
         return changes;
+    }
+
+    private static async Task WarnOfDifferencesAsync(
+        ToolContext context, KafkaAdmin admin, NewTopic[] existing, CancellationToken cancellation)
+    {
+        if (existing.Length == 0)
+        {
+            return;
+        }
+
+        var topics = await admin.Topics.DescribeAsync([.. existing.Select(one => one.Name)], cancellation);
+        var configs = await admin.Configs.DescribeAsync(
+            [.. existing.Select(one => ConfigResource.Topic(one.Name))], new ConfigDetail(), cancellation);
+        Confirmation.Tell(context, existing.Where(one => topics[one.Name].IsOk).SelectMany(one =>
+            TopicEffects.OfRepeatedCreation(
+                one, topics[one.Name].Value,
+                configs[ConfigResource.Topic(one.Name)] is { IsOk: true } current ? current.Value : [])));
     }
 
     // Brokers learn of a new topic asynchronously. Wait, so that the user's next command finds it.

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Metadata;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Topics;
@@ -20,12 +22,20 @@ internal static class TopicsDeleteCommand
         {
             ChangeReport changes = await confirmation.ReviewAsync(
                 context, await Deletions.OfTopicsAsync(context, admin, context.Required(names), cancellation),
-                isDryRun: false, cancellation);
+                context.Required(names), isDryRun: false, cancellation);
+            IReadOnlyList<TopicView>? all = null;
             foreach ((string name, Outcome result) in await admin.Topics.DeleteAsync(
                 context.Required(names), cancellation))
             {
                 if (result.Error == ErrorCode.UnknownTopicOrPartition && context.Value(ifExists))
                 {
+                    all ??= await admin.Topics.ListAsync(includeInternal: false, cancellation);
+                    if (SimilarNames.Question(name, all.Select(topic => topic.Name).Except(context.Required(names)))
+                        is [_, ..] question)
+                    {
+                        context.Warn($"warning: Nothing to delete: there is no topic '{name}'.{question}");
+                    }
+
                     changes.Done($"there is no topic {name}", ("topic", name), ("deleted", false));
                 }
                 else if (result.Error == ErrorCode.UnknownTopicOrPartition)

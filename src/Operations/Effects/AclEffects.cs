@@ -24,7 +24,14 @@ internal sealed class AclEffects(IReadOnlyCollection<AclBinding> stored, NodeFac
     public IEnumerable<Effect> OfRemoval(IReadOnlyDictionary<AclFilter, IReadOnlyList<AclBinding>> matches) =>
     [
         .. matches.Where(one => one.Value.Count == 0).Select((one, index) => Effect.Nothing(
-            one.Key, $"Nothing to remove: no ACL {TextOf(one.Key)}.{(index < MaxListed ? Nearest(one.Key) : "")}")),
+            one.Key, $"Nothing to remove: no ACL {TextOf(one.Key)}.{(index < MaxListed ? Nearest(one.Key) : "")}"
+            + (one.Key.ResourceName == "*" ? " The name * selects only ACLs for *; omit it to select all." : ""))),
+        .. from one in matches
+           where one.Key is { ResourceName: not null, PatternType: AclPatternType.Any }
+           from acl in one.Value
+           where acl.PatternType == AclPatternType.Prefixed
+           select Effect.Loss(
+               $"This removes '{TextOf(acl)}', which is for all names that begin with '{acl.ResourceName}'."),
         .. Of([], [.. matches.Values.SelectMany(acls => acls).Distinct()]),
     ];
 
@@ -37,11 +44,30 @@ internal sealed class AclEffects(IReadOnlyCollection<AclBinding> stored, NodeFac
                 + (node.AllowsWithoutAcl ? "every user has all rights." : "only super users have rights."));
         }
 
+        AclBinding[] denials = [.. after.Where(acl => acl.Permission == AclPermission.Deny)];
+        foreach (AclBinding acl in added.Where(acl => acl.Permission == AclPermission.Allow))
+        {
+            if (Array.Find(denials, one => Covers(one, acl)) is { } denial)
+            {
+                yield return Effect.Notice($"'{TextOf(acl)}' has no effect while '{TextOf(denial)}' exists.");
+            }
+        }
+
         foreach (Effect effect in new LostRights(stored, after, node).Of([.. added, .. removed], Needed))
         {
             yield return effect;
         }
     }
+
+    /// <summary>True if one ACL applies to every request to which the other does.</summary>
+    private static bool Covers(AclBinding wide, AclBinding acl) =>
+        wide.ResourceType == acl.ResourceType
+        && (wide.Principal == "User:*" || wide.Principal == acl.Principal)
+        && (wide.Host == "*" || wide.Host == acl.Host)
+        && (wide.Operation == AclOperation.All || wide.Operation == acl.Operation)
+        && (wide.PatternType == AclPatternType.Prefixed
+            ? acl.ResourceName.StartsWith(wide.ResourceName, StringComparison.Ordinal)
+            : wide.ResourceName == "*" || (wide.ResourceName, wide.PatternType) == (acl.ResourceName, acl.PatternType));
 
     private static string TextOf(AclBinding acl) => CopiedAcls.TextOf(acl);
 

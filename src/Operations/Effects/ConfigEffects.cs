@@ -56,6 +56,12 @@ internal static class ConfigEffects
         return reason is null ? null : Effect.Notice($"The key '{key}' has no effect: {reason}.");
     }
 
+    /// <summary>True if two texts are the same value of a key.</summary>
+    public static bool IsSame(ConfigResourceType type, string key, string? one, string? other) =>
+        TableOf(type)?.TryGet(key, out ConfigKey? known) == true
+            ? ConfigValue.Normalize(known, one) == ConfigValue.Normalize(known, other)
+            : one == other;
+
     private static Effect? OfReset(ConfigResource resource, IReadOnlyList<ConfigEntry>? current, string key)
     {
         if (current is null || resource.Type == ConfigResourceType.BrokerLogger
@@ -103,15 +109,11 @@ internal static class ConfigEffects
                 $"Nothing to subtract: {key} is '{old}', which lacks '{absent}'.{SimilarNames.Question(absent, items)}",
             _ when !IsSetOn(resource, entry) => null,
             ConfigOperation.Append when !operand.Except(items).Any() => $"Nothing to append: {key} is already '{old}'.",
-            ConfigOperation.Set when Normalize(change.Value) == Normalize(old) =>
+            ConfigOperation.Set when IsSame(resource.Type, key, old, change.Value) =>
                 $"Nothing to set: {key} is already '{old}'.",
             _ => null,
         };
         return text is null ? null : Effect.Nothing(key, text);
-
-        string? Normalize(string? value) => TableOf(resource.Type)?.TryGet(key, out ConfigKey? known) == true
-            ? ConfigValue.Normalize(known, value)
-            : value;
     }
 
     private static bool IsSetOn(ConfigResource resource, ConfigEntry entry) =>

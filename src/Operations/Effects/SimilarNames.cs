@@ -15,7 +15,8 @@ internal static class SimilarNames
     {
         int max = wrong.Length <= 3 ? 1 : Math.Max(wrong.Length / 3, 2);
         return [.. known.Distinct().Select(name => (name, distance: Distance(wrong, name)))
-            .Where(pair => pair.distance <= max || pair.name.StartsWith(wrong, StringComparison.OrdinalIgnoreCase))
+            .Where(pair => pair.distance <= max || pair.name.StartsWith(wrong, StringComparison.OrdinalIgnoreCase)
+                || pair.name.EndsWith($".{wrong}", StringComparison.OrdinalIgnoreCase))
             .OrderBy(pair => pair.distance).ThenBy(pair => pair.name, StringComparer.Ordinal)
             .Take(3).Select(pair => pair.name)];
     }

@@ -1,9 +1,47 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Metadata;
+
 namespace KRaftSharp.Operations.Effects;
 
-/// <summary>The effects of deleting, emptying and growing a topic.</summary>
+/// <summary>The effects of creating, deleting, emptying and growing a topic.</summary>
 /// <remarks>A number of records is null if the partitions could not be measured.</remarks>
 internal static class TopicEffects
 {
+    public static IEnumerable<Effect> OfCreation(string topic) => InternalTopics.Contains(topic)
+        ?
+        [
+            Effect.Notice($"'{topic}' is an internal topic. The cluster creates it when it is needed, and gives it "
+                + "configs of its own. Leave it out, unless you mean to choose its partitions for good."),
+        ]
+        : [];
+
+    /// <summary>Names what an existing topic has in place of the values that its creation asks for.</summary>
+    public static IEnumerable<Effect> OfRepeatedCreation(
+        NewTopic wanted, TopicView topic, IReadOnlyList<ConfigEntry> configs)
+    {
+        List<string> differences = [];
+        if (wanted.Partitions > 0 && wanted.Partitions != topic.Partitions.Count)
+        {
+            differences.Add($"{Amounts.Of(topic.Partitions.Count, "partition")}, not {wanted.Partitions}");
+        }
+
+        if (wanted.ReplicationFactor > 0 && topic.Partitions is [var first, ..]
+            && first.Replicas.Count != wanted.ReplicationFactor)
+        {
+            differences.Add($"replication factor {first.Replicas.Count}, not {wanted.ReplicationFactor}");
+        }
+
+        differences.AddRange(
+            from entry in configs
+            join config in wanted.Configs on entry.Name equals config.Key
+            where entry.Value is not null
+                && !ConfigEffects.IsSame(ConfigResourceType.Topic, entry.Name, entry.Value, config.Value)
+            select $"{entry.Name}={entry.Value}, not {config.Value}");
+        return differences.Count == 0
+            ? []
+            : [Effect.Notice($"The topic '{wanted.Name}' stays as it is: {string.Join("; ", differences)}.")];
+    }
+
     public static IEnumerable<Effect> OfDeletion(string topic, long? records) => records switch
     {
         0 => OfInternal(topic, records),

@@ -15,11 +15,13 @@ public sealed class CauseTests
         await ToolCluster.RunLineAsync("topics create orders", bootstrap);
 
         ToolRun described = await ToolCluster.RunLineAsync("cluster describe --timeout-ms 1500", bootstrap);
+        ToolRun health = await ToolCluster.RunLineAsync("cluster health", bootstrap);
         ToolRun controller = await ToolCluster.RunLineAsync("topics list", $"127.0.0.1:{node.ControllerPort}");
 
         Assert.Equal("unreachable", described.Rows[1][3]);
         Assert.Contains($"{bootstrap} responds, but broker 1 advertises 127.0.0.1:{closed}", described.Error);
         Assert.Contains("hint: set advertised.listeners of broker 1", described.Error);
+        Assert.Equal((0, true), (health.Code, health.Error.Contains($"advertises 127.0.0.1:{closed}")));
         Assert.Contains("is the listener of a controller", controller.Error);
         Assert.DoesNotContain("newer brokers", controller.Error);
     }

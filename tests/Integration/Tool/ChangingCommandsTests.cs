@@ -40,10 +40,17 @@ public sealed class ChangingCommandsTests
     private static readonly (string Line, int Code, string Words)[] Requests =
     [
         ("topics create orders --if-not-exists", 0, "already exists"),
+        ("topics create orders --if-not-exists -p 6 -r 2 -c retention.ms=2d", 0,
+            "1 partition, not 6; replication factor 1, not 2; retention.ms=86400000, not 172800000."),
+        ("topics alter orders -c deletion.protection=true", 1, "Did you mean 'kraftsharp.deletion.protection'?"),
+        ("topics create __share_group_state --dry-run", 0, "is an internal topic"),
+        ("apply {dir}/internal.yaml", 3, "is an internal topic"),
         ("topics create new -c retenion.ms=1", 1, "Did you mean 'retention.ms'?"),
         ("topics alter orders -c retention.ms=1d", 0, "Nothing to set"),
         ("topics alter orders --delete-config segment.ms", 0, "Nothing to reset"),
         ("topics delete oders", 1, "did you mean 'orders'?"),
+        ("topics delete oders --if-exists", 0, "Did you mean 'orders'?"),
+        ("topics delete-records orders --before-offset -1", 0, "-1 deletes every record"),
         ("topics delete-records orders --all", 0, "Nothing to delete"),
         ("configs alter topic orders --delete retenion.ms", 1, "Did you mean 'retention.ms'?"),
         ("configs alter topic orders --set retenion.ms=1", 1, "Did you mean 'retention.ms'?"),
@@ -51,6 +58,7 @@ public sealed class ChangingCommandsTests
         ("configs alter broker default --set retention.ms=30d", 0, "Did you mean 'log.retention.ms'?"),
         ("configs alter broker default --set num.io.threads=9", 0, "no effect: work runs on the .NET thread pool"),
         ("configs alter broker default --set kraftsharp.balance.enabled=true", 1, "is not known"),
+        ("configs alter broker-logger 1 --set rooot=DEBUG", 1, "did you mean 'root'"),
         ("configs alter group biling --set share.auto.offset.reset=earliest", 0, "Did you mean 'billing'?"),
         ("apply {dir}/same.yaml --execute", 0, "the cluster matches the file"),
         ("groups reset-offsets biling orders --to-earliest", 0, "Did you mean 'billing'? The reset creates a new"),
@@ -87,6 +95,7 @@ public sealed class ChangingCommandsTests
         ("users remove alcie", 0, "Did you mean 'alice'?"),
         ("acls add --principal User:alice --topic orders --operation write", 0, "Nothing to add"),
         ("acls remove --principal User:alcie --execute", 0, "The nearest is 'Allow User:alice Write on Topic orders'"),
+        ("acls remove --topic *", 0, "omit it to select all"),
         ("quotas set --user alice producer_byte_rate=1MB", 0, "Nothing to set"),
         ("quotas remove --user alcie producer_byte_rate", 0, "The nearest that has it is user alice"),
         ("quotas remove --user alice producer_byterate", 1, "Did you mean 'producer_byte_rate'?"),
@@ -120,6 +129,8 @@ public sealed class ChangingCommandsTests
         DirectoryInfo folder = Directory.CreateTempSubdirectory();
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, "order.avsc"), "\"string\"");
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, "same.yaml"), "topics: [{name: carts}]");
+        await File.WriteAllTextAsync(
+            Path.Combine(folder.FullName, "internal.yaml"), "topics: [{name: __share_group_state}]");
         foreach (string line in Preparation)
         {
             ToolRun run = await RunAsync(line);

@@ -103,6 +103,27 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.Equal(0, (await TypeAsync("topics delete t", "")).Code);
     }
 
+    [Theory]
+    [InlineData("topics delete t")]
+    [InlineData("topics delete-records t --all")]
+    public async Task Deletion_OfATopicThatIsReplacedDuringTheQuestion_IsRefused(string line)
+    {
+        await CreateWithAgesAsync(0);
+        using StringWriter error = new();
+        await using LateYes yes = new(async () =>
+        {
+            await RunAsync("topics delete t");
+            await CreateWithAgesAsync(0, 0);
+        });
+
+        int code = await Cli.Usage.RunAsync(
+            Cli.Tool.CreateRoot(_ => null), [.. line.Split(' '), "-b", _cluster.BootstrapServers, "--timeout-ms", "1m"],
+            new Cli.Output.ToolConfiguration { InputStream = yes, Output = error, Error = error, CanAsk = true });
+
+        Assert.True(code == 1 && $"{error}".Contains("'t' was created anew"), $"{error}");
+        Assert.Equal("01", (await RunAsync("consume t --from-beginning --until-end -f %o")).Output);
+    }
+
     [Fact]
     public async Task Apply_WithAShorterRetention_AsksBeforeAnyChange()
     {
@@ -246,4 +267,13 @@ public sealed class DataProtectionTests : IAsyncLifetime
 
     private Task<ToolRun> TypeAsync(string line, string typed) =>
         ToolCluster.RunLineAsync($"{line} --timeout-ms 1m", _cluster.BootstrapServers, typed, onTerminal: true);
+
+    private sealed class LateYes(Func<Task> meanwhile) : MemoryStream("y\n"u8.ToArray())
+    {
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            meanwhile().GetAwaiter().GetResult();
+            return base.Read(buffer, offset, count);
+        }
+    }
 }

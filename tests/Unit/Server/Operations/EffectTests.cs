@@ -61,6 +61,11 @@ public sealed class EffectTests
     [InlineData("ci all", "-ci all,+ci all 10.0.0.0/8", null, "")]
     [InlineData("ci all", "+ci alter deny 10.0.0.2", null, "")]
     [InlineData("ci all", "-ci all,+ci alter", "Loss", "Your own user User:ci loses CREATE on the cluster")]
+    [InlineData("ci all,a alter deny", "+a alter", "Notice", "has no effect while 'Deny User:a Alter")]
+    [InlineData("ci all,* create deny", "+a create 10.0.0.2", "Notice", "has no effect while 'Deny User:* Create")]
+    [InlineData("ci all,a alter deny", "+a all", null, "")]
+    [InlineData("ci all,a alter deny 10.0.0.2", "+a alter", null, "")]
+    [InlineData("ci all,a alter deny", "+a alter,-a alter deny", null, "")]
     [InlineData("ci all,old all", "-old all", null, "")]
     public void Acls_Change_IsJudgedByTheCallersRights(string stored, string change, string? kind, string text) =>
         AssertOne(kind, text, Change(Ci, $"{stored},other read", change));
@@ -92,6 +97,19 @@ public sealed class EffectTests
         "Nothing", "The nearest is 'Allow User:alice All",
         new AclEffects([Acl("al all"), Acl("alice all"), Acl("bob all")], Ci).OfRemoval(
             new Dictionary<AclFilter, IReadOnlyList<AclBinding>> { [new() { Principal = principal }] = [] }));
+
+    [Theory]
+    [InlineData(AclPatternType.Any, "Loss", "all names that begin with 'demo'")]
+    [InlineData(AclPatternType.Prefixed, null, "")]
+    public void Acls_FilterByName_NamesAPrefixThatItDoesNotAskFor(AclPatternType pattern, string? kind, string text)
+    {
+        AclBinding acl =
+            new(AclResourceType.Topic, "demo", "User:a", AclOperation.Read) { PatternType = AclPatternType.Prefixed };
+        AclFilter filter = new() { ResourceName = "demo", PatternType = pattern };
+
+        AssertOne(kind, text, new AclEffects([Acl("ci all"), acl], Ci).OfRemoval(
+            new Dictionary<AclFilter, IReadOnlyList<AclBinding>> { [filter] = [acl] }));
+    }
 
     private static IEnumerable<Effect> Change(NodeFacts node, string stored, string change)
     {

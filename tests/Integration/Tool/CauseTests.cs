@@ -37,19 +37,30 @@ public sealed class CauseTests
             await cluster.ProduceAsync("events", null, cluster.ClusterId);
         }
 
-        TaskCompletionSource printed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using WatchedOutput output = new();
         Task<ToolRun> reading = ToolCluster.RunAsync(
-            ["consume", "events", "--from-beginning"], $"{first.BootstrapServers},{second.BootstrapServers}", "", null,
-            isOutputClosed: () =>
-            {
-                printed.TrySetResult();
-                return false;
-            });
-        await Task.WhenAny(printed.Task, reading);
+            ["consume", "events", "--from-beginning"], $"{first.BootstrapServers},{second.BootstrapServers}", [], null,
+            watched: output);
+        await Task.WhenAny(output.Printed.Task, reading);
         await first.Nodes[0].KillAsync();
 
         ToolRun run = await reading;
         Assert.Equal((1, $"{first.ClusterId}\n"), (run.Code, run.Output));
         Assert.Contains($"began with cluster {first.ClusterId}, but now only cluster {second.ClusterId}", run.Error);
+    }
+
+    private sealed class WatchedOutput : MemoryStream
+    {
+        public TaskCompletionSource Printed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // A derived MemoryStream sends its writes of spans here too.
+        public override void Write(byte[] buffer, int offset, int count)
+        {
+            base.Write(buffer, offset, count);
+            if (count > 0)
+            {
+                Printed.TrySetResult();
+            }
+        }
     }
 }

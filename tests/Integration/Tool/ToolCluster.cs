@@ -65,9 +65,9 @@ public sealed class ToolCluster : IAsyncLifetime
 
     internal static async Task<ToolRun> RunAsync(
         string[] arguments, string bootstrap, byte[] input, int? terminalWidth, Func<bool>? isOutputClosed = null,
-        Dictionary<string, string>? variables = null)
+        Dictionary<string, string>? variables = null, MemoryStream? watched = null)
     {
-        using MemoryStream output = new();
+        using MemoryStream output = watched ?? new();
         await using StreamWriter writer = new(output, new UTF8Encoding(false)) { AutoFlush = true, NewLine = "\n" };
         await using StringWriter error = new() { NewLine = "\n" };
         ToolConfiguration configuration = new()

@@ -316,7 +316,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
 
     private async Task CloseAsync()
     {
-        await _closing.CancelAsync();
+        _ = _closing.CancelAsync(); // the code that it wakes may block
         await Services.StopAsync();
         await Own.CloseAsync();
         if (_plainProducer.IsValueCreated)

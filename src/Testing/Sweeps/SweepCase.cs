@@ -19,7 +19,7 @@ internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
     private static readonly (Mishap Mishap, string Name, string Story, StepKind[] Kinds)[] Table =
     [
         (Mishap.Refuse, "refuse",
-            "{0} is refused, and so are its next tries for up to three seconds, with an error that the client reports",
+            "{0} is refused, and so are the next writes for some seconds, with an error that the client reports",
             [StepKind.Write]),
         (Mishap.Redeliver, "redeliver-at",
             "the member loses its partitions just before {0}, so the records since its last commit are delivered again",

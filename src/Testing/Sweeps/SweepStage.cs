@@ -12,7 +12,7 @@ namespace KRaftSharp.Testing.Sweeps;
 internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, TimeSpan commitWait)
 {
     private const int MaxRefusals = 12;
-    private static readonly TimeSpan MaxRefusalTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxRefusalTime = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan AckDelay = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -62,7 +62,9 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
         {
             Story = chosen!.StoryOf(step);
             await CrashAsync(commitWait);
-            await _ended.Task;
+
+            // The service's code can block, so it must not go on in the thread that closes the cluster.
+            await _ended.Task.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             throw new OperationCanceledException("the service has crashed");
         }
     }
@@ -104,26 +106,26 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
         Story = chosen.StoryOf(step);
         return chosen.Mishap switch
         {
-            Mishap.Refuse => RefuseAsync(request, BeginRefusal(request), next),
+            Mishap.Refuse => RefuseAsync(request, BeginRefusal(), next),
             Mishap.Redeliver => request.AfterAsync(ExpireAsync(request), next),
             _ => request.AfterAsync(CrashAsync(request, step.Kind == StepKind.Write ? commitWait : default), next),
         };
     }
 
-    private Refusal BeginRefusal(ClientRequest request)
+    private Refusal BeginRefusal()
     {
-        // Only one topic is refused, so that a write of the record to a topic for dead letters succeeds.
-        FaultRule rule =
-            FaultKind.RefuseWrites.Rule with { Topic = request.Partitions.First().Topic, Times = MaxRefusals };
-        Refusal refusal = new(new MemoryFault(rule), Stopwatch.GetTimestamp());
+        Refusal refusal = new(
+            new MemoryFault(FaultKind.RefuseWrites.Rule with { Times = MaxRefusals }), Stopwatch.GetTimestamp(),
+            cluster.ServiceFailures.Count);
         Volatile.Write(ref _refusal, refusal);
         return refusal;
     }
 
-    // A service can give up after a few tries. So the refusal lasts until it commits, or has shown that it persists.
+    // A service can give up after a few tries, or turn to a topic for dead letters and ignore the error there. So all
+    // writes are refused until it commits, fails, or has shown that it persists.
     private ValueTask<IApiMessage?> RefuseAsync(
         ClientRequest request, Refusal refusal, Func<ValueTask<IApiMessage?>> next) =>
-        refusal.Fault.Rule.Selects(request) && !_committed.Task.IsCompleted
+        !_committed.Task.IsCompleted && cluster.ServiceFailures.Count == refusal.ServiceFailures
         && Stopwatch.GetElapsedTime(refusal.Begun) < MaxRefusalTime && refusal.Fault.TryHit()
             ? Refusals.RefuseAsync(request, refusal.Fault.Rule)
             : next();
@@ -191,5 +193,5 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     private static ConfiguredTaskAwaitable Quietly(Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private sealed record Refusal(MemoryFault Fault, long Begun);
+    private sealed record Refusal(MemoryFault Fault, long Begun, int ServiceFailures);
 }

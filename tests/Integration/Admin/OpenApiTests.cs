@@ -65,6 +65,19 @@ public sealed class OpenApiTests(AdminFixture admin) : IClassFixture<AdminFixtur
     }
 
     [Fact]
+    public async Task DryRun_Misspelt_ChangesNothing()
+    {
+        await admin.CreateTopicAsync("spared");
+        string topic = $"/v3/clusters/{admin.ClusterId}/topics/spared";
+        foreach (string slip in (string[])["dry_run", "dryRun=true", "force=false&dry-run=true", "validateOnly=true"])
+        {
+            await admin.SendAsync(HttpMethod.Delete, $"{topic}?{slip}", "", 400);
+        }
+
+        Assert.Equal("spared", (string)(await admin.GetAsync(topic))["topic_name"]!);
+    }
+
+    [Fact]
     public async Task Bodies_InvalidOrTooLarge_AreRejected()
     {
         await admin.CreateTopicAsync("bodies");

@@ -34,7 +34,11 @@ internal sealed class AdminCall(
     public Func<AdminCall, ValueTask<bool>>? IsLoggedIn { get; init; }
 
     /// <summary>True when the request must be validated but not applied.</summary>
-    public bool IsDryRun => Flag("dry_run") || Flag("validate_only");
+    /// <exception cref="AdminHttpException">The flag is misspelt. Ignoring it would make the change.</exception>
+    public bool IsDryRun => http.Request.QueryString.Value?.TrimStart('?').Split('&').FirstOrDefault(IsNearDryRun)
+        is { } slip
+        ? throw AdminHttpException.BadRequest($"Write dry_run=true, not {slip}. Nothing was changed")
+        : Flag("dry_run") || Flag("validate_only");
 
     /// <summary>Gives the request a line in the log output. Call it once, before the change starts.</summary>
     public void LogAsChange() => new ChangeLine(http, caller, logger).WriteWithResponse();
@@ -153,6 +157,10 @@ internal sealed class AdminCall(
         _output?.Dispose();
         Budget.Dispose();
     }
+
+    private static bool IsNearDryRun(string parameter) => parameter.Split('=') is [var name, .. var values]
+        && string.Concat(name.Where(char.IsAsciiLetter)).ToLowerInvariant() is "dryrun" or "validateonly"
+        && (values.Length == 0 || name.ToLowerInvariant() is not ("dry_run" or "validate_only"));
 
     private static object OwnerOf(HttpContext http, AdminCaller caller) =>
         caller.User?.Principal is { } user and not AdminCaller.Anonymous ? user : UserLogins.AddressOf(http);

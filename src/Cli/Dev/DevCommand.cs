@@ -73,6 +73,7 @@ internal sealed class DevCommand
             return;
         }
 
+        new ClusterFaults(context).Remind(); // a node that is cut off cannot start
         NodeStarter starter = new(context, _options.ReadStart(arguments));
         await starter.RequireFreePortsAsync([node]);
         await starter.StartAsync([node]);

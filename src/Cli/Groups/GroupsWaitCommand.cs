@@ -20,7 +20,7 @@ internal static class GroupsWaitCommand
         };
         Option<string[]> topics = new("--topic")
         {
-            Description = "A topic to catch up on; repeatable (default: those that the group reads)",
+            Description = "A topic to catch up on; repeatable (default: those that the group reads and you may see)",
         };
         Option<int> limit = WaitOption.Create();
         Command command = new("wait", "Wait until a group has committed every record") { id, assigned, topics, limit };

@@ -6,6 +6,8 @@ namespace KRaftSharp.Server.Faults;
 /// <summary>A node's connections to other nodes, which a network partition can cut.</summary>
 internal sealed class CutTransport(ITransport inner, Func<PeerEndpoint, bool> isCut, TimeProvider time) : ITransport
 {
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
+
     public IRpcChannel Open(PeerEndpoint target, string purpose) =>
         new Channel(inner.Open(target, purpose), isCut, time);
 
@@ -41,18 +43,28 @@ internal sealed class CutTransport(ITransport inner, Func<PeerEndpoint, bool> is
 
         public void Dispose() => inner.Dispose();
 
-        // A lost message is detected only by its timeout.
+        // A lost message is detected only by its timeout. But TCP repeats it, so the end of a cut shows soon.
         private void TimeOut(TimeSpan after, Action<RpcResult> completion)
         {
+            long begun = time.GetTimestamp();
             ITimer? timer = null;
-            timer = time.CreateTimer(
-                _ =>
+            timer = time.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            Arm(after);
+
+            void Arm(TimeSpan left) =>
+                timer!.Change(left < CheckInterval ? left : CheckInterval, Timeout.InfiniteTimeSpan);
+
+            void Check()
+            {
+                if (after - time.GetElapsedTime(begun) is { Ticks: > 0 } left && isCut(Target))
                 {
-                    timer?.Dispose();
-                    completion(new RpcResult(RpcStatus.TimedOut, null, -1, null));
-                },
-                null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-            timer.Change(after, Timeout.InfiniteTimeSpan);
+                    Arm(left);
+                    return;
+                }
+
+                timer!.Dispose();
+                completion(new RpcResult(RpcStatus.TimedOut, null, -1, null));
+            }
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class FaultRoutes(AdminServices services, FaultFile file)
     {
         IReadOnlyList<FaultData> healed =
             call.IsDryRun ? [.. faults.Select(static fault => fault.Data)] : FaultControl.Heal(faults);
-        return FaultControl.FindUnhit(healed) is { } unhit
+        return !call.IsDryRun && FaultControl.FindUnhit(healed) is { } unhit
             ? throw new AdminHttpException(409, 40901, unhit)
             : Respond(healed);
     }

@@ -62,7 +62,9 @@ public sealed class GeneratedClientTests
         (int matched, List<string> errors) = (0, []);
         foreach (OpenApiOperationDescription read in document.Operations.Where(one => one.Method == "get"))
         {
-            if (!read.Operation.Responses["200"].Content.TryGetValue("application/json", out OpenApiMediaType? body))
+            // A route that waits responds with 204.
+            if (!read.Operation.Responses.TryGetValue("200", out OpenApiResponse? success)
+                || !success.Content.TryGetValue("application/json", out OpenApiMediaType? body))
             {
                 continue;
             }

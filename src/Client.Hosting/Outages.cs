@@ -5,7 +5,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>How strongly an exception points to an outage. A later member is stronger.</summary>
+/// <summary>The strength of an exception's evidence for an outage. A later member is stronger.</summary>
 internal enum OutageSign
 {
     None,

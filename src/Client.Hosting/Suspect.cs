@@ -1,7 +1,6 @@
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>What <see cref="OutageJudge"/> knows of a record that has failed alone, or was tried as a witness.
-/// </summary>
+/// <summary>The history of a record that has failed alone, or was tried as a witness.</summary>
 internal sealed class Suspect
 {
     public (long Sequence, long Timestamp)? LastFailure { get; set; }

@@ -1,7 +1,6 @@
 namespace KRaftSharp.Cli;
 
-/// <summary>What the tool knows about its commands as a whole: their groups and examples in the help, and which of
-/// them change nothing.</summary>
+/// <summary>The groups and examples of the commands in the help, and the commands that only read.</summary>
 internal static class CommandTable
 {
     private const string Program = "kraftsharp ";

@@ -30,7 +30,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>The outage that the command's admin clients have found.</summary>
     public OutageNotice Outage { get; } = new();
 
-    /// <summary>What the command's clients have met.</summary>
+    /// <summary>The observer of the command's clients.</summary>
     public ClusterWatch Cluster => field ??= new(NameGuessedCluster, Warn);
 
     /// <summary>The bootstrap servers in use.</summary>

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Server.Faults;
 
-/// <summary>What <c>dev</c> and the HTTP routes do with the faults of a cluster.</summary>
+/// <summary>Checks, awaits and heals the faults of a cluster, for <c>dev</c> and the HTTP routes.</summary>
 internal static class FaultControl
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);

@@ -3,7 +3,7 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Server.Faults;
 
-/// <summary>What a fault does to a request.</summary>
+/// <summary>The effect of a fault on a request.</summary>
 internal enum FaultEffect
 {
     /// <summary>Responds with an error, in the place where the real cause would.</summary>

@@ -3,7 +3,7 @@ using KRaftSharp.Server.Faults;
 
 namespace KRaftSharp.Testing.Faults;
 
-/// <summary>What the application's clients have done, to show why a fault has missed them. Thread-safe.</summary>
+/// <summary>The topics and groups that each client has used, to show why a fault has missed it. Thread-safe.</summary>
 internal sealed class SeenClients
 {
     private const int MaxDeeds = 100;

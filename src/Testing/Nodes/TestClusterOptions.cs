@@ -33,7 +33,7 @@ public sealed record TestClusterOptions
     /// <see cref="Wait.Timeout"/>.</summary>
     public TimeSpan WaitTimeout { get; init; } = Wait.Timeout;
 
-    /// <summary>How the test's records find the partition of their key. Choose that of the application's client if
+    /// <summary>The hash for the keys of the test's records. Choose that of the application's client if
     /// both write the same keys. Default: <see cref="TestPartitioner.Murmur2"/>.</summary>
     public TestPartitioner Partitioner { get; init; }
 

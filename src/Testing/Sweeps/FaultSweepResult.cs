@@ -1,6 +1,6 @@
 namespace KRaftSharp.Testing;
 
-/// <summary>What a <see cref="FaultSweep"/> that has passed has tried, and what it has not.</summary>
+/// <summary>The tried and the skipped faults of a <see cref="FaultSweep"/> that has passed.</summary>
 public sealed class FaultSweepResult
 {
     internal FaultSweepResult(IReadOnlyList<string> passed, IReadOnlyList<string> skipped) =>

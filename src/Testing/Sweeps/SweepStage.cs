@@ -24,7 +24,7 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     private Refusal? _refusal;
     private bool _isTaken;
 
-    /// <summary>What has happened, in plain words. Null until the mishap has.</summary>
+    /// <summary>The mishap in plain words. Null until it has happened.</summary>
     public string? Story { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>The longest time from a write to the next commit.</summary>

@@ -26,7 +26,7 @@ if (args is ["loads"])
     return await LoadProcess.ServeAsync();
 }
 
-// "report OPTION VALUE...": the figures of docs/speed.md, for scripts/bench.sh report.
+// "report OPTION VALUE...": the figures of docs/reference/benchmarks.md, for scripts/bench.sh report.
 if (args is ["report", ..])
 {
     return await new SpeedReport(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();

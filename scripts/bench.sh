@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures speed and cost: bench.sh [COMMAND] [OPTIONS]. Each command has a --help.
-#   report       the figures of docs/speed.md, beside Apache Kafka
+#   report       the figures of docs/reference/benchmarks.md, beside Apache Kafka
 #   broker       throughput, latency, start, failover, groups and transactions (the default)
 #   acls         produce and fetch with 10,000 ACLs, beside a node without an authorizer
 #   backup       a backup and a restore beside kcat; the tool's memory for 1 and 10 GB

@@ -9,7 +9,7 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Benchmarks.Report;
 
-/// <summary>Measures the checkout beside Apache Kafka, and prints the tables of docs/speed.md.</summary>
+/// <summary>Measures the checkout beside Apache Kafka, and prints the tables of docs/reference/benchmarks.md.</summary>
 /// <param name="options">The options that scripts/bench/report.sh passes.</param>
 internal sealed class SpeedReport(ILookup<string, string> options)
 {
@@ -99,10 +99,11 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     private async Task WriteAsync(Dictionary<string, Figures> tables, Side[] sides, Turns turns)
     {
         await ReplaceAsync(
-            "docs/speed.md", [("machine", Machine(turns)), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
+            "docs/reference/benchmarks.md",
+            [("machine", Machine(turns)), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
         Headline[] headlines = Headlines(tables, sides);
         await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
-        await File.WriteAllTextAsync(Path.Combine(_root, "docs/speed.svg"), Chart.Of(headlines));
+        await File.WriteAllTextAsync(Path.Combine(_root, "docs/reference/speed.svg"), Chart.Of(headlines));
     }
 
     private async Task<Figures> MeasureCopiesAsync(Turns turns, bool isQuick)

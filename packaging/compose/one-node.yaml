@@ -1,4 +1,4 @@
-# One node for development. docs/install.md describes the image.
+# One node for development. docs/start/install.md describes the image.
 name: kraftsharp
 services:
   kafka:

@@ -1,4 +1,4 @@
-# Three nodes for development, on the ports of scripts/cluster.sh. docs/install.md describes the image.
+# Three nodes for development, on the ports of scripts/cluster.sh. docs/start/install.md describes the image.
 name: kraftsharp-cluster
 x-environment: &environment
   KAFKA_PROCESS_ROLES: broker,controller

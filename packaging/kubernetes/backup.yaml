@@ -1,4 +1,4 @@
-# Backups of the cluster in kraftsharp.yaml; docs/backup.md describes the commands. They need this Secret:
+# Backups of the cluster in kraftsharp.yaml; docs/recover/backup.md describes the commands. They need this Secret:
 #   kubectl create secret generic kraftsharp-backup --from-literal=BACKUP_URL=s3://backups/prod \
 #     --from-literal=AWS_REGION=... --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 # If these keys may not delete, put keys that may into the Secret kraftsharp-backup-prune.

@@ -1,4 +1,4 @@
-# Three combined nodes, for Kubernetes 1.28 or later. docs/install.md describes the image and the Secret.
+# Three combined nodes, for Kubernetes 1.28 or later. docs/start/install.md describes the image and the Secret.
 apiVersion: v1
 kind: Service
 metadata:
@@ -41,7 +41,7 @@ spec:
   replicas: 3 # must match the voters below
   podManagementPolicy: Parallel
   minReadySeconds: 10
-  # With Parallel, a rolling update would stop a pod while another is down. docs/install.md has the steps of an update.
+  # With Parallel, a rolling update would stop a pod while another is down. docs/start/install.md has the steps of an update.
   updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: kraftsharp}

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Measures this checkout beside Apache Kafka, by turns, and prints the tables of docs/speed.md.
+# Measures this checkout beside Apache Kafka, by turns, and prints the tables of docs/reference/benchmarks.md.
 #   bench.sh report [--native] [--write] [--quick] [PART...]
 #   --native   also measures the start and the memory of the native binary, which is built first
-#   --write    puts the tables into docs/speed.md and README.md, and draws the chart
+#   --write    puts the tables into docs/reference/benchmarks.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
 #   PART       start, failover, traffic, partitions, brokers, copies or clients. The default is all of them
 # It takes about an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.

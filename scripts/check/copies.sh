@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Mirrors a running Apache Kafka, and restores a backup of it, with Java clients. Then follows docs/mirror.md.
+# Mirrors a running Apache Kafka, and restores a backup of it, with Java clients. Then follows docs/recover/mirror.md.
 # These tests are part of a full test.sh.
 #   check.sh copies
 # It needs Java, kcat, SeaweedFS (which it installs with micromamba) and KRAFTSHARP_KAFKA_HOME.

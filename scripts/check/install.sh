@@ -52,7 +52,7 @@ for part in "${parts[@]}"; do
   case $part in
     guides)
       dotnet tool install --tool-path bin kraftsharp --source "$artifacts/packages" >install.log
-      page=docs/getting-started.md
+      page=docs/start/first-program.md
       for block in 1 2 3; do doc_block $page sh $block; done |
         sed "/pack.sh/d; s#~/kraftsharp-packages#'$artifacts/packages'#; s#~/##g" >projects
       retrying "projects" bash -ec 'rm -rf shop; source projects'

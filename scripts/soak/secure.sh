@@ -6,7 +6,7 @@
 #   GSSAPI      the same without KafkaJS, which has no Kerberos. Needs krb5-admin-server and libsasl2-modules-gssapi-mit.
 #   tools       kafka-configs, kafka-acls and kafka-delegation-tokens
 #   mixed       the clients again, with Apache Kafka as node 3
-#   migration   the commands of docs/security.md that close an open cluster, under load
+#   migration   the commands of docs/operate/security.md that close an open cluster, under load
 # Needs Linux on x64, curl, kcat, node, KafkaJS (scripts/lib/install-clients.sh), Java and KRAFTSHARP_KAFKA_HOME.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -214,7 +214,7 @@ migration() (
   scripts/kraftsharp topics create orders --partitions 3 >/dev/null
   load_as -b "$(node_addresses 3)"
   awk '/^## / { on = /open cluster/ } on && /^```/ { code = !code; next }
-    on && code { if (/^# 8/) print "load_as --command-config data/admin.properties"; print }' "$root/docs/security.md" >steps
+    on && code { if (/^# 8/) print "load_as --command-config data/admin.properties"; print }' "$root/docs/operate/security.md" >steps
   # shellcheck disable=SC1091
   source ./steps >steps.log
   load_as

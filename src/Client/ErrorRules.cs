@@ -2,7 +2,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client;
 
-/// <summary>The error codes that clients outlast beyond Kafka's retriable ones. docs/client-errors.md has the table.
+/// <summary>The error codes that clients outlast beyond Kafka's retriable ones. docs/develop/client-errors.md has the
+/// table.
 /// </summary>
 internal static class ErrorRules
 {

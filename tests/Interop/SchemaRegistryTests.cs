@@ -35,7 +35,7 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Nodes cluster) : ICl
     [Fact]
     public async Task Manual_FirstCommands_PrintTheRecord()
     {
-        string[] lines = [.. MarkdownPage.Read(Repository.Root, "docs/schema-registry.md").Lines("console")];
+        string[] lines = [.. MarkdownPage.Read(Repository.Root, "docs/develop/schema-registry.md").Lines("console")];
 
         string output = await Shell.RunAsync("bash", ["-ec", $"""
             export PATH=$PWD/scripts:$PATH KRAFTSHARP_BOOTSTRAP={cluster.Bootstrap} KRAFTSHARP_REGISTRY={cluster.Urls}

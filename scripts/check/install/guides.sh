@@ -24,7 +24,7 @@ up() {
   wait_for node 'Kafka Server started'
 }
 
-serve docs/configuration.md data/second 'serving at 127.0.0.1:7092'
+serve docs/reference/configuration.md data/second 'serving at 127.0.0.1:7092'
 stop served
 
 # One node has the addresses of both the single server and the local cluster.
@@ -41,34 +41,34 @@ share.coordinator.state.topic.replication.factor=1
 log.dirs=$PWD/node
 END
 up
-run docs/migration-from-kafka.md --under-replicated eader
-serve docs/kafka-commands.md kafka-console-consumer 'Created topic orders'
-[ "$(dotnet run --no-build --project shop/App)" = "$(doc_block docs/getting-started.md text 1)" ]
-passed "docs/getting-started.md: the program and the test"
+run docs/recover/migration-from-kafka.md --under-replicated eader
+serve docs/reference/kafka-commands.md kafka-console-consumer 'Created topic orders'
+[ "$(dotnet run --no-build --project shop/App)" = "$(doc_block docs/start/first-program.md text 1)" ]
+passed "docs/start/first-program.md: the program and the test"
 wait_for served tea
 stop served || [ $? = 143 ]
-eval "$(doc_block docs/kafka-commands.md sh 'ln -s')"
+eval "$(doc_block docs/reference/kafka-commands.md sh 'ln -s')"
 [[ $(kafka-topics.sh --bootstrap-server localhost:9092 --list) == *orders* ]]
-run docs/monitoring.md kafka-client-metrics all-producers
-run docs/operations.md broker-logger DEBUG
-run docs/share-groups.md --share-group 'resize photo 17'
-run docs/quorum.md kraft.version=1 'upgraded to 1'
+run docs/operate/monitoring.md kafka-client-metrics all-producers
+run docs/operate/operations.md broker-logger DEBUG
+run docs/concepts/share-groups.md --share-group 'resize photo 17'
+run docs/operate/quorum.md kraft.version=1 'upgraded to 1'
 
 echo 'order-42|{"customer":{"id":17},"total":101,"state":"refunded"}' | kcat -b localhost -P -t orders -K '|'
-run docs/search.md --newest-first refunded
+run docs/reference/search.md --newest-first refunded
 [ "$(grep -c refunded block.log)" = 4 ]
 
 kraftsharp topics create orders.shipping.retry-1 >/dev/null
 echo again | kcat -b localhost -P -t orders.shipping.dlq -H__dlq.errors.{topic=orders,partition=0,offset=0}
-run docs/retries.md --dry-run orders
+run docs/develop/retries.md --dry-run orders
 
 start old kraftsharp server --data old --override listeners=PLAINTEXT://127.0.0.2:9092,CONTROLLER://127.0.0.2:9093
 wait_for old 'Kafka Server started'
 curl -fsS --noproxy '*' 127.0.0.1:8081/subjects/moved/versions --json '{"schema":"\"string\""}' >/dev/null
-eval "$(doc_block docs/schema-registry.md sh OLD:9092 | sed s/OLD/127.0.0.2/)" >block.log 2>&1
+eval "$(doc_block docs/develop/schema-registry.md sh OLD:9092 | sed s/OLD/127.0.0.2/)" >block.log 2>&1
 [[ $(kcat -q -b localhost -C -t _schemas -e) == *moved* ]]
 stop old
-passed "docs/schema-registry.md, block OLD:9092"
+passed "docs/develop/schema-registry.md, block OLD:9092"
 
 stop node
 rm -r node/__cluster_metadata-0
@@ -76,7 +76,7 @@ kraftsharp storage recover-quorum -c server.properties --execute >/dev/null
 up
 kraftsharp topics create orders >/dev/null
 stop node
-run docs/storage.md 'strays restore' orders-0
+run docs/troubleshoot/disks.md 'strays restore' orders-0
 up
 [[ $(kcat -q -b localhost -C -t orders -e) == tea*refunded*again ]]
 stop node
@@ -84,4 +84,4 @@ stop node
 for id in 1 2; do
   sed "s/voters=1@/bootstrap.servers=/; s/id=1/id=$id/; s#/node\$#/voter$id#" server.properties >$id.properties
 done
-run docs/quorum.md --standalone voter2
+run docs/operate/quorum.md --standalone voter2

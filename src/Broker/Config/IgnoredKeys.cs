@@ -1,7 +1,8 @@
 namespace KRaftSharp.Broker.Config;
 
 /// <summary>Kafka's keys that are accepted and have no effect, each with the reason.</summary>
-/// <remarks>A test compares this list with the keys that the code reads, and with docs/configuration.md.</remarks>
+/// <remarks>A test compares this list with the keys that the code reads, and with
+/// docs/reference/configuration.md.</remarks>
 internal static class IgnoredKeys
 {
     /// <summary>The keys that have an effect after listener.name.NAME.</summary>

@@ -7,7 +7,7 @@ internal static class ZooKeeperRules
 
     public const string WaysIn = "KRaftSharp cannot replace it in place. Either mirror the cluster into a new one "
         + "('kraftsharp mirror create'), or first migrate it to KRaft with Apache Kafka 3.9. "
-        + "See docs/migration-from-kafka.md.";
+        + "See docs/recover/migration-from-kafka.md.";
 
     public const string UnfinishedMigration = "The migration from ZooKeeper to KRaft is not finished. Finish it with "
         + $"Apache Kafka: restart all brokers in KRaft mode, and then all controllers without {MigrationKey}. "

@@ -167,7 +167,7 @@ internal static class HealthCommand
             .. lines,
             $"{Indent}As a result:",
             .. effects.SelectMany(effect => Describe(effect, $"{Indent}- ", $"{Indent}    ", EffectExamples)),
-            $"{Indent}See 'A node is down' in docs/troubleshooting.md.",
+            $"{Indent}See 'A node is down' in docs/troubleshoot/symptoms.md.",
         ];
     }
 

@@ -130,8 +130,8 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
             $"{_folder.FullPath} holds a cluster of combined nodes {FreshHint}");
         DevException.ThrowIf(
             options.IsSecure && !_folder.Secure.IsSet,
-            $"{_folder.FullPath} holds an open cluster (--fresh deletes it; docs/security.md shows how to secure it "
-            + "with its data)");
+            $"{_folder.FullPath} holds an open cluster (--fresh deletes it; docs/operate/security.md shows how to "
+            + "secure it with its data)");
         string? conflict = options.Given switch
         {
             var given when stored is not null => given.Conflicts(stored).FirstOrDefault(),

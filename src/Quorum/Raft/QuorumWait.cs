@@ -5,7 +5,7 @@ namespace KRaftSharp.Quorum.Raft;
 /// <param name="Awaited">The voters that do not respond.</param>
 public sealed record QuorumWait(IReadOnlyList<int> Forgetful, IReadOnlyList<int> Awaited)
 {
-    private const string Guide = "\"The quorum waits for a voter\" in docs/emergencies.md";
+    private const string Guide = "\"The quorum waits for a voter\" in docs/troubleshoot/emergencies.md";
 
     /// <summary>The cause and the remedy, for the log output and the health. It has no final period.</summary>
     public override string ToString()

@@ -5,7 +5,8 @@ using KRaftSharp.Tests.Integration.Tool;
 
 namespace KRaftSharp.Tests.Integration.Tiering;
 
-/// <summary>Runs the commands of "All nodes are lost" in docs/emergencies.md. Only the store's URL is replaced.
+/// <summary>Runs the commands of "All nodes are lost" in docs/troubleshoot/emergencies.md. Only the store's URL is
+/// replaced.
 /// </summary>
 public sealed class StoreDrillTests : IAsyncLifetime
 {
@@ -37,7 +38,7 @@ public sealed class StoreDrillTests : IAsyncLifetime
         Assert.DoesNotContain("orders", string.Concat(await RunAsync(_lost, $"tier strays list {_store}")));
         Assert.Equal(1, (await _lost.ToolAsync($"tier strays delete {_store} orders --execute")).Code);
 
-        foreach (string line in MarkdownPage.Read(Repository.Root, "docs/emergencies.md").Lines("sh")
+        foreach (string line in MarkdownPage.Read(Repository.Root, "docs/troubleshoot/emergencies.md").Lines("sh")
             .Where(line => line.Contains(Url)))
         {
             await RunAsync(_fresh, line.Trim()["kraftsharp ".Length..].Replace(Url, _store.FullName));

@@ -53,11 +53,11 @@ internal sealed partial class GuideShell(LocalNodes cluster)
         }
     }
 
-    /// <summary>Writes the config of docs/three-machines.md, and more lines, to the folder machineN.</summary>
+    /// <summary>Writes the config of docs/operate/deploy.md, and more lines, to the folder machineN.</summary>
     public async Task WriteMachineAsync(int node, string lines = "")
     {
         string folder = Directory.CreateDirectory(cluster.PathOf($"machine{node}")).FullName;
-        string config = Page("docs/three-machines.md").Blocks("properties")[0]
+        string config = Page("docs/operate/deploy.md").Blocks("properties")[0]
             .Replace("node.id=1", $"node.id={node}").Replace("//192.0.2.1", $"//192.0.2.{node}")
             .Replace("/var/lib/kraftsharp", Path.Combine(folder, "data"));
         await File.WriteAllTextAsync(

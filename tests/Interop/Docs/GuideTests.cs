@@ -9,11 +9,11 @@ public sealed class GuideTests(ScriptedNodes cluster) : IClassFixture<ScriptedNo
 
     [Theory]
     [InlineData("README.md")]
-    [InlineData("docs/tour.md")]
-    [InlineData("docs/admin.md")]
-    [InlineData("docs/operations.md")]
-    [InlineData("docs/quorum.md")]
-    [InlineData("docs/transactions.md")]
+    [InlineData("docs/start/tour.md")]
+    [InlineData("docs/reference/admin-endpoint.md")]
+    [InlineData("docs/operate/operations.md")]
+    [InlineData("docs/operate/quorum.md")]
+    [InlineData("docs/concepts/transactions.md")]
     public Task ConsoleBlocks_RunInOrder_PrintTheShownOutput(string name) => _shell.FollowAsync(name);
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class GuideTests(ScriptedNodes cluster) : IClassFixture<ScriptedNo
     [Fact]
     public async Task ThreeMachines_OnThreeLoopbackAddresses_ReturnTheRecord()
     {
-        MarkdownPage page = GuideShell.Page("docs/three-machines.md");
+        MarkdownPage page = GuideShell.Page("docs/operate/deploy.md");
         for (int node = 1; node <= 3; node++)
         {
             await _shell.WriteMachineAsync(node);
@@ -63,7 +63,7 @@ public sealed class GuideTests(ScriptedNodes cluster) : IClassFixture<ScriptedNo
         string output = await cluster.ToolAsync("apis");
 
         string[] rows = [.. output.Split('\n').Where(line => line.StartsWith('|'))];
-        Assert.Equal(rows, GuideShell.Page("docs/compatibility.md").Text.Split('\n')
+        Assert.Equal(rows, GuideShell.Page("docs/reference/compatibility.md").Text.Split('\n')
             .SkipWhile(line => line != rows[0]).TakeWhile(line => line.StartsWith('|')));
         Assert.Contains("Not yet: nothing.", output, StringComparison.Ordinal);
     }

@@ -2,7 +2,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 
 namespace KRaftSharp.Tests.Interop.Docs;
 
-/// <summary>Follows the two procedures of docs/mirror.md, each with two single nodes.</summary>
+/// <summary>Follows the two procedures of docs/recover/mirror.md, each with two single nodes.</summary>
 [Trait("Category", "Waiting")]
 public sealed class MirrorGuideTests(DevNodes ports) : IClassFixture<DevNodes>
 {
@@ -22,7 +22,7 @@ public sealed class MirrorGuideTests(DevNodes ports) : IClassFixture<DevNodes>
         """;
 
     private readonly GuideShell _shell = new(ports);
-    private readonly string[] _steps = [.. GuideShell.Page("docs/mirror.md").Blocks("sh")];
+    private readonly string[] _steps = [.. GuideShell.Page("docs/recover/mirror.md").Blocks("sh")];
 
     [Fact]
     public async Task Migration_FromItsText_LetsTheGroupContinue()

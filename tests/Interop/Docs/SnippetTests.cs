@@ -71,7 +71,7 @@ public sealed class SnippetTests
     }
 
     [Theory]
-    [InlineData("docs/getting-started.md")]
+    [InlineData("docs/start/first-program.md")]
     [InlineData("src/Client/README.md")]
     public async Task Program_AgainstANewNode_PrintsTheShownOutput(string name)
     {
@@ -85,8 +85,8 @@ public sealed class SnippetTests
     }
 
     [Theory]
-    [InlineData("docs/getting-started.md")]
-    [InlineData("docs/testing-your-app.md")]
+    [InlineData("docs/start/first-program.md")]
+    [InlineData("docs/develop/testing.md")]
     [InlineData("src/Testing/README.md")]
     public async Task ExampleTest_Compiled_Passes(string name)
     {
@@ -108,7 +108,7 @@ public sealed class SnippetTests
     public async Task AdminExample_AgainstANewNode_Succeeds()
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
-        string code = MarkdownPage.Read(Repository.Root, "docs/client.md").Blocks("csharp")
+        string code = MarkdownPage.Read(Repository.Root, "docs/develop/client.md").Blocks("csharp")
             .First(it => it.Contains("KafkaAdmin") && it.Contains("127.0.0.1:9092"));
 
         await RunAsync(Compile(code.Replace("127.0.0.1:9092", cluster.BootstrapServers)));

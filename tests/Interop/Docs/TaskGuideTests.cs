@@ -9,20 +9,20 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
     private readonly GuideShell _shell = new(cluster);
 
     [Theory]
-    [InlineData("docs/everyday-commands.md")]
-    [InlineData("docs/troubleshooting.md")]
-    [InlineData("docs/sizing.md")]
-    [InlineData("docs/quotas.md")]
-    [InlineData("docs/backup.md")]
+    [InlineData("docs/start/everyday-commands.md")]
+    [InlineData("docs/troubleshoot/symptoms.md")]
+    [InlineData("docs/operate/sizing.md")]
+    [InlineData("docs/operate/quotas.md")]
+    [InlineData("docs/recover/backup.md")]
     public Task ConsoleBlocks_RunInOrder_PrintTheShownOutput(string name) => _shell.FollowAsync(name);
 
     [Fact]
     [Trait("Category", "Waiting")]
     public async Task Brokers_AddedReplacedAndRemoved_KeepTheRecords()
     {
-        string[] steps = [.. GuideShell.Page("docs/brokers.md").Blocks("sh").Select(block => block.TrimEnd())];
-        string[] setup = [.. GuideShell.Page("docs/three-machines.md").Blocks("sh").Select(block => block.TrimEnd())];
-        string broker = GuideShell.Page("docs/brokers.md").Blocks("properties")[0];
+        string[] steps = [.. GuideShell.Page("docs/operate/scale.md").Blocks("sh").Select(block => block.TrimEnd())];
+        string[] setup = [.. GuideShell.Page("docs/operate/deploy.md").Blocks("sh").Select(block => block.TrimEnd())];
+        string broker = GuideShell.Page("docs/operate/scale.md").Blocks("properties")[0];
         for (int node = 1; node <= 4; node++)
         {
             await _shell.WriteMachineAsync(node, $"offsets.topic.num.partitions=8\n{(node == 4 ? broker : "")}");
@@ -76,8 +76,8 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
     [Trait("Category", "Waiting")]
     public async Task OneNode_GrowsToThree_KeepsRecordsAndOffsetsWithoutTheFirst()
     {
-        string[] steps = [.. GuideShell.Page("docs/brokers.md").Blocks("sh").Select(block => block.TrimEnd())];
-        string voters = GuideShell.Page("docs/brokers.md").Blocks("properties")[^1].Trim();
+        string[] steps = [.. GuideShell.Page("docs/operate/scale.md").Blocks("sh").Select(block => block.TrimEnd())];
+        string voters = GuideShell.Page("docs/operate/scale.md").Blocks("properties")[^1].Trim();
         for (int node = 5; node <= 7; node++)
         {
             await _shell.WriteMachineAsync(node, $"node.id={node - 4}\noffsets.topic.num.partitions=2\n");

@@ -2,11 +2,12 @@ using KRaftSharp.Tests.Interop.Cluster;
 
 namespace KRaftSharp.Tests.Interop.Docs;
 
-/// <summary>The cluster that the first commands of docs/tiered-storage.md make. Only its ports are changed.</summary>
+/// <summary>The cluster that the first commands of docs/operate/tiered-storage.md make. Only its ports are changed.
+/// </summary>
 public sealed class TieredGuideNodes : LocalNodes
 {
     /// <summary>The lines of the block. A command begins with a dollar sign.</summary>
-    public static string[] Lines { get; } = [.. GuideShell.Page("docs/tiered-storage.md").Lines("console")];
+    public static string[] Lines { get; } = [.. GuideShell.Page("docs/operate/tiered-storage.md").Lines("console")];
 
     /// <summary>The output of the commands.</summary>
     public string Output { get; private set; } = "";

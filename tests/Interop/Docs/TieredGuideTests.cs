@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 
 namespace KRaftSharp.Tests.Interop.Docs;
 
-/// <summary>Follows docs/tiered-storage.md on three processes with a folder as their store.</summary>
+/// <summary>Follows docs/operate/tiered-storage.md on three processes with a folder as their store.</summary>
 public sealed class TieredGuideTests(TieredGuideNodes cluster) : IClassFixture<TieredGuideNodes>
 {
     [Fact]

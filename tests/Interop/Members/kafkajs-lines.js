@@ -28,7 +28,7 @@ async function produce() {
   for await (const chunk of process.stdin) {
     const lines = (rest + chunk).split('\n');
     rest = lines.pop();
-    // One partition for each send: see docs/your-stack.md, "Bugs of other clients".
+    // One partition for each send: see docs/reference/tested-with.md, "Bugs of other clients".
     const partition = sends++ % 3;
     await producer.send({ topic, messages: lines.map(value => ({ value, partition })) });
   }

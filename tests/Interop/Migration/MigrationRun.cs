@@ -6,7 +6,8 @@ using static KRaftSharp.Tests.Interop.Migration.ChangingCluster;
 
 namespace KRaftSharp.Tests.Interop.Migration;
 
-/// <summary>Follows docs/migration-from-kafka.md and docs/mirror.md on old releases of Apache Kafka.</summary>
+/// <summary>Follows docs/recover/migration-from-kafka.md and docs/recover/mirror.md on old releases of Apache Kafka.
+/// </summary>
 internal sealed class MigrationRun(ChangingCluster old, ChangingCluster target, Orders orders)
 {
     private const string OldFormat = "log.message.format.version=0.10.2\n";

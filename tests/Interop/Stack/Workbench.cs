@@ -6,7 +6,8 @@ namespace KRaftSharp.Tests.Interop.Stack;
 /// <summary>The folder and the ports of the applications, and the page that they follow.</summary>
 internal sealed class Workbench : LocalNodes
 {
-    private readonly string[] _steps = MarkdownPage.Read(Repository.Root, "docs/move-applications.md").Blocks("sh");
+    private readonly string[] _steps =
+        MarkdownPage.Read(Repository.Root, "docs/recover/move-applications.md").Blocks("sh");
     private int _takenPorts;
 
     public static TimeSpan Limit { get; } = TimeSpan.FromMinutes(6);

@@ -4,7 +4,8 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Tests.Property.Backup;
 
-/// <summary>Compares a restore with the model's own history, by the meaning of "at a time" in docs/backup.md.</summary>
+/// <summary>Compares a restore with the model's own history, by the meaning of "at a time" in docs/recover/backup.md.
+/// </summary>
 /// <param name="next">The point after <paramref name="point"/>, if the restore has a time.</param>
 internal sealed class RestoreOracle(SourceLoad load, SeenPoint point, SeenPoint? next, long until, TargetCluster target)
 {

@@ -62,7 +62,7 @@ public sealed partial class ConditionTests
     public void Codes_OfAllKindsAndJudgedWarnings_AreInTheManual()
     {
         string manual = string.Concat(
-            from page in (string[])["troubleshooting", "mirror", "tiered-storage"]
+            from page in (string[])["troubleshoot/symptoms", "recover/mirror", "operate/tiered-storage"]
             select File.ReadAllText(Path.Combine(SourceTree.Root, "docs", $"{page}.md")));
         string[] codes =
         [

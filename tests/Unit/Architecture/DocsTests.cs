@@ -24,7 +24,7 @@ public sealed partial class DocsTests
 
     // These pages name things that are foreign, forbidden or removed.
     private static readonly string[] PagesWithOtherNames =
-        ["docs/from-confluent-kafka.md", "docs/internals/writing.md", "CHANGELOG.md"];
+        ["docs/develop/from-confluent-kafka.md", "docs/internals/writing.md", "CHANGELOG.md"];
 
     private static readonly string[] Files = [.. FilesIn(SourceTree.Root)];
     private static readonly HashSet<string> Names = FindNames();
@@ -43,8 +43,8 @@ public sealed partial class DocsTests
     }
 
     [Theory]
-    [InlineData("[a](tool.md)", "tool", "tools")]
-    [InlineData("[a](tool.md#input)", "input", "inputs")]
+    [InlineData("[a](start/tour.md)", "tour", "tours")]
+    [InlineData("[a](../README.md#limits)", "limits", "limit")]
     [InlineData("`src/Log/Storage`", "Storage", "Store")]
     [InlineData("`PartitionLog.LogEndOffset`", "End", "Tail")]
     [InlineData("`log.retention.ms=1`", "ms", "days")]
@@ -79,7 +79,7 @@ public sealed partial class DocsTests
     [Fact]
     public void Speed_HasEveryFigureOfTheReadme()
     {
-        string speed = Pages.Single(page => page.Name == "docs/speed.md").Text;
+        string speed = Pages.Single(page => page.Name == "docs/reference/benchmarks.md").Text;
         string table = Pages.Single(page => page.Name == "README.md").Text.Split("<!--")[1];
         string[] figures =
         [

@@ -19,7 +19,7 @@ public sealed class HealthLinesTests
     public void Lines_OnATerminal_PutEffectsBelowTheirCause() => Assert.Equal(
         [
             "Red    unreachable-nodes: Lost: 2", "         As a result:", "         - leaderless: None: a, b, c, ...",
-            "         See 'A node is down' in docs/troubleshooting.md.", "Yellow clock-skew: Late",
+            "         See 'A node is down' in docs/troubleshoot/symptoms.md.", "Yellow clock-skew: Late",
         ],
         HealthCommand.Lines(Reasons, isTerminal: true));
 

@@ -12,7 +12,8 @@ public sealed class ErrorTableTests
     {
         string[][] rows =
         [
-            .. File.ReadLines(Repository.PathOf("docs", "client-errors.md")).Where(line => line.StartsWith('|'))
+            .. File.ReadLines(Repository.PathOf("docs/develop/client-errors.md"))
+                .Where(line => line.StartsWith('|'))
                 .Select(line => line.Split('|', StringSplitOptions.TrimEntries)[1..]),
         ];
 

@@ -15,7 +15,8 @@ internal static class InternalTopicHealth
 {
     private const string NoLimit = "-1";
 
-    private const string Advice = "Before you restart a node, read 'Repair an internal topic' in docs/groups.md. "
+    private const string Advice =
+        "Before you restart a node, read 'Repair an internal topic' in docs/concepts/groups.md. "
         + "Do not delete such a topic, and do not add partitions.";
 
     /// <summary>Compares the topics with the configs of a broker. Returns null if all are right.</summary>

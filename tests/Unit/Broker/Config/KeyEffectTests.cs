@@ -61,7 +61,7 @@ public sealed class KeyEffectTests
     [Fact]
     public void Manual_IgnoredAndOwnKeys_ListsThemAll()
     {
-        string manual = string.Join('\n', SourceTree.Lines("docs/configuration.md"));
+        string manual = string.Join('\n', SourceTree.Lines("docs/reference/configuration.md"));
         Assert.All(
             IgnoredKeys.Groups.SelectMany(group => group.Keys).Concat(OwnConfigs.All.All.Select(key => key.Name)),
             key => Assert.Contains($"`{key}`", manual));

@@ -31,5 +31,5 @@ export const findings = (health, brokers) => health.reasons.filter(reason => !re
   return note(down || effects.some(({ status }) => status === 'Red') ? 'bad' : 'warn', down ?? reasonText(reason),
     listed.length > 0 && [h('div', 'As a result:'), h('ul', listed.map(effect => h('li', reasonText(effect))))],
     h('div', link('#/topics?show=unhealthy', 'Show the affected topics'),
-      soft(' · In the manual: “A node is down” in docs/troubleshooting.md')));
+      soft(' · In the manual: “A node is down” in docs/troubleshoot/symptoms.md')));
 });

@@ -102,6 +102,7 @@ internal sealed class FollowerRole(
         FollowerState follower = state.Follower!;
         OnContact(nowMs, follower);
         log.JoinedAtOffset ??= response.HighWatermark > 0 ? response.HighWatermark : null;
+        state.LeaderVoters = response.LeaderVoters;
         follower.CatchUp?.OnHeard(follower.LeaderId, namesLeader: true);
         follower.CatchUp?.IsOutsider = response.LeaderVoters is { } counted && !counted.Contains(options.NodeId)
             && !counted.MajoritiesOverlap(log.Voters);

@@ -10,8 +10,6 @@ internal sealed class RoleState(
     RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing,
     ElectionState election)
 {
-    private VoterSet? _formerVoters = options.FormerVoters;
-
     public long StartedMs { get; private set; }
 
     public RaftRole Role { get; private set; }
@@ -56,6 +54,10 @@ internal sealed class RoleState(
 
     /// <summary>Until when the last fetch from a leader shows that the quorum works.</summary>
     public long ServedUntilMs { get; set; } = long.MinValue;
+
+    /// <summary>The static voters of the last leader, if known. They have committed the log, and a change of the
+    /// configuration can make them differ from this replica's.</summary>
+    public VoterSet? LeaderVoters { get; set; } = options.FormerVoters;
 
     /// <summary>True if a majority had amnesia when this replica was last elected.</summary>
     public bool MayHaveLostCommits { get; private set; }
@@ -161,8 +163,8 @@ internal sealed class RoleState(
     {
         Invariant.Require(Role == RaftRole.Candidate, "only a candidate becomes leader", Role, Election);
         int[] granting = [.. Tally!.Granted];
-        MayHaveLostCommits = Tally.HasAmnesia(majorityOf: _formerVoters ?? log.Voters);
-        _formerVoters = null;
+        MayHaveLostCommits = Tally.HasAmnesia(majorityOf: LeaderVoters ?? log.Voters);
+        LeaderVoters = null;
         log.JoinedAtOffset ??= log.EndOffset;
         EndAmnesia();
         Enter(RaftRole.Leader, Election with { LeaderId = options.NodeId }, "elected");

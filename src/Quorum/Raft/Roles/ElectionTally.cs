@@ -42,7 +42,7 @@ internal sealed class ElectionTally
 
     /// <summary>True if so many voters have amnesia that a committed record can be lost on all of them.</summary>
     /// <param name="majorityOf">The voters that have committed the records. An added one had nothing to lose.</param>
-    public bool HasAmnesia(VoterSet majorityOf) => majorityOf.Count > 1
+    public bool HasAmnesia(VoterSet majorityOf) => _voters.Count > 1
         && _ballots.Count(cast => cast.Value == Ballot.IfUnanimous && majorityOf.Contains(cast.Key))
             >= majorityOf.Majority;
 

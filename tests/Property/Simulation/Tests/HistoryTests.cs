@@ -49,8 +49,15 @@ public sealed class HistoryTests
         Assert.Empty(_world.Violations.Found);
     }
 
-    [Fact]
-    public void OneVoter_OthersStartFirstWhileItRuns_GrowsToThree()
+    /// <summary>The length of the restart decides which node wins the election.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(300)]
+    [InlineData(700)]
+    [InlineData(1500)]
+    [InlineData(3000)]
+    [InlineData(10_000)]
+    public void OneVoter_OthersStartFirstWhileItRuns_GrowsToThree(int downMs)
     {
         OperatedCluster cluster = Start(new Chart(3, false, true) { Voters = [0] });
         cluster.Chart.Voters = [0, 1, 2];
@@ -59,7 +66,7 @@ public sealed class HistoryTests
         cluster.Wait(900);
         string[] data = [.. cluster.Nodes[0].Data];
 
-        cluster.Restart(cluster.Nodes[0], 10_000);
+        cluster.Restart(cluster.Nodes[0], downMs);
 
         AssertAllHave(cluster, data);
         Assert.DoesNotContain(cluster.Nodes, node => node.MayHaveLostCommits);

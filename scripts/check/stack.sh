@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs other projects' applications on three nodes, and kills each node. Then it moves them as
-# docs/recover/move-applications.md says. It counts the records after each stage, and no shipped alert may fire:
+# docs/recover/migration-from-kafka.md says. It counts the records after each stage, and no shipped alert may fire:
 # check.sh stack [OPTION] [APPLICATION...]
 #   connect                            Kafka Connect with an exactly-once source and a sink
 #   debezium                           Debezium on PostgreSQL

@@ -2,7 +2,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client;
 
-/// <summary>The error codes that clients outlast beyond Kafka's retriable ones. docs/develop/client-errors.md has the
+/// <summary>The error codes that clients outlast beyond Kafka's retriable ones. docs/develop/client.md has the
 /// table.
 /// </summary>
 internal static class ErrorRules

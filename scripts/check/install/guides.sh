@@ -51,7 +51,7 @@ eval "$(doc_block docs/reference/kafka-commands.md sh 'ln -s')"
 [[ $(kafka-topics.sh --bootstrap-server localhost:9092 --list) == *orders* ]]
 run docs/operate/monitoring.md kafka-client-metrics all-producers
 run docs/operate/operations.md broker-logger DEBUG
-run docs/concepts/share-groups.md --share-group 'resize photo 17'
+run docs/concepts/groups.md --share-group 'resize photo 17'
 run docs/operate/quorum.md kraft.version=1 'upgraded to 1'
 
 echo 'order-42|{"customer":{"id":17},"total":101,"state":"refunded"}' | kcat -b localhost -P -t orders -K '|'
@@ -60,7 +60,7 @@ run docs/reference/search.md --newest-first refunded
 
 kraftsharp topics create orders.shipping.retry-1 >/dev/null
 echo again | kcat -b localhost -P -t orders.shipping.dlq -H__dlq.errors.{topic=orders,partition=0,offset=0}
-run docs/develop/retries.md --dry-run orders
+run docs/develop/workers.md --dry-run orders
 
 start old kraftsharp server --data old --override listeners=PLAINTEXT://127.0.0.2:9092,CONTROLLER://127.0.0.2:9093
 wait_for old 'Kafka Server started'

@@ -111,7 +111,7 @@ stop bitnami
 passed "Bitnami's variables, volume and user"
 
 overlay "$artifacts/image/rootfs" guide artifacts/image/rootfs
-start guide bash -c "exec $(doc_block docs/start/install.md sh 1)"
+start guide bash -c "exec $(doc_block docs/start/install.md sh chroot)"
 wait_for guide "$running"
 round_trip localhost:9092
 stop guide

@@ -3,7 +3,7 @@ source "$(dirname "$0")/steps.sh"
 
 # The Secret of the guide, without a cluster.
 kraftsharp() { "$artifacts/native/kraftsharp" "$@"; }
-eval "KUBECONFIG=/dev/null $(doc_block docs/start/install.md sh 2) --dry-run=client -o yaml" >secret.yaml
+eval "KUBECONFIG=/dev/null $(doc_block docs/start/install.md sh 'create secret') --dry-run=client -o yaml" >secret.yaml
 cp "$(dirname "$0")/pods.mjs" .
 node pods.mjs secret.yaml "$root/packaging/kubernetes"/*.yaml
 passed "the manifests match their schemas"

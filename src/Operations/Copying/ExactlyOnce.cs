@@ -6,7 +6,7 @@ namespace KRaftSharp.Operations.Copying;
 /// <summary>The items of a plan that are harmless to a reader, and can spoil the state of an application.</summary>
 internal static class ExactlyOnce
 {
-    private const string Page = "\"Move your applications\" in the manual (docs/recover/move-applications.md)";
+    private const string Page = "\"Move your applications\" in the manual (docs/recover/migration-from-kafka.md)";
 
     public static PlanItem NoTransactionalIds { get; } = PlanItem.LeftOut(
         PlanKinds.Cluster, "",

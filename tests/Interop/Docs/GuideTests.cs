@@ -17,18 +17,18 @@ public sealed class GuideTests(ScriptedNodes cluster) : IClassFixture<ScriptedNo
     public Task ConsoleBlocks_RunInOrder_PrintTheShownOutput(string name) => _shell.FollowAsync(name);
 
     [Fact]
-    public async Task Readme_OneNode_ReturnsTheRecord()
+    public async Task Quickstart_OneNode_ReturnsTheRecord()
     {
-        MarkdownPage page = GuideShell.Page("README.md");
+        MarkdownPage page = GuideShell.Page("docs/start/quickstart.md");
         string server = page.CodeSpans.First(span => span.StartsWith("kraftsharp server", StringComparison.Ordinal));
-        IEnumerable<string> commands = page.Lines("console").Where(line => line.Contains(" greetings"));
+        IEnumerable<string> commands = page.Lines("sh").Where(line => line.Contains(" greetings"));
 
         string output = await _shell.RunAsync(_shell.OnLoopback($"""
             export KAFKA_LISTENERS=PLAINTEXT://127.0.2.9:9092,CONTROLLER://127.0.2.9:9093
             export KAFKA_KRAFTSHARP_ADMIN_LISTENERS= KRAFTSHARP_BOOTSTRAP=127.0.2.9:9092
             {server} --data "$KRAFTSHARP_DATA/single" &>"$KRAFTSHARP_DATA/single.out" &
             ready "$KRAFTSHARP_DATA/single.out" $!
-            {string.Join('\n', commands.Select(line => line[2..]))}
+            {string.Join('\n', commands)}
             """));
 
         Assert.EndsWith("hello, world\n", output, StringComparison.Ordinal);

@@ -9,7 +9,7 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
     private readonly GuideShell _shell = new(cluster);
 
     [Theory]
-    [InlineData("docs/start/everyday-commands.md")]
+    [InlineData("docs/start/quickstart.md")]
     [InlineData("docs/troubleshoot/symptoms.md")]
     [InlineData("docs/operate/sizing.md")]
     [InlineData("docs/operate/quotas.md")]

@@ -2,7 +2,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 
 namespace KRaftSharp.Tests.Interop.Stack;
 
-/// <summary>Runs applications under kills, and moves them as docs/recover/move-applications.md says.</summary>
+/// <summary>Runs applications under kills, and moves them as docs/recover/migration-from-kafka.md says.</summary>
 /// <param name="damage">The options that spoil the first count.</param>
 internal sealed class StackRun(Workbench bench, List<Application> applications, string[] damage)
 {

@@ -7,7 +7,7 @@ namespace KRaftSharp.Tests.Interop.Stack;
 internal sealed class Workbench : LocalNodes
 {
     private readonly string[] _steps =
-        MarkdownPage.Read(Repository.Root, "docs/recover/move-applications.md").Blocks("sh");
+        MarkdownPage.Read(Repository.Root, "docs/recover/migration-from-kafka.md").Blocks("sh");
     private int _takenPorts;
 
     public static TimeSpan Limit { get; } = TimeSpan.FromMinutes(6);

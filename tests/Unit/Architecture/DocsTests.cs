@@ -67,13 +67,23 @@ public sealed partial class DocsTests
         select $"{page.Name}: {command}");
 
     [Fact]
-    public void Readme_IsShort_AndLinksEveryUserPage()
+    public void Readme_IsShort_AndEveryUserPageIsTwoLinksAway()
     {
         MarkdownPage readme = Pages.Single(page => page.Name == "README.md");
+        string[] pages =
+        [
+            .. Pages.Select(page => page.Name)
+                .Where(name => name.Split('/') is ["docs", not ("internals" or "decisions"), _]),
+        ];
 
         Assert.InRange(readme.Text.Count(letter => letter == '\n'), 1, 100);
-        Assert.Empty(Pages.Select(page => page.Name).Where(name => Path.GetDirectoryName(name) == "docs")
-            .Except(readme.Links));
+        Assert.NotEmpty(pages);
+        Assert.All(pages, name =>
+        {
+            string index = $"{name[..name.LastIndexOf('/')]}/README.md";
+            Assert.Contains(index, readme.Links);
+            Assert.Contains(Path.GetFileName(name), Pages.Single(page => page.Name == index).Links.Append("README.md"));
+        });
     }
 
     [Fact]

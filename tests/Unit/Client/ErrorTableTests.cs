@@ -12,7 +12,7 @@ public sealed class ErrorTableTests
     {
         string[][] rows =
         [
-            .. File.ReadLines(Repository.PathOf("docs/develop/client-errors.md"))
+            .. File.ReadLines(Repository.PathOf("docs/develop/client.md"))
                 .Where(line => line.StartsWith('|'))
                 .Select(line => line.Split('|', StringSplitOptions.TrimEntries)[1..]),
         ];

@@ -31,7 +31,10 @@ internal sealed class SpacePart : IDisposable
             List<DirectorySpace> spaces =
             [
                 .. config.LogDirectories.Append(config.MetadataDirectory).DistinctBy(StorageDirectory.Normalize).Select(
-                    path => new DirectorySpace(environment.Storage, StorageDirectory.Absolute(path), reserveBytes)),
+                    path => new DirectorySpace(environment.Storage, StorageDirectory.Absolute(path), reserveBytes)
+                    {
+                        Deletions = DeletionPacer.For(environment.Storage, environment.Time),
+                    }),
             ];
             Storage = new GuardedStorage(environment.Storage, spaces);
             _watches = spaces.ConvertAll(space => new Watch(space, environment.Time, conditions));
@@ -77,6 +80,7 @@ internal sealed class SpacePart : IDisposable
             {
                 _isDisposed = true;
                 _timer?.Dispose();
+                space.Deletions?.Dispose();
             }
         }
 

@@ -127,7 +127,7 @@ internal sealed class DirectoryLoader(
             string path = $"{scan.Directory.Path}/{name}";
             if (DirectoryNames.HasSuffix(name, DirectoryNames.Deleted))
             {
-                manager.DeleteNow(path);
+                manager.Discard(path);
             }
             else if (DirectoryNames.TryParse(name, out TopicPartition partition))
             {

@@ -52,7 +52,16 @@ public sealed partial class LogManager
         if (future is not null && _futures.TryRemove(KeyValuePair.Create(future.TopicPartition, future)))
         {
             future.Dispose();
-            DeleteNow(future.Directory);
+            string garbage = NewPath(ParentOf(future), future.TopicPartition, DirectoryNames.Deleted);
+            try
+            {
+                _storage.Rename(future.Directory, garbage); // or a start would continue the move
+                Discard(garbage);
+            }
+            catch (StorageException)
+            {
+                Discard(future.Directory);
+            }
         }
     }
 

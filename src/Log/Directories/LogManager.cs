@@ -168,8 +168,7 @@ public sealed partial class LogManager : IDisposable
             return true;
         }
 
-        string path = Retire(log, DirectoryNames.Deleted);
-        _deletion.Schedule(path, storage => storage.DeleteDirectory(path), log.State.DeleteDelayMs);
+        Discard(Retire(log, DirectoryNames.Deleted), log.State.DeleteDelayMs);
         return true;
     }
 
@@ -196,7 +195,9 @@ public sealed partial class LogManager : IDisposable
     /// <summary>Counts a repair that has lost nothing. Any thread.</summary>
     public void CountRepair() => Interlocked.Increment(ref _repairedCount);
 
-    internal void DeleteNow(string path) => _deletion.Schedule(path, storage => storage.DeleteDirectory(path), 0);
+    /// <summary>Deletes a directory, which can take a while.</summary>
+    internal void Discard(string directory, long delayMs = 0) =>
+        _deletion.Schedule([directory], static (storage, path) => storage.DeleteDirectory(path), delayMs);
 
     internal string NewPath(string directory, TopicPartition partition, string suffix) =>
         $"{directory}/{DirectoryNames.WithSuffix(partition, _options.Random.NextUuid(), suffix)}";

@@ -23,18 +23,18 @@ internal sealed class DelayedDeletion(IStorage storage, TimeProvider time, Condi
     private long _nextId;
     private volatile bool _isDisposed;
 
-    /// <param name="path">The name of the files in a report.</param>
-    public void Schedule(string path, Action<IStorage> delete, long delayMs)
+    /// <param name="paths">Files or directories. The first one names them all in a report.</param>
+    public void Schedule(IReadOnlyList<string> paths, Action<IStorage, string> delete, long delayMs)
     {
         if (delayMs <= 0)
         {
-            Run(path, delete);
+            Run(paths, delete);
             return;
         }
 
         long id = Interlocked.Increment(ref _nextId);
         ITimer timer = time.CreateTimer(
-            _ => Fire(id, path, delete), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _ => Fire(id, paths, delete), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         ConcurrentDictionary<long, ITimer> timers = Volatile.Read(ref _timers)
             ?? Interlocked.CompareExchange(ref _timers, new ConcurrentDictionary<long, ITimer>(), null) ?? _timers;
         timers[id] = timer;
@@ -52,7 +52,7 @@ internal sealed class DelayedDeletion(IStorage storage, TimeProvider time, Condi
         _timers?.Clear();
     }
 
-    private void Fire(long id, string path, Action<IStorage> delete)
+    private void Fire(long id, IReadOnlyList<string> paths, Action<IStorage, string> delete)
     {
         if (_timers!.TryRemove(id, out ITimer? timer))
         {
@@ -61,15 +61,23 @@ internal sealed class DelayedDeletion(IStorage storage, TimeProvider time, Condi
 
         if (!_isDisposed)
         {
-            Run(path, delete);
+            Run(paths, delete);
         }
     }
 
-    private void Run(string path, Action<IStorage> delete)
+    private void Run(IReadOnlyList<string> paths, Action<IStorage, string> delete) =>
+        storage.DeleteAtLeisure(paths, () => DeleteNow(paths, delete));
+
+    private void DeleteNow(IReadOnlyList<string> paths, Action<IStorage, string> delete)
     {
+        string path = paths[0];
         try
         {
-            delete(storage);
+            foreach (string each in paths)
+            {
+                delete(storage, each);
+            }
+
             conditions?.Clear(Undeleted, path);
         }
         catch (StorageException error)
@@ -78,7 +86,7 @@ internal sealed class DelayedDeletion(IStorage storage, TimeProvider time, Condi
                 Undeleted, path, new($"Cannot delete {path}: {error.Message}") { IsGone = () => _isDisposed });
             if (!_isDisposed)
             {
-                Schedule(path, delete, RetryMs);
+                Schedule(paths, delete, RetryMs);
             }
         }
     }

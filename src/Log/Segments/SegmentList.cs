@@ -188,8 +188,11 @@ internal sealed class SegmentList(
     {
         List<string> found = [.. paths.Where(storage.FileExists)];
         found.ForEach(path => storage.Rename(path, path + SegmentFiles.Deleted));
-        _deletion.Schedule(
-            found.FirstOrDefault(_directory) + SegmentFiles.Deleted,
-            disk => found.ForEach(path => disk.Delete(path + SegmentFiles.Deleted)), deleteDelayMs);
+        if (found.Count > 0)
+        {
+            _deletion.Schedule(
+                found.ConvertAll(static path => path + SegmentFiles.Deleted), static (disk, path) => disk.Delete(path),
+                deleteDelayMs);
+        }
     }
 }

@@ -14,6 +14,9 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
     private const long MaxInodeReserve = 1000;
     private const long SmallCopyBytes = 1 << 20;
 
+    // Paced deletions end this far above the reserve, so that their space is back before a producer is refused.
+    private const long PacingMargin = 2L << 30;
+
     private readonly Lock _lock = new();
     private readonly Ballast _ballast = new(storage, path);
     private volatile Reading _reading = new(Unknown, 0, 0, IsLow: false);
@@ -25,6 +28,8 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
     private bool _wasRefused;
 
     public string Path => path;
+
+    public DeletionPacer? Deletions { get; init; }
 
     /// <summary>True from the moment that the free space is below the reserve, until it is a quarter above.</summary>
     public bool IsLow => _reading.IsLow;
@@ -151,6 +156,7 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
         (long free, long reserve) = (_wasRefused ? 0 : space.Free, space.Reserve);
         bool isLow = free < reserve + (IsLow ? reserve / 4 : 0);
         _reading = new Reading(free, reserve, _ballast.Count * Ballast.FileBytes(reserve), isLow);
+        Deletions?.HasSpace = !isLow && free - reserve > PacingMargin;
         Volatile.Write(ref _bytesUntilMeasuring, Math.Max(free, Ballast.FileBytes(reserve)) / MeasurementsPerRoom);
     }
 

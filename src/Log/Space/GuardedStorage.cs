@@ -3,7 +3,8 @@ using KRaftSharp.Log.Storage;
 namespace KRaftSharp.Log.Space;
 
 /// <summary>A file system that reports its writes to the <see cref="DirectorySpace"/> of their directory, and repeats
-/// a call that found no space after freeing ballast. So no writer needs its own handling of a full disk.</summary>
+/// a call that found no space after freeing ballast. So no writer needs its own handling of a full disk. Its
+/// deletions go through the directory's <see cref="DeletionPacer"/>.</summary>
 public sealed class GuardedStorage(IStorage inner, IEnumerable<DirectorySpace> spaces) : StorageWrapper(inner)
 {
     // The longest first, because one directory can lie in another.
@@ -22,7 +23,23 @@ public sealed class GuardedStorage(IStorage inner, IEnumerable<DirectorySpace> s
     public override void CreateDirectory(string path) =>
         Retry(Find(path), path, 0, (path, _) => base.CreateDirectory(path));
 
-    public override void Rename(string from, string to) => Retry(Find(to), from, to, base.Rename);
+    public override void Rename(string from, string to) => Unlink(to, () => Retry(Find(to), from, to, base.Rename));
+
+    public override void Delete(string path) => Unlink(path, () => base.Delete(path));
+
+    public override void DeleteAtLeisure(IReadOnlyList<string> paths, Action delete)
+    {
+        if (paths is [var first, ..] && Find(first)?.Deletions is { } pacer
+            && paths.SelectMany(pacer.LargeFilesAt).ToList() is [_, ..] large)
+        {
+            large.ForEach(path => pacer.InTurn(() => TryDelete(path)));
+            pacer.InTurn(delete);
+        }
+        else
+        {
+            delete();
+        }
+    }
 
     public override bool TryRename(string from, string to) => Retry(to, () => base.TryRename(from, to));
 
@@ -55,6 +72,30 @@ public sealed class GuardedStorage(IStorage inner, IEnumerable<DirectorySpace> s
                     throw;
                 }
             }
+        }
+    }
+
+    private void Unlink(string path, Action unlink)
+    {
+        if (Find(path)?.Deletions is { } pacer)
+        {
+            pacer.Unlink(path, unlink);
+        }
+        else
+        {
+            unlink();
+        }
+    }
+
+    private void TryDelete(string path)
+    {
+        try
+        {
+            Delete(path);
+        }
+        catch (StorageException)
+        {
+            // The caller's own deletion follows, and reports it.
         }
     }
 

@@ -64,6 +64,10 @@ public interface IStorage
     /// <summary>Deletes a directory recursively if it exists.</summary>
     void DeleteDirectory(string path);
 
+    /// <summary>Runs a deletion of files or directories that nothing waits for. A disk may delete the large files
+    /// first, at its own pace, and then call back on any thread. At a shutdown, it may not call back.</summary>
+    void DeleteAtLeisure(IReadOnlyList<string> paths, Action delete) => delete();
+
     /// <summary>Makes creations, renames and deletions in the directory durable.</summary>
     void SyncDirectory(string directory);
 

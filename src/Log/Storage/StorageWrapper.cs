@@ -13,6 +13,11 @@ public abstract class StorageWrapper(IStorage inner) : IStorage
 
     public virtual bool TryRename(string from, string to) => inner.TryRename(from, to);
 
+    public virtual void Delete(string path) => inner.Delete(path);
+
+    public virtual void DeleteAtLeisure(IReadOnlyList<string> paths, Action delete) =>
+        inner.DeleteAtLeisure(paths, delete);
+
     public virtual byte[] ReadAllBytes(string path) => inner.ReadAllBytes(path);
 
     public virtual void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true) =>
@@ -39,8 +44,6 @@ public abstract class StorageWrapper(IStorage inner) : IStorage
     public IReadOnlyList<string> ListDirectories(string directory) => inner.ListDirectories(directory);
 
     public bool TryDeleteEmpty(string directory) => inner.TryDeleteEmpty(directory);
-
-    public void Delete(string path) => inner.Delete(path);
 
     public void DeleteDirectory(string path) => inner.DeleteDirectory(path);
 

@@ -74,7 +74,7 @@ public sealed class LastingFailureTests : IDisposable
         using DelayedDeletion deletion = new(new MemoryStorage(), time, board);
         int attempts = 0;
 
-        deletion.Schedule("/a/b", _ => attempts += attempts < 2 ? Fail() : 1, 0);
+        deletion.Schedule(["/a/b"], (_, _) => attempts += attempts < 2 ? Fail() : 1, 0);
         Assert.Empty(board.Read());
         time.Advance(15_000);
         Assert.Equal("Cannot delete /a/b: denied.", Assert.Single(board.Read()).Cause);

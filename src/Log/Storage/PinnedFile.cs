@@ -1,0 +1,82 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace KRaftSharp.Log.Storage;
+
+/// <summary>A descriptor that keeps a file's blocks after its deletion, so that they can be freed in steps.</summary>
+/// <remarks>The file system frees the rest when the descriptor closes, also at a crash. Only for 64-bit Linux, which
+/// can tell whether any process still reads the file.</remarks>
+internal sealed partial class PinnedFile(SafeFileHandle handle) : IDisposable
+{
+    private const int SetSignal = 10;
+    private const int UrgentSignal = 23;
+    private const int SetLease = 1024;
+    private const int WriteLease = 1;
+    private const int NoLease = 2;
+
+    // struct statx, in words of 32 bits.
+    private const int StatFields = 64;
+    private const int LinksAt = 4;
+    private const int WantLinks = 4;
+    private const int OfDescriptor = 0x1000;
+
+    public static bool IsSupported { get; } = OperatingSystem.IsLinux() && Environment.Is64BitProcess
+        && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "statx", out _);
+
+    /// <summary>False if the deletion has failed, or a link such as that of <c>cp -al</c> keeps the file.</summary>
+    public bool IsNameless
+    {
+        get
+        {
+            Span<uint> fields = stackalloc uint[StatFields];
+            return Stat(handle, "", OfDescriptor, WantLinks, fields) == 0 && (fields[0] & WantLinks) != 0
+                && fields[LinksAt] == 0;
+        }
+    }
+
+    /// <summary>True if the file is open or mapped elsewhere, in this process or another, or if that is unknown.
+    /// </summary>
+    /// <remarks>Only the sole user of a file gets a write lease. A broken lease sends a signal, so one is chosen that
+    /// does not end the process.</remarks>
+    public bool MayHaveReaders => Control(handle, SetSignal, UrgentSignal) != 0
+        || Control(handle, SetLease, WriteLease) != 0 || Control(handle, SetLease, NoLease) != 0;
+
+    /// <summary>Returns null if the file cannot be opened.</summary>
+    public static PinnedFile? TryOpen(string path)
+    {
+        try
+        {
+            return new PinnedFile(DiskFile.OpenHandle(path, FileMode.Open, FileAccess.Write));
+        }
+        catch (Exception error) when (DiskErrors.IsStorageError(error))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Cuts the file at the last multiple of a step. Returns the bytes freed: 0 at the end or after an error.
+    /// </summary>
+    /// <remarks>A cut inside a page would zero its rest, which a socket may still have to send.</remarks>
+    public long Shorten(long stepBytes)
+    {
+        try
+        {
+            long length = RandomAccess.GetLength(handle);
+            long rest = Math.Max(0, length - 1) / stepBytes * stepBytes;
+            RandomAccess.SetLength(handle, rest);
+            return length - rest;
+        }
+        catch (Exception error) when (DiskErrors.IsStorageError(error))
+        {
+            return 0;
+        }
+    }
+
+    public void Dispose() => handle.Dispose();
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(SafeFileHandle file, int command, int argument);
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Stat(SafeFileHandle file, string path, int flags, int wanted, Span<uint> fields);
+}

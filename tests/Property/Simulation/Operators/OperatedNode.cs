@@ -33,6 +33,8 @@ internal sealed class OperatedNode(SimWorld world, int id, Chart chart) : SimMac
 
     public bool Serves => _driver?.HasWorkingLeader == true;
 
+    public bool IsLeader => IsRunning && _driver?.Role == nameof(RaftRole.Leader);
+
     public bool MayHaveLostCommits => _driver?.MayHaveLostCommits == true;
 
     public string State => $"node {Id} has {Data.Count} records from {Data.FirstOrDefault()}, {_driver?.Role}, "

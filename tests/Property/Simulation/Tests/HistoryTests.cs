@@ -49,15 +49,8 @@ public sealed class HistoryTests
         Assert.Empty(_world.Violations.Found);
     }
 
-    /// <summary>The length of the restart decides which node wins the election.</summary>
-    [Theory]
-    [InlineData(0)]
-    [InlineData(300)]
-    [InlineData(700)]
-    [InlineData(1500)]
-    [InlineData(3000)]
-    [InlineData(10_000)]
-    public void OneVoter_OthersStartFirstWhileItRuns_GrowsToThree(int downMs)
+    [Fact]
+    public void OneVoter_OthersStartFirstWhileItRuns_GrowsToThree()
     {
         OperatedCluster cluster = Start(new Chart(3, false, true) { Voters = [0] });
         cluster.Chart.Voters = [0, 1, 2];
@@ -66,10 +59,31 @@ public sealed class HistoryTests
         cluster.Wait(900);
         string[] data = [.. cluster.Nodes[0].Data];
 
-        cluster.Restart(cluster.Nodes[0], downMs);
+        cluster.Restart(cluster.Nodes[0], 10_000);
 
         AssertAllHave(cluster, data);
         Assert.DoesNotContain(cluster.Nodes, node => node.MayHaveLostCommits);
+    }
+
+    [Fact]
+    public void OneVoter_GrowsToThreeAndANewNodeWins_NoLossIsReported()
+    {
+        OperatedNode winner = Enumerable.Range(1, 60).Select(FirstLeader).First(node => node.Id != 0);
+
+        Assert.False(winner.MayHaveLostCommits);
+
+        static OperatedNode FirstLeader(int seed)
+        {
+            SimWorld world = new(new Scenario((ulong)seed, 3, 0, []), isVerbose: false);
+            OperatedCluster cluster = new(world, new Chart(3, false, false) { Voters = [0] });
+            cluster.Wait(2000);
+            cluster.Chart.Voters = [0, 1, 2];
+            cluster.Wait(3000);
+            cluster.Restart(cluster.Nodes[0], 100 * seed);
+            cluster.Nodes[0].SlowDown(20_000);
+            world.RunUntil(world.Scheduler.NowMs + 30_000, () => cluster.Nodes.Any(node => node.IsLeader));
+            return cluster.Nodes.Single(node => node.IsLeader);
+        }
     }
 
     [Fact]

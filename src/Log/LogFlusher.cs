@@ -19,6 +19,11 @@ internal sealed class LogFlusher(LogState log)
     /// <summary>The time at which the last flush ended, or the log was opened. Any thread.</summary>
     public long LastFlushMs => Volatile.Read(ref _lastFlushMs);
 
+    /// <summary>True if a flush of the active segment's file would make all records durable.</summary>
+    public bool NeedsOnlyRecords => !log.IsOffline && !log.IsClosed && _flush.IsCompletedSuccessfully
+        && !log.Segments.IsDirectoryDirty && !log.Epochs.HasChanges
+        && log.Recovery.Point >= log.Segments.Active.BaseOffset;
+
     public ValueTask FlushAsync(bool recordsOnly)
     {
         log.ThrowIfOffline();
@@ -133,7 +138,7 @@ internal sealed class LogFlusher(LogState log)
         }
     });
 
-    private void RecordFlush(long start)
+    public void RecordFlush(long start)
     {
         Volatile.Write(ref _lastFlushMs, log.NowMs());
         log.OpenOptions.Flushed?.Invoke(log.OpenOptions.Time.GetElapsedTime(start));

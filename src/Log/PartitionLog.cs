@@ -245,6 +245,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Like <see cref="FlushAsync"/>, but skips files that recovery rebuilds.</summary>
     public ValueTask FlushRecordsAsync() => _flusher.FlushAsync(recordsOnly: true);
 
+    /// <summary>Returns null if the log cannot flush together with others now. On the owner's strand.</summary>
+    public FlushShare? TryShareFlush() => _flusher.NeedsOnlyRecords ? new FlushShare(_state, _flusher) : null;
+
     /// <summary>Removes everything from <paramref name="offset"/> on. Returns false when there is nothing.</summary>
     /// <remarks>A batch that spans the offset is removed entirely, and the log then ends at its base offset. A log
     /// of a log manager first keeps the removed part as a stray log if it may have been committed.</remarks>

@@ -69,7 +69,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Logger = settings.Logger,
             IsrChanges = _isrChanges,
             Fetchers = _fetchers,
-            Flushes = new FlushSlots(settings.Cores),
+            Flushes = new FlushSlots(settings.Cores, settings.Time, settings.Offload),
             IsClosed = topicId => _image.Mirrors.Closed(topicId) is not null,
             LogStarts = new LogStartSaver(settings.Logs, settings.OnStorageError),
             SpaceOf = settings.SpaceOf,

@@ -173,6 +173,8 @@ public sealed class LeaderEpochCache
     internal static byte[] Format(EpochEntry[] entries) => CheckpointText.Format(entries, static (text, entry) =>
         text.Append(CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset}"));
 
+    internal bool HasChanges => _isDirty;
+
     /// <summary>Returns the file contents if they changed since the last call, otherwise null. On the owner's
     /// strand.</summary>
     internal byte[]? TakeChanges()

@@ -39,7 +39,7 @@ public sealed class DeletionPacer : IDisposable
 
     /// <summary>Returns null where deletions cannot be paced.</summary>
     public static DeletionPacer? For(IStorage storage, TimeProvider time) =>
-        storage.IsRealDisk && PinnedFile.IsSupported ? new DeletionPacer(time) : null;
+        storage.IsRealDisk && FileStatus.IsSupported ? new DeletionPacer(time) : null;
 
     /// <summary>Drops the deletions that wait. Their files have names, which the next start finds.</summary>
     public void Dispose()

@@ -41,6 +41,9 @@ internal sealed class DiskFile : IStorageFile, IOsFile
     /// <summary>The index in the list of closable open files, or -1.</summary>
     internal int OpenIndex { get; set; } = -1;
 
+    /// <inheritdoc cref="SharedSync.VolumeOf"/>
+    internal long? Volume => field ??= Use(static (handle, _) => SharedSync.VolumeOf(handle), 0);
+
     public long Length => Use(static (handle, _) => RandomAccess.GetLength(handle), 0);
 
     public long WrittenMs =>
@@ -177,6 +180,10 @@ internal sealed class DiskFile : IStorageFile, IOsFile
         }
     }
 
+    /// <summary>Tests that the system has lost no write, without a flush. An error is kept as by <see cref="Flush"/>.
+    /// </summary>
+    internal bool HasNoWriteError() => Use(static (handle, file) => file.Sync(handle, DiskSync.CheckWrites), this);
+
     /// <summary>Like <see cref="Hold"/>, but returns false if the file is disposed or cannot be reopened.</summary>
     internal bool TryHold()
     {
@@ -249,19 +256,26 @@ internal sealed class DiskFile : IStorageFile, IOsFile
         return true;
     }
 
-    private void Sync(SafeFileHandle handle)
+    private void Sync(SafeFileHandle handle) => Sync(handle, held =>
+    {
+        _isDirty = false;
+        DiskSync.Flush(held);
+    });
+
+    private bool Sync(SafeFileHandle handle, Action<SafeFileHandle> call)
     {
         lock (_flushing)
         {
             try
             {
-                _isDirty = false;
-                DiskSync.Flush(handle);
+                call(handle);
             }
             catch (Exception error) when (DiskErrors.IsStorageError(error))
             {
                 _flushError ??= DiskErrors.Translate(error, Path);
             }
+
+            return _flushError is null;
         }
     }
 
@@ -302,7 +316,7 @@ internal sealed class DiskFile : IStorageFile, IOsFile
         }
     }
 
-    private TResult Use<T, TResult>(Func<SafeFileHandle, T, TResult> use, T argument)
+    internal TResult Use<T, TResult>(Func<SafeFileHandle, T, TResult> use, T argument)
     {
         SafeFileHandle handle = Hold();
         try

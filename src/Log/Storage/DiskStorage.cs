@@ -27,6 +27,8 @@ public sealed class DiskStorage : IStorage
 
     public bool IsRealDisk => true;
 
+    public int MinSharedFlushFiles => SharedSync.IsSupported ? SharedSync.MinFiles : int.MaxValue;
+
     internal int OpenFileCount => _files.Count;
 
     /// <summary>Makes room for a socket. Returns false if too few descriptors would be left for the logs.</summary>
@@ -210,6 +212,12 @@ public sealed class DiskStorage : IStorage
     }
 
     public Task RunFlushesAsync(Action flushes) => Task.Run(flushes);
+
+    public ValueTask<bool> TryFlushTogetherAsync(IReadOnlyList<IStorageFile> files) =>
+        SharedSync.IsSupported && files.Select(FileWrapper.OsFileOf).OfType<DiskFile>().ToList() is var own
+        && own.Count == files.Count
+            ? new(Task.Run(() => SharedSync.TryFlush(own)))
+            : new(false);
 
     public IDisposable LockDirectory(string directory) =>
         Guard(directory, () => new DirectoryLock($"{directory}/{LockFile}"));

@@ -11,6 +11,7 @@ internal static partial class DiskSync
     private const int ReadOnly = 0;
     private const int NoEntry = 2;
     private const int Interrupted = 4;
+    private const int WaitForWrites = 1;
 
     public static void Flush(SafeFileHandle file)
     {
@@ -23,6 +24,15 @@ internal static partial class DiskSync
         {
             // FlushFileBuffers on Windows; F_FULLFSYNC on macOS, where fsync leaves data in the drive's cache.
             RandomAccess.FlushToDisk(file);
+        }
+    }
+
+    /// <summary>Throws for a failed write-back, as fsync would, but writes nothing. Only for Linux.</summary>
+    public static void CheckWrites(SafeFileHandle file)
+    {
+        if (SyncRange(file, 0, 0, WaitForWrites) != 0)
+        {
+            throw LastError();
         }
     }
 
@@ -61,4 +71,7 @@ internal static partial class DiskSync
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int FileSync(SafeFileHandle handle);
+
+    [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
+    private static partial int SyncRange(SafeFileHandle handle, long position, long length, int flags);
 }

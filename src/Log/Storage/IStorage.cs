@@ -9,6 +9,9 @@ public interface IStorage
     /// <summary>True if the paths are those of the operating system.</summary>
     bool IsRealDisk => false;
 
+    /// <summary>The number of files from which <see cref="TryFlushTogetherAsync"/> is worth a call.</summary>
+    int MinSharedFlushFiles => int.MaxValue;
+
     IStorageFile Open(string path, StorageOpenMode mode);
 
     bool FileExists(string path);
@@ -95,6 +98,11 @@ public interface IStorage
         flushes();
         return Task.CompletedTask;
     }
+
+    /// <summary>Makes the earlier writes to all these files durable, without blocking. Completes on any thread.
+    /// </summary>
+    /// <returns>False if that is not certain. Each file's own flush then tells whether it has an error.</returns>
+    ValueTask<bool> TryFlushTogetherAsync(IReadOnlyList<IStorageFile> files) => new(false);
 
     /// <summary>Locks a directory through its <c>.lock</c> file until the result is disposed.</summary>
     IDisposable LockDirectory(string directory);

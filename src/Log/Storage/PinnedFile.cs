@@ -14,25 +14,8 @@ internal sealed partial class PinnedFile(SafeFileHandle handle) : IDisposable
     private const int WriteLease = 1;
     private const int NoLease = 2;
 
-    // struct statx, in words of 32 bits.
-    private const int StatFields = 64;
-    private const int LinksAt = 4;
-    private const int WantLinks = 4;
-    private const int OfDescriptor = 0x1000;
-
-    public static bool IsSupported { get; } = OperatingSystem.IsLinux() && Environment.Is64BitProcess
-        && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "statx", out _);
-
     /// <summary>False if the deletion has failed, or a link such as that of <c>cp -al</c> keeps the file.</summary>
-    public bool IsNameless
-    {
-        get
-        {
-            Span<uint> fields = stackalloc uint[StatFields];
-            return Stat(handle, "", OfDescriptor, WantLinks, fields) == 0 && (fields[0] & WantLinks) != 0
-                && fields[LinksAt] == 0;
-        }
-    }
+    public bool IsNameless => FileStatus.Of(handle) is { Links: 0 };
 
     /// <summary>True if the file is open or mapped elsewhere, in this process or another, or if that is unknown.
     /// </summary>
@@ -76,7 +59,4 @@ internal sealed partial class PinnedFile(SafeFileHandle handle) : IDisposable
 
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(SafeFileHandle file, int command, int argument);
-
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Stat(SafeFileHandle file, string path, int flags, int wanted, Span<uint> fields);
 }

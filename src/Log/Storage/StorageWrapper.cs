@@ -5,6 +5,8 @@ public abstract class StorageWrapper(IStorage inner) : IStorage
 {
     public bool IsRealDisk => inner.IsRealDisk;
 
+    public int MinSharedFlushFiles => inner.MinSharedFlushFiles;
+
     public virtual IStorageFile Open(string path, StorageOpenMode mode) => inner.Open(path, mode);
 
     public virtual void CreateDirectory(string path) => inner.CreateDirectory(path);
@@ -54,4 +56,7 @@ public abstract class StorageWrapper(IStorage inner) : IStorage
     public (long Total, long Usable)? InodesOf(string directory) => inner.InodesOf(directory);
 
     public Task RunFlushesAsync(Action flushes) => inner.RunFlushesAsync(flushes);
+
+    public ValueTask<bool> TryFlushTogetherAsync(IReadOnlyList<IStorageFile> files) =>
+        inner.TryFlushTogetherAsync(files);
 }

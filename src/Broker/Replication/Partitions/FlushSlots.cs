@@ -1,14 +1,22 @@
+using KRaftSharp.Log;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>Limits the concurrent flushes for flush.messages in each log directory. Thread-safe.</summary>
-/// <remarks>Concurrent flushes share the file system's journal commit, but each blocks a pool thread. The other threads
-/// stay free for requests, timers and the metadata log. A disk that hangs takes no slot of another.</remarks>
-internal sealed class FlushSlots(int cores)
+/// <summary>Schedules the flushes for flush.messages in each log directory. Thread-safe.</summary>
+/// <remarks>Concurrent flushes share the file system's journal commit, but each blocks a pool thread, so their number
+/// is limited. The other threads stay free for requests, timers and the metadata log. When many logs wait, they share
+/// one flush instead. A disk that hangs takes no slot of another.</remarks>
+/// <param name="offload">Runs work on another thread. Null in a single-threaded environment.</param>
+internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? offload)
 {
     public const int MinCount = 8;
 
+    // A shared flush that was this slow may have waited for other data, so the logs flush alone for a while.
+    private const long SlowShareMs = 250;
+    private const long SharePauseMs = 10_000;
+
+    private readonly int _count = Math.Max(MinCount, cores);
     private readonly Strand _strand = new();
     private readonly Dictionary<string, Slots> _directories = new(StringComparer.Ordinal);
     private volatile bool _isClosed;
@@ -16,40 +24,103 @@ internal sealed class FlushSlots(int cores)
     /// <summary>True at a shutdown, when the partitions no longer own their logs.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>Calls back when a slot is free, in order. The caller must then call <see cref="Release"/>.</summary>
-    public void Acquire(string directory, Action granted) => _strand.Post(() =>
+    /// <summary>Gives a log a slot when one is free, in order, or flushes it together with others.</summary>
+    /// <param name="share">Null if the log must flush by itself.</param>
+    public void Acquire(string directory, IFlushWaiter waiter, FlushShare? share) => _strand.Post(() =>
     {
         if (!_directories.TryGetValue(directory, out Slots? slots))
         {
-            _directories.Add(directory, slots = new Slots(Math.Max(MinCount, cores)));
+            _directories.Add(directory, slots = new Slots());
         }
 
-        slots.Waiting.Enqueue(granted);
-        slots.Grant();
+        if (share is not null && (slots.IsCrowded || slots.Used >= share.MinCount)
+            && time.MonotonicMs() >= slots.SharesFromMs)
+        {
+            slots.IsCrowded = true;
+            slots.Sharers.Add((waiter, share));
+        }
+        else
+        {
+            slots.Waiting.Enqueue(waiter);
+        }
+
+        Grant(slots);
     });
 
     public void Release(string directory) => _strand.Post(() =>
     {
         Slots slots = _directories[directory];
         slots.Used--;
-        slots.Grant();
+        Grant(slots);
     });
 
     public void Close() => _isClosed = true;
 
-    private sealed class Slots(int count)
+    private void Grant(Slots slots)
     {
-        public Queue<Action> Waiting { get; } = new();
+        while (slots.Used < _count && slots.Waiting.TryDequeue(out IFlushWaiter? waiter))
+        {
+            slots.Used++;
+            waiter.OnSlot();
+        }
+
+        if (!slots.IsSharing && slots.Sharers.Count > 0)
+        {
+            // The other partitions of the same request join while the work moves to another thread.
+            slots.IsSharing = true;
+            (offload ?? (static work => work()))(() => _strand.Post(() => _ = ShareAsync(slots)));
+        }
+    }
+
+    private async Task ShareAsync(Slots slots)
+    {
+        List<(IFlushWaiter Waiter, FlushShare Share)> sharers = slots.Sharers;
+        slots.Sharers = [];
+        long startMs = time.MonotonicMs();
+        bool isFlushed = false;
+        slots.IsCrowded = sharers.Count >= sharers[0].Share.MinCount && startMs >= slots.SharesFromMs && !_isClosed;
+        if (slots.IsCrowded)
+        {
+            sharers.ForEach(static one => one.Waiter.OnDiskCall());
+            isFlushed = await FlushShare.TryFlushAsync(sharers.ConvertAll(static one => one.Share));
+            sharers.ForEach(static one => one.Waiter.OnDiskCall());
+        }
+
+        _strand.Post(() =>
+        {
+            slots.IsSharing = false;
+            if (time.MonotonicMs() is var nowMs && nowMs - startMs >= SlowShareMs)
+            {
+                slots.SharesFromMs = nowMs + SharePauseMs;
+            }
+
+            if (!isFlushed)
+            {
+                sharers.ForEach(one => slots.Waiting.Enqueue(one.Waiter));
+            }
+
+            Grant(slots);
+        });
+        if (isFlushed)
+        {
+            sharers.ForEach(static one => one.Waiter.OnShared(one.Share));
+        }
+    }
+
+    private sealed class Slots
+    {
+        public Queue<IFlushWaiter> Waiting { get; } = new();
 
         public int Used { get; set; }
 
-        public void Grant()
-        {
-            if (Used < count && Waiting.TryDequeue(out Action? granted))
-            {
-                Used++;
-                granted();
-            }
-        }
+        /// <summary>The logs that wait for the next shared flush.</summary>
+        public List<(IFlushWaiter Waiter, FlushShare Share)> Sharers { get; set; } = [];
+
+        /// <summary>True from when many logs flush at once, until too few wait for a shared flush.</summary>
+        public bool IsCrowded { get; set; }
+
+        public bool IsSharing { get; set; }
+
+        public long SharesFromMs { get; set; } = long.MinValue;
     }
 }

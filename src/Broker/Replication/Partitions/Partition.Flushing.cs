@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Waiting;
+using KRaftSharp.Log;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 
@@ -7,7 +8,7 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 
 // Group commit for flush.messages: appends and replication continue during a flush, and share the next one.
 // In the C benchmark, an extra journal with direct writes was 1.4 times as fast, but it would write all records twice.
-public sealed partial class Partition
+public sealed partial class Partition : IFlushWaiter
 {
     private AckQueue? _leaderAcks; // appends with acks=1
     private Action<bool>? _afterFlush;
@@ -30,6 +31,20 @@ public sealed partial class Partition
         }
     });
 
+    void IFlushWaiter.OnSlot() => _strand.Post(() => _ = FlushAsync());
+
+    void IFlushWaiter.OnDiskCall() => _flushSteps++;
+
+    void IFlushWaiter.OnShared(FlushShare share) => _strand.Post(() =>
+    {
+        if (CanFlush)
+        {
+            share.Complete();
+        }
+
+        OnFlushed();
+    });
+
     /// <summary>Must precede each computation of the high watermark for a longer log.</summary>
     private void FlushIfDue()
     {
@@ -38,7 +53,7 @@ public sealed partial class Partition
         if (isDue && !_isFlushing)
         {
             _isFlushing = true;
-            _services.Flushes.Acquire(LogDirectory, () => _strand.Post(() => _ = FlushAsync()));
+            _services.Flushes.Acquire(LogDirectory, this, Log.TryShareFlush());
         }
     }
 

@@ -17,7 +17,12 @@ internal sealed class DurableSimulation : ISimulation
 
     public RunResult Run(Scenario scenario, bool isVerbose)
     {
-        var world = new SimWorld(scenario, isVerbose) { IsDurable = true };
+        // These clusters have few partitions, so their disks share a flush among far fewer files than real ones.
+        var world = new SimWorld(scenario, isVerbose)
+        {
+            IsDurable = true,
+            MinSharedFlushFiles = (scenario.Seed % 3) switch { 0 => int.MaxValue, var files => (int)files },
+        };
         var setup = new ClusterSetup(world, mayPart: true)
         {
             More = new Dictionary<string, string> { ["log.flush.interval.messages"] = FlushMessages },

@@ -41,6 +41,9 @@ internal sealed class SimDisk
     /// <summary>The number of upcoming syncs that fail.</summary>
     public int FailingFlushes { get; set; }
 
+    /// <summary>The number of files from which a node flushes them together.</summary>
+    public int MinSharedFlushFiles { get; init; } = int.MaxValue;
+
     /// <summary>The range of a sync's duration.</summary>
     public (int MinMs, int MaxMs) FlushDelay { get; set; } = UsualFlushDelay;
 

@@ -15,6 +15,8 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
     private bool IsGone => life.IsFrozen || !life.IsAlive;
 
+    public int MinSharedFlushFiles => disk.MinSharedFlushFiles;
+
     public IStorageFile Open(string path, StorageOpenMode mode)
     {
         RequireThere(path);
@@ -148,6 +150,22 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         {
             SyncDirectory(SimDisk.Tree.Parent(SimDisk.Tree.Normalize(path)));
         }
+    }
+
+    /// <summary>Covers only the earlier writes to these files, which is the least that a real disk does. One call in
+    /// eight is declined, as beside much other data.</summary>
+    public ValueTask<bool> TryFlushTogetherAsync(IReadOnlyList<IStorageFile> files)
+    {
+        string[] paths = [.. files.Select(static file => file.Path)];
+        var done = new TaskCompletionSource<bool>();
+        if (random.Below(8) == 0 || disk.FailingFlushes > 0 || !Array.TrueForAll(paths, FileExists)
+            || Array.Exists(paths, IsNeverSynced))
+        {
+            return new(false);
+        }
+
+        FlushLater(Array.ConvertAll(paths, path => disk.Now.Files[path]), paths[0], () => done.SetResult(true));
+        return new(done.Task);
     }
 
     public IDisposable LockDirectory(string directory)
@@ -298,7 +316,9 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
                 return ValueTask.FromException(new StorageException(StorageErrorKind.Io, path));
             }
 
-            return storage.FlushLater(file, path, storage.IsNeverSynced(path));
+            var done = new TaskCompletionSource();
+            storage.FlushLater(storage.IsNeverSynced(path) ? [] : [file], path, done.SetResult);
+            return new ValueTask(done.Task);
         }
 
         public void Dispose()
@@ -322,26 +342,20 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
     }
 
     /// <summary>Schedules a sync. It completes even if the process pauses or dies.</summary>
-    private ValueTask FlushLater(SimFile file, string path, bool isIgnored)
+    private void FlushLater(SimFile[] files, string path, Action done)
     {
         if (IsGone)
         {
-            return new ValueTask(new TaskCompletionSource().Task);
+            return;
         }
 
-        long mark = file.BeginFlush();
+        (SimFile File, long Mark)[] marks = Array.ConvertAll(files, static file => (file, file.BeginFlush()));
         int delayUs = random.Between(disk.FlushDelay.MinMs * 1000, disk.FlushDelay.MaxMs * 1000);
         delayUs += (int)(disk.Hang?.WaitMs(path, isFlush: true, scheduler.NowMs) ?? 0) * 1000;
-        var done = new TaskCompletionSource();
         scheduler.Schedule(scheduler.World, TimeSpan.FromMicroseconds(delayUs), () =>
         {
-            if (!isIgnored)
-            {
-                file.CompleteFlush(mark);
-            }
-
-            scheduler.Schedule(life, TimeSpan.Zero, done.SetResult);
+            Array.ForEach(marks, static one => one.File.CompleteFlush(one.Mark));
+            scheduler.Schedule(life, TimeSpan.Zero, done);
         });
-        return new ValueTask(done.Task);
     }
 }

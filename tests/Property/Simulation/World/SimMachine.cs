@@ -24,7 +24,7 @@ internal abstract class SimMachine
         _world = world;
         Id = id;
         Host = world.Network.Host(id);
-        Disk = new SimDisk { NeverSynced = world.NeverSynced };
+        Disk = new SimDisk { NeverSynced = world.NeverSynced, MinSharedFlushFiles = world.MinSharedFlushFiles };
         _skew = TimeSpan.FromMilliseconds(world.Rng.Between(-300, 300));
         _drift = world.Rng.Between(-50, 50) / 10_000.0;
     }

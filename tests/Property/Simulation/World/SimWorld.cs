@@ -32,6 +32,9 @@ internal sealed class SimWorld
     /// <summary>True with flush.messages=1, under which any machines may lose power at any time.</summary>
     public bool IsDurable { get; init; }
 
+    /// <inheritdoc cref="Disk.SimDisk.MinSharedFlushFiles"/>
+    public int MinSharedFlushFiles { get; init; } = int.MaxValue;
+
     /// <summary>A planted fault of the disks: see <see cref="Disk.SimDisk.NeverSynced"/>.</summary>
     public string? NeverSynced { get; init; }
 

@@ -27,6 +27,41 @@ public sealed class DiskStorageTests : IDisposable
     }
 
     [Fact]
+    public async Task FlushTogether_AFileOfAnotherFileSystem_IsDeclined()
+    {
+        Require.Linux();
+        File.CreateSymbolicLink($"{_fixture.Root}/b", "/dev/null");
+        using IStorageFile first = _fixture.Storage.Open($"{_fixture.Root}/a", StorageOpenMode.OpenOrCreate);
+        using IStorageFile other = _fixture.Storage.Open($"{_fixture.Root}/b", StorageOpenMode.Existing);
+
+        // So many files that other programs' unwritten data is no reason to decline.
+        Assert.False(await _fixture.Storage.TryFlushTogetherAsync([.. Enumerable.Repeat(first, 100_000), other]));
+        Assert.False(((DiskFile)other).HasNoWriteError());
+        Assert.True(((DiskFile)first).HasNoWriteError());
+    }
+
+    [Fact]
+    public async Task FlushShare_Complete_CoversOnlyWhatTheFlushHasSeen()
+    {
+        using PartitionLog log = _fixture.Open();
+        log.AppendAsLeader(_fixture.Batch(), leaderEpoch: 0);
+        Assert.Null(log.TryShareFlush()); // the names of its files are not durable
+        await log.FlushAsync();
+
+        FlushShare[] shares = [log.TryShareFlush()!, log.TryShareFlush()!];
+        log.AppendAsLeader(_fixture.Batch(), leaderEpoch: 0);
+        await FlushShare.TryFlushAsync(shares[..1]);
+        log.AppendAsLeader(_fixture.Batch(), leaderEpoch: 0);
+        shares[0].Complete();
+        Assert.Equal(2, log.RecoveryPoint);
+
+        log.AppendAsLeader(_fixture.Batch(), leaderEpoch: 1);
+        await FlushShare.TryFlushAsync(shares[1..]);
+        shares[1].Complete();
+        Assert.Equal(2, log.RecoveryPoint); // the new epoch has no checkpoint yet
+    }
+
+    [Fact]
     public async Task Flush_AfterARoll_CoversPartitionMetadataOnlyIfItIsNew()
     {
         Require.Linux();

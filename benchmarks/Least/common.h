@@ -18,7 +18,9 @@
 #endif
 
 #define REQUIRE(condition) do { if (!(condition)) { perror(#condition); exit(1); } } while (0)
-enum { IN_FLIGHT = 5 };
+#ifndef IN_FLIGHT
+#define IN_FLIGHT 5
+#endif
 
 static double seconds(clockid_t clock) {
   struct timespec now;

@@ -1,7 +1,8 @@
 // The least that three brokers do with acks=all. Each leads two partitions, with a replica on the two others. Every
 // replica receives a batch, computes its CRC-32C and appends it. A leader sends from the buffer that it received into.
-//   replicated FILE BATCH-BYTES MEGABYTES [fsync | BATCHES-PER-SECOND]
+//   replicated FILE BATCH-BYTES MEGABYTES [BATCHES-PER-SECOND] [fsync]
 // A producer for each leader has up to five batches in flight. Prints the figures of the three brokers as JSON. For Linux.
+// The compiler's -DIN_FLIGHT=N and -DPARTITIONS=N change the five and the two.
 #define _GNU_SOURCE
 #include "common.h"
 #include <poll.h>
@@ -9,7 +10,10 @@
 #include <sys/resource.h>
 #include <sys/uio.h>
 
-enum { NODES = 3, FOLLOWERS = NODES - 1, PARTITIONS = 2, SOCKETS = 1 + FOLLOWERS };
+#ifndef PARTITIONS
+#define PARTITIONS 2
+#endif
+enum { NODES = 3, FOLLOWERS = NODES - 1, SOCKETS = 1 + FOLLOWERS };
 
 // The replicas of one leader's partitions on one node. Positions count the bytes of the producer's stream.
 struct replica {
@@ -48,7 +52,13 @@ static void store(struct replica *r) {
   for (int p = 0; p < PARTITIONS; p++) REQUIRE(!counts[p] || writev(r->files[p], parts[p], counts[p]) == counts[p] * bytes);
   forward(r);
   if (!durable) return;
-  for (int p = 0; p < PARTITIONS; p++) sync_file_range(r->files[p], 0, 0, SYNC_FILE_RANGE_WRITE); // both at once
+  int written = 0;
+  for (int p = 0; p < PARTITIONS; p++) written += counts[p] > 0;
+  if (written > 4) { // one flush of the file system is cheaper; the fsync then empties the disk's cache
+    REQUIRE(syncfs(r->files[0]) == 0 && fsync(r->files[0]) == 0);
+    return;
+  }
+  for (int p = 0; p < PARTITIONS; p++) if (counts[p]) sync_file_range(r->files[p], 0, 0, SYNC_FILE_RANGE_WRITE); // all at once
   for (int p = 0; p < PARTITIONS; p++) REQUIRE(!counts[p] || fsync(r->files[p]) == 0);
 }
 
@@ -123,9 +133,9 @@ static void open_files(struct replica *r, const char *path) {
 int main(int argc, char **argv) {
   bytes = argc > 3 ? atol(argv[2]) : 0, count = bytes > 0 ? atof(argv[3]) * 1e6 / bytes / NODES : 0;
   double rate = argc > 4 ? atof(argv[4]) : 0;
-  durable = argc > 4 && rate == 0;
+  durable = strcmp(argv[argc - 1], "fsync") == 0;
   if (count < 1) {
-    fputs("usage: replicated FILE BATCH-BYTES MEGABYTES [fsync | BATCHES-PER-SECOND]\n", stderr);
+    fputs("usage: replicated FILE BATCH-BYTES MEGABYTES [BATCHES-PER-SECOND] [fsync]\n", stderr);
     return 2;
   }
 

@@ -21,6 +21,9 @@ internal sealed record LoadOptions
 
     public int InFlight { get; init; } = 5;
 
+    /// <summary>The connections to each leader.</summary>
+    public int Connections { get; init; } = 1;
+
     public int Megabytes { get; init; } = 100;
 
     public int Rate { get; init; } = 1000;
@@ -62,6 +65,7 @@ internal sealed record LoadOptions
             "--record" => this with { RecordBytes = Number(value) },
             "--batch" => this with { BatchBytes = Number(value) },
             "--in-flight" => this with { InFlight = Number(value, max: 1000) },
+            "--connections" => this with { Connections = Number(value, max: 1000) },
             "--mb" => this with { Megabytes = Number(value) },
             "--rate" => this with { Rate = Number(value) },
             "--seconds" => this with { Seconds = Number(value) },

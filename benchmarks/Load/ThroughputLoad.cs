@@ -14,17 +14,18 @@ internal sealed class ThroughputLoad(LoadOptions options)
         _batchesLeft = Math.Max(1, options.Megabytes * 1_000_000L / _topic.Batch.Length);
         return _meter.RunAsync([.. from partition in _topic.Create().WaitForLeaders()
                                    group _topic.EncodeProduce(partition.Index) by partition.Address into frames
-                                   select (Action)(() => Produce(new LoadConnection(frames.Key), [.. frames]))]);
+                                   from first in Enumerable.Range(0, options.Connections)
+                                   select (Action)(() => Produce(new(frames.Key), [.. frames], first))]);
     }
 
     public Task<JsonObject> FetchAsync() =>
         _meter.RunAsync([.. _topic.WaitForLeaders().Select(Action (partition) => () => Fetch(partition))]);
 
-    private void Produce(LoadConnection leader, byte[][] frames)
+    private void Produce(LoadConnection leader, byte[][] frames, int first)
     {
         using LoadConnection connection = leader;
         Queue<TimeSpan> inFlight = new();
-        long sent = 0;
+        long sent = first * frames.Length / options.Connections; // the connections begin at different partitions
         while (true)
         {
             while (inFlight.Count < options.InFlight && Interlocked.Decrement(ref _batchesLeft) >= 0)

@@ -27,8 +27,9 @@ internal static class Chart
         foreach ((int index, Headline headline) in headlines.Index())
         {
             int top = 28 + (index * PairHeight);
+            string better = headline.IsMoreBetter ? "more" : "less";
             svg.Append(CultureInfo.InvariantCulture, $"""
-                <text x="16" y="{top}"><tspan font-weight="600">{headline.Name}</tspan> (less is better)</text>
+                <text x="16" y="{top}"><tspan font-weight="600">{headline.Name}</tspan> ({better} is better)</text>
 
                 """);
             foreach ((int side, double value) in headline.Medians.Index())
@@ -49,9 +50,9 @@ internal static class Chart
 }
 
 /// <summary>A quantity that the README and the chart repeat: KRaftSharp's value, then Kafka's.</summary>
-internal sealed record Headline(string Name, string Unit, Figure[] Values)
+internal sealed record Headline(string Name, string Unit, double[] Medians)
 {
-    public IEnumerable<double> Medians => Values.Select(value => value.Median);
+    public bool IsMoreBetter { get; init; }
 
-    public string Cell(int side) => $"{Figure.Format(Values[side].Median)} {Unit}";
+    public string Cell(int side) => $"{Figure.Format(Medians[side])} {Unit}";
 }

@@ -6,7 +6,7 @@ namespace KRaftSharp.Benchmarks.Report;
 internal static class FailoverFigures
 {
     public const string LeaderKilled = "A leader is killed";
-    public const string LeaderSilent = "A leader falls silent";
+    public const string LeaderSilent = "A leader is unresponsive";
 
     public static async Task<Figures> MeasureAsync(Side[] sides, Turns turns)
     {

@@ -7,7 +7,7 @@ namespace KRaftSharp.Benchmarks.Report;
 internal sealed class Figures(string name, params string[] headings)
 {
     private readonly OrderedDictionary<string, Figure[]> _rows = [];
-    private readonly List<string> _leftOut = [];
+    private readonly List<string> _notes = [];
 
     public string Name => name;
 
@@ -18,7 +18,11 @@ internal sealed class Figures(string name, params string[] headings)
     public void Add(string row, IEnumerable<Figure> values) => _rows.Add(row, [.. values]);
 
     /// <summary>Says below the table what it lacks, and why.</summary>
-    public void LeaveOut(string row, string reason) => _leftOut.Add($"\nLeft out: {row}. {reason}.\n");
+    public void LeaveOut(string row, string reason) => _notes.Add($"\nLeft out: {row}. {reason}.\n");
+
+    /// <summary>Names the loads whose cost was still falling at the end of their warm-up.</summary>
+    public void NoteCold(IEnumerable<string> loads) =>
+        _notes.Add($"\nNot fully warm when the time for the warm-up had passed: {string.Join("; ", loads)}.\n");
 
     public override string ToString()
     {
@@ -29,6 +33,6 @@ internal sealed class Figures(string name, params string[] headings)
             text.Append(Line([row, .. values.Select(value => value.ToString())]));
         }
 
-        return text.AppendJoin("", _leftOut).ToString();
+        return text.AppendJoin("", _notes).ToString();
     }
 }

@@ -29,14 +29,17 @@ internal sealed class Side(string name, string script, string data, int portBase
     public int PidOf(int node) =>
         int.Parse(File.ReadAllText(Path.Combine(data, $"{node}.pid")), CultureInfo.InvariantCulture);
 
-    public async Task UpAsync(int nodes, params string[] options)
+    public Task UpAsync(int nodes, params string[] options) => UpAsync(nodes, [], options);
+
+    /// <param name="configs">Further lines of server.properties.</param>
+    public async Task UpAsync(int nodes, string[] configs, string[] options)
     {
         Nodes = nodes;
 
         // Each run deletes its topic. With Kafka's delay of a minute, the files would fill the page cache.
         string config = data + ".properties";
         await File.WriteAllLinesAsync(
-            config, ["log.segment.delete.delay.ms=100", IsKafka ? "log.initial.task.delay.ms=1000" : ""]);
+            config, ["log.segment.delete.delay.ms=100", IsKafka ? "log.initial.task.delay.ms=1000" : "", .. configs]);
         await RunScriptAsync(
         [
             "up", "--fresh", "--nodes", $"{nodes}", "--config", config, "--port-step", $"{PortStep}",

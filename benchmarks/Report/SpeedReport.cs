@@ -17,6 +17,10 @@ internal sealed class SpeedReport(ILookup<string, string> options)
 
     private string ClusterScript => Path.Combine(_root, "scripts/cluster.sh");
 
+    private string Data => options["--data"].Single();
+
+    private string Machine => $"Machine: {options["--machine"].Single()}, .NET {Environment.Version}.\n";
+
     private int Port => int.Parse(options["--port"].Single(), CultureInfo.InvariantCulture);
 
     public async Task<int> RunAsync()
@@ -34,20 +38,37 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         }
     }
 
-    private static Headline[] Headlines(Dictionary<string, Figures> tables, Side[] sides)
+    /// <summary>Takes the headlines from the manual, which also has the tables that this run has not measured.
+    /// </summary>
+    private static Headline[] Headlines(string page)
     {
-        Figure[] traffic = tables["traffic"][BrokerFigures.Row(1, TrafficShape.All[0].Name)];
-        Figure[] replicated = tables["traffic"][BrokerFigures.Row(3, TrafficShape.All[0].Name)];
+        string traffic = TrafficShape.All[0].Name;
+        double[][] start = [Row("start", "KRaftSharp"), Row("start", "Apache Kafka")];
+        double[] durable = Row("durable", DurableFigures.SingleRecords);
         return
         [
-            new("Start until the first record", "ms", [.. sides.Select(side => tables["start"][side.Name][0])]),
-            new("Resident memory after use", "MB", [.. sides.Select(side => tables["start"][side.Name][1])]),
-            new("CPU time for each record, with TLS, zstd and two groups", "µs", traffic[..2]),
-            new("The same on three nodes, with three replicas", "µs", replicated[..2]),
-            new("A killed leader, until the next write", "ms", tables["failover"][FailoverFigures.LeaderKilled]),
-            new("A silent machine, until the next write", "ms", tables["failover"][FailoverFigures.LeaderSilent]),
+            new("Start until the first record", "ms", [start[0][0], start[1][0]]),
+            new("Resident memory after use", "MB", [start[0][1], start[1][1]]),
+            new("CPU time for each record, with TLS, zstd and two groups", "µs", Sides("traffic", 1)),
+            new("The same on three nodes, with three replicas", "µs", Sides("traffic", 3)),
+            new("Single records, each flushed by three replicas", "MB/s", durable[..2]) { IsMoreBetter = true },
+            new("A killed leader, until the next write", "ms", Row("failover", FailoverFigures.LeaderKilled)),
+            new("An unresponsive leader, until the next write", "ms", Row("failover", FailoverFigures.LeaderSilent)),
+        ];
+
+        double[] Sides(string table, int nodes) => Row(table, BrokerFigures.Row(nodes, traffic))[..2];
+
+        double[] Row(string table, string row) =>
+        [
+            .. PlaceOf(table).Match(page).Value.Split('\n')
+                .Single(line => line.StartsWith($"| {row} |", StringComparison.Ordinal))
+                .Split('|', StringSplitOptions.TrimEntries)[2..^1]
+                .Select(cell => double.Parse(cell.Split(' ')[0], CultureInfo.InvariantCulture)),
         ];
     }
+
+    private static Regex PlaceOf(string name) =>
+        new($"(?<=<!-- report: {name} -->).*?(?=<!-- end -->)", RegexOptions.Singleline);
 
     private static async Task<Figures[]> MeasureBrokersAsync(Side[] sides, Turns turns)
     {
@@ -64,6 +85,12 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         Side[] sides = [NewSide("KRaftSharp", "ours", 0), NewSide("Apache Kafka", "kafka", 400, "--kafka")];
         Side[] native =
             options.Contains("--native") ? [NewSide("KRaftSharp, native binary", "native", 200, "--native")] : [];
+        Side[] withOther =
+        [
+            .. sides, .. options["--against"].Select(checkout => new Side(
+                "The other checkout", Path.Combine(checkout, "scripts/cluster.sh"), Path.Combine(Data, "other"),
+                Port + 200)),
+        ];
         Dictionary<string, Figures> tables = [];
         foreach (string part in options["--part"])
         {
@@ -74,10 +101,19 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 "start" => [await StartFigures.MeasureAsync([sides[0], .. native, sides[1]], turns)],
                 "failover" => [await FailoverFigures.MeasureAsync(sides, turns)],
                 "brokers" => await MeasureBrokersAsync(sides, turns),
+                "durable" =>
+                    await new DurableFigures(withOther, turns, new ReplicatedFloor(_root, Data)).MeasureAsync(),
+                "deletion" => [await new DeletionFigures(withOther, turns, isQuick ? 50 : 1000).MeasureAsync()],
                 "copies" => [await MeasureCopiesAsync(turns, isQuick)],
                 "clients" => await ClientFigures.MeasureAsync(sides[0], options["--client"], turns),
                 _ => throw new InvalidDataException($"unknown part {part}"),
             };
+            if (turns.NotWarm.Count > 0)
+            {
+                measured[0].NoteCold(turns.NotWarm);
+                turns.NotWarm.Clear();
+            }
+
             foreach (Figures table in measured)
             {
                 Console.WriteLine(table);
@@ -85,23 +121,22 @@ internal sealed class SpeedReport(ILookup<string, string> options)
             }
         }
 
-        Console.Write(Machine(turns));
+        Console.Write(Machine);
 
-        // Only at the end, so that the manual never mixes two runs.
+        // Only at the end, so that a run that fails changes nothing.
         if (options.Contains("--write"))
         {
-            await WriteAsync(tables, sides, turns);
+            await WriteAsync(tables);
         }
 
         turns.Say("done");
     }
 
-    private async Task WriteAsync(Dictionary<string, Figures> tables, Side[] sides, Turns turns)
+    private async Task WriteAsync(Dictionary<string, Figures> tables)
     {
-        await ReplaceAsync(
-            "docs/reference/benchmarks.md",
-            [("machine", Machine(turns)), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
-        Headline[] headlines = Headlines(tables, sides);
+        const string Page = "docs/reference/benchmarks.md";
+        await ReplaceAsync(Page, [("machine", Machine), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
+        Headline[] headlines = Headlines(await File.ReadAllTextAsync(Path.Combine(_root, Page)));
         await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
         await File.WriteAllTextAsync(Path.Combine(_root, "docs/reference/speed.svg"), Chart.Of(headlines));
     }
@@ -114,7 +149,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         CopyRate[] rates =
         [
             .. await ColdReads.RatesAsync(tool, rounds, isQuick),
-            .. await MirrorBench.RatesAsync(ClusterScript, options["--data"].Single(), Port, rounds, isQuick),
+            .. await MirrorBench.RatesAsync(ClusterScript, Data, Port, rounds, isQuick),
             .. await BackupBench.RatesAsync(tool, rounds, isQuick),
         ];
         Figures copies = new("copies", "MB/s", "KRaftSharp", "the plain tool");
@@ -126,16 +161,8 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         Figures.Line([$"on {Environment.ProcessorCount} cores", "KRaftSharp", "Apache Kafka"]) + "|---|--:|--:|\n"
         + string.Concat(headlines.Select(line => Figures.Line([line.Name, line.Cell(0), line.Cell(1)])));
 
-    private string Machine(Turns turns)
-    {
-        string text = $"Machine: {options["--machine"].Single()}, .NET {Environment.Version}.\n";
-        return turns.NotWarm.Count == 0
-            ? text
-            : text + $"Not fully warm when the time for the warm-up had passed: {string.Join("; ", turns.NotWarm)}.\n";
-    }
-
     private Side NewSide(string name, string folder, int portOffset, params string[] flags) =>
-        new(name, ClusterScript, Path.Combine(options["--data"].Single(), folder), Port + portOffset, flags);
+        new(name, ClusterScript, Path.Combine(Data, folder), Port + portOffset, flags);
 
     /// <summary>Replaces the text between each part's two marks in a page.</summary>
     private async Task ReplaceAsync(string page, (string Name, string Text)[] parts)
@@ -144,7 +171,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         string text = await File.ReadAllTextAsync(path);
         foreach ((string name, string part) in parts)
         {
-            Regex place = new($"(?<=<!-- report: {name} -->).*?(?=<!-- end -->)", RegexOptions.Singleline);
+            Regex place = PlaceOf(name);
             text = place.IsMatch(text)
                 ? place.Replace(text, _ => $"\n\n{part}\n")
                 : throw new InvalidDataException($"{page} has no marks for '{name}'");

@@ -7,7 +7,8 @@
 #              --readers 1                           0 fetches nothing
 #              --admins HOST:PORT[,...]              admin endpoints of our nodes, for the bytes that they allocate
 #   producer   the options of latency                the same schedule through our client; survives leader changes
-#   produce    --mb 100 --in-flight 5                as fast as possible, with one connection per leader
+#   produce    --mb 100 --in-flight 5                as fast as possible
+#              --connections 1                       for each leader
 #   fetch      --topic NAME                          reads every partition from offset 0 to its end
 #   failover   --control PROGRAM --rounds 3          kills a leader, then the active controller; needs three nodes
 #   silence    --control PROGRAM --rounds 3          freezes a leader; needs three nodes

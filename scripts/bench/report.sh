@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Measures this checkout beside Apache Kafka, by turns, and prints the tables of docs/reference/benchmarks.md.
-#   bench.sh report [--native] [--write] [--quick] [PART...]
+#   bench.sh report [--native] [--write] [--quick] [--against CHECKOUT] [PART...]
 #   --native   also measures the start and the memory of the native binary, which is built first
 #   --write    puts the tables into docs/reference/benchmarks.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
-#   PART       start, failover, traffic, partitions, brokers, copies or clients. The default is all of them
-# It takes about an hour, and needs Linux, Java, kcat, curl and an otherwise idle machine.
+#   --against  also measures another checkout of KRaftSharp, in the parts durable and deletion
+#   PART       start, failover, traffic, partitions, brokers, durable, deletion, copies or clients. The default is all
+# It takes over an hour, and needs Linux, Java, kcat, curl, a C compiler and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a folder of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the folder for the nodes' data).
 set -euo pipefail
@@ -15,24 +16,28 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 source "$root/scripts/lib/sides.sh"
 
 options=() parts=()
-for option in "$@"; do
-  case $option in
-    --native | --write | --quick) options+=("$option" yes) ;;
-    start | failover | traffic | partitions | brokers | copies | clients) parts+=("$option") ;;
+given=$*
+while [ $# -gt 0 ]; do
+  case $1 in
+    --native | --write | --quick) options+=("$1" yes) ;;
+    --against) need_value "$@"; against=$2; add_other; options+=("$1" "$2"); shift ;;
+    start | failover | traffic | partitions | brokers | durable | deletion | copies | clients) parts+=("$1") ;;
     -h | --help) usage; exit 0 ;;
-    *) fail "unknown option $option (see --help)" ;;
+    *) fail "unknown option $1 (see --help)" ;;
   esac
+  shift
 done
-[[ $* != *--quick* || $* != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
-[[ ${#parts[@]} = 0 || $* != *--write* ]] || fail "the manual's figures come from one run, so --write takes no parts"
-[ ${#parts[@]} -gt 0 ] || parts=(start failover traffic partitions brokers copies clients)
+[[ $given != *--quick* || $given != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
+[[ -z $against || $given != *--write* ]] || fail "the manual shows no other checkout, so --write does not take --against"
+[ ${#parts[@]} -gt 0 ] || parts=(start failover traffic partitions brokers durable deletion copies clients)
 for part in "${parts[@]}"; do options+=(--part "$part"); done
 export KRAFTSHARP_START_TIMEOUT=600
 [ -r /proc/loadavg ] || fail "the benchmarks need Linux"
 command -v kcat >/dev/null || fail "kcat is missing"
+command -v cc >/dev/null || fail "a C compiler (cc) is missing"
 require_kafka
 build_benchmarks
-[[ $* != *--native* ]] || build_native
+[[ $given != *--native* ]] || build_native
 build_tool
 for word in "${tool_command[@]}"; do options+=(--tool "$word"); done
 for word in -Xmx1G -Xmn256m -XX:+UseSerialGC -cp "$kafka_jars" "$root/benchmarks/Traffic/Traffic.java"; do
@@ -49,7 +54,7 @@ stop() {
   remove_sides
 }
 
-against=$root # the source of the mirror
+against=${against:-$root} # also the source of the mirror
 sides=(ours other kafka native)
 make_sides report
 trap stop EXIT

@@ -24,21 +24,20 @@ internal sealed class ActivityMetrics(KafkaNode node, TimeProvider time) : IMetr
             sink.Counter(name, $"The rebalances of {type} groups.", node.Rebalances.Of(type));
         }
 
-        const string Recent = "kraftsharp_consumergroup_recent_rebalances";
-        sink.Metric(
-            Recent, "gauge", $"The rebalances of a group in the last {RebalanceVerdicts.WindowMinutes} minutes.");
+        MetricFamily recent = sink.Begin("kraftsharp_consumergroup_recent_rebalances", "gauge",
+            $"The rebalances of a group in the last {RebalanceVerdicts.WindowMinutes} minutes.", "consumergroup");
         long startMs = RebalanceVerdicts.WindowStartMs(time.WallClockMs());
         foreach (IGrouping<string, NodeEvent> group in node.Watching.Events.Read(EventKinds.Rebalance).Events
             .Where(one => one.TimeMs >= startMs).GroupBy(static one => one.Group!))
         {
-            sink.Sample(Recent, RebalanceVerdicts.Count(group), "consumergroup", group.Key);
+            recent.Add(RebalanceVerdicts.Count(group), group.Key);
         }
 
-        const string Errors = "kafka_network_requestmetrics_errors_total";
-        sink.Metric(Errors, "counter", "The errors in responses to clients.");
+        MetricFamily errors = sink.Begin("kafka_network_requestmetrics_errors_total", "counter",
+            "The errors in responses to clients. Successes have no series.", "request", "error");
         foreach (((ApiKey api, ErrorCode error), long count) in node.Watching.Errors)
         {
-            sink.Sample(Errors, count, "request", api.ToString(), "error", ErrorCodes.KafkaName(error));
+            errors.Add(count, api.ToString(), ErrorCodes.KafkaName(error));
         }
     }
 }

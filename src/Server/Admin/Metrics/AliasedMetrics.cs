@@ -33,14 +33,14 @@ internal sealed class AliasedMetrics(IMetricsSource source, IReadOnlyList<string
     private sealed class CopyingSink(MetricsSink target, IReadOnlyList<string> sets) : MetricsSink
     {
         private readonly List<(double Value, string[] Labels)> _samples = [];
-        private (string[] Aliases, string Type, string Help) _current = ([], "", "");
+        private (string[] Aliases, string Type, string Help, string[] Labels) _current = ([], "", "", []);
 
-        public override void Metric(string name, string type, string help)
+        public override void Metric(string name, string type, string help, params string[] labels)
         {
             WriteCopies();
-            target.Metric(name, type, help);
+            target.Metric(name, type, help, labels);
             string[] aliases = [.. sets.Select(set => AliasOf(name, set == "confluent")).OfType<string>().Distinct()];
-            _current = (aliases, type, help);
+            _current = (aliases, type, help, labels);
         }
 
         public override void Sample(string name, double value, params ReadOnlySpan<string> labels)
@@ -58,7 +58,7 @@ internal sealed class AliasedMetrics(IMetricsSource source, IReadOnlyList<string
             {
                 // Prometheus requires the suffix _total on a counter.
                 bool isUntyped = _current.Type == "counter" && !alias.EndsWith("_total", StringComparison.Ordinal);
-                target.Metric(alias, isUntyped ? "untyped" : _current.Type, _current.Help);
+                target.Metric(alias, isUntyped ? "untyped" : _current.Type, _current.Help, _current.Labels);
                 _samples.ForEach(sample => target.Sample(alias, sample.Value, sample.Labels));
             }
 

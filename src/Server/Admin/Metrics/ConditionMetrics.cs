@@ -8,18 +8,19 @@ internal sealed class ConditionMetrics(ConditionBoard conditions, StoreRenewal s
 {
     public void Write(MetricsSink sink)
     {
-        const string Failures = "kraftsharp_lasting_failures";
-        sink.Metric(Failures, "gauge", "The subjects, such as partitions, whose work keeps failing, by health code.");
+        MetricFamily failures = sink.Begin("kraftsharp_lasting_failures", "gauge",
+            "The subjects, such as partitions, whose work keeps failing. A health code has a series only meanwhile.",
+            "code");
         foreach (IGrouping<string, Condition> same in conditions.Read().GroupBy(one => one.Code))
         {
-            sink.Sample(Failures, Math.Max(same.Count(), same.Max(one => one.Count)), "code", same.Key);
+            failures.Add(Math.Max(same.Count(), same.Max(one => one.Count)), same.Key);
         }
 
-        const string Expiry = "kraftsharp_certificate_expiry_timestamp_seconds";
-        sink.Metric(Expiry, "gauge", "The end of a listener's certificate, or of an issuer that ends before it.");
+        MetricFamily expiry = sink.Begin("kraftsharp_certificate_expiry_timestamp_seconds", "gauge",
+            "The end of a listener's certificate, or of its CA if that ends first.", "listener");
         foreach ((string listener, DateTimeOffset end) in stores.Ends())
         {
-            sink.Sample(Expiry, end.ToUnixTimeSeconds(), "listener", listener);
+            expiry.Add(end.ToUnixTimeSeconds(), listener);
         }
     }
 }

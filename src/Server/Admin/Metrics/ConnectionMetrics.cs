@@ -2,7 +2,7 @@ using KRaftSharp.Broker.Network.Listeners;
 
 namespace KRaftSharp.Server.Admin.Metrics;
 
-/// <summary>The connections and logins of each listener.</summary>
+/// <summary>The connections and authentications of each listener.</summary>
 internal sealed class ConnectionMetrics(IReadOnlyList<SocketListener> listeners) : IMetricsSource
 {
     private const string Prefix = "kafka_server_socket_server_metrics_";
@@ -11,9 +11,10 @@ internal sealed class ConnectionMetrics(IReadOnlyList<SocketListener> listeners)
     {
         // Dashboards expect this name. Prometheus allows the suffix _count only on histograms and untyped metrics.
         Add("connection_count", "untyped", "Open connections.", one => one.ConnectionCount);
-        Add("successful_authentication_total", "counter", "Logins.", one => one.Authentications.Successful);
-        Add("failed_authentication_total", "counter", "Failed logins.", one => one.Authentications.Failed);
-        Add("successful_authentication_no_reauth_total", "counter", "Logins of clients that cannot re-authenticate.",
+        Add("successful_authentication_total", "counter", "Authentications.", one => one.Authentications.Successful);
+        Add("failed_authentication_total", "counter", "Failed authentications.", one => one.Authentications.Failed);
+        Add("successful_authentication_no_reauth_total", "counter",
+            "Authentications of clients that cannot re-authenticate.",
             one => one.Authentications.SuccessfulWithoutReauthentication);
         Add("successful_reauthentication_total", "counter", "Re-authentications.",
             one => one.Authentications.Reauthenticated);
@@ -24,10 +25,10 @@ internal sealed class ConnectionMetrics(IReadOnlyList<SocketListener> listeners)
 
         void Add(string name, string type, string help, Func<SocketListener, long> value)
         {
-            sink.Metric(Prefix + name, type, help);
+            MetricFamily family = sink.Begin(Prefix + name, type, help, "listener");
             foreach (SocketListener listener in listeners)
             {
-                sink.Sample(Prefix + name, value(listener), "listener", listener.Name);
+                family.Add(value(listener), listener.Name);
             }
         }
     }

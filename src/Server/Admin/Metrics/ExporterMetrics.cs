@@ -12,8 +12,6 @@ namespace KRaftSharp.Server.Admin.Metrics;
 internal sealed class ExporterMetrics(KafkaNode node) : IMetricsSource
 {
     private const string Prefix = "kafka_topic_partition_";
-    private const string PartitionCount = "kafka_topic_partitions";
-    private const string BrokerInfo = "kafka_broker_info";
 
     public void Write(MetricsSink sink)
     {
@@ -24,10 +22,10 @@ internal sealed class ExporterMetrics(KafkaNode node) : IMetricsSource
         if (reportsCluster)
         {
             sink.Gauge("kafka_brokers", "Unfenced brokers.", brokers.Length);
-            sink.Metric(PartitionCount, "gauge", "The number of partitions.");
+            MetricFamily counts = sink.Begin("kafka_topic_partitions", "gauge", "The number of partitions.", "topic");
             foreach (TopicImage topic in image.Topics.InNameOrder)
             {
-                sink.Sample(PartitionCount, topic.Partitions.Count, "topic", topic.Name);
+                counts.Add(topic.Partitions.Count, topic.Name);
             }
         }
 
@@ -35,8 +33,8 @@ internal sealed class ExporterMetrics(KafkaNode node) : IMetricsSource
             && self.Listeners.TryGetValue(node.Config.InterBrokerListener, out ListenerEndpoint? listener))
         {
             string host = HostText.Bracket(listener.Host);
-            sink.Metric(BrokerInfo, "gauge", "1 for an unfenced broker.");
-            sink.Sample(BrokerInfo, 1, "address", $"{host}:{listener.Port}", "id", $"{id}");
+            sink.Begin("kafka_broker_info", "gauge", "1 for an unfenced broker.", "address", "id")
+                .Add(1, $"{host}:{listener.Port}", $"{id}");
         }
 
         Predicate<string> hasSeries = PartitionSeries.Of(node);
@@ -61,15 +59,8 @@ internal sealed class ExporterMetrics(KafkaNode node) : IMetricsSource
 
         void Gauge(string suffix, string help, Func<Row, long?> value)
         {
-            string name = Prefix + suffix;
-            sink.Metric(name, "gauge", help);
-            foreach (Row row in rows)
-            {
-                if (value(row) is { } known)
-                {
-                    sink.Sample(name, known, "topic", row.Topic, "partition", row.Index);
-                }
-            }
+            MetricFamily family = sink.Begin(Prefix + suffix, "gauge", help, "topic", "partition");
+            rows.ForEach(row => family.Add(value(row), row.Topic, row.Index));
         }
     }
 

@@ -47,10 +47,10 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
     public void Write(MetricsSink sink)
     {
         IReadOnlyList<GroupSnapshot> groups = _groups;
-        sink.Metric(Prefix + "members", "gauge", "Members of a group.");
+        MetricFamily members = sink.Begin(Prefix + "members", "gauge", "Members of a group.", "consumergroup");
         foreach (GroupSnapshot group in groups)
         {
-            sink.Sample(Prefix + "members", group.Members, "consumergroup", group.Id);
+            members.Add(group.Members, group.Id);
         }
 
         Gauge(sink, groups, Prefix + "current_offset", "The committed offset or share start offset.",
@@ -58,7 +58,7 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         Gauge(sink, groups, Prefix + "lag", "Records between the committed offset and the end.",
             (_, lag) => lag is { Current: null } or { End: null, KnownLag: null } ? null : lag.Lag);
         Gauge(sink, groups, "kraftsharp_consumergroup_empty_lag",
-            "The lag of a group with members, if it has only markers, and aborted or deleted records.",
+            "The lag of a group with members, if all of it is transaction markers, and aborted or deleted records.",
             (group, lag) => group.EmptyLags.Contains(lag) ? lag.Lag : null);
         sink.Gauge(
             "kraftsharp_consumergroup_metrics_complete", "0 if some groups of this node could not be read.",
@@ -75,17 +75,13 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         MetricsSink sink, IReadOnlyList<GroupSnapshot> groups, string name, string help,
         Func<GroupSnapshot, PartitionLag, long?> value)
     {
-        sink.Metric(name, "gauge", help);
+        MetricFamily family = sink.Begin(name, "gauge", help, "consumergroup", "topic", "partition");
         foreach (GroupSnapshot group in groups)
         {
             foreach (PartitionLag lag in group.Lags)
             {
-                if (value(group, lag) is { } known)
-                {
-                    sink.Sample(
-                        name, known, "consumergroup", group.Id, "topic", lag.Topic, "partition",
-                        lag.Partition.ToString(CultureInfo.InvariantCulture));
-                }
+                family.Add(
+                    value(group, lag), group.Id, lag.Topic, lag.Partition.ToString(CultureInfo.InvariantCulture));
             }
         }
     }

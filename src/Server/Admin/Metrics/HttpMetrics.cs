@@ -6,8 +6,6 @@ namespace KRaftSharp.Server.Admin.Metrics;
 /// <summary>The use of the budget for HTTP requests, and the memory of the schema registry.</summary>
 internal sealed class HttpMetrics(HttpBudget budget, LocalRegistry registry) : IMetricsSource
 {
-    private const string Rejected = "kraftsharp_http_rejected_requests_total";
-
     public void Write(MetricsSink sink)
     {
         sink.Gauge("kraftsharp_http_memory_bytes", "Memory that HTTP requests hold.",
@@ -16,10 +14,11 @@ internal sealed class HttpMetrics(HttpBudget budget, LocalRegistry registry) : I
             budget.Memory.Capacity);
         sink.Gauge("kraftsharp_http_waiting_requests", "HTTP requests that wait for a turn or run in one.",
             budget.ShortTurns.Count + budget.LongTurns.Count);
-        sink.Metric(Rejected, "counter", "HTTP requests that exceeded the budget.");
+        MetricFamily rejected = sink.Begin(
+            "kraftsharp_http_rejected_requests_total", "counter", "HTTP requests that exceeded the budget.", "limit");
         foreach (BudgetLimit limit in Enum.GetValues<BudgetLimit>())
         {
-            sink.Sample(Rejected, budget.RejectionsBy(limit), "limit", limit.ToString().ToLowerInvariant());
+            rejected.Add(budget.RejectionsBy(limit), limit.ToString().ToLowerInvariant());
         }
 
         sink.Gauge("kraftsharp_registry_stored_bytes", "Memory of the schemas that this node has loaded.",

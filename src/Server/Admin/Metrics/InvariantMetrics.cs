@@ -10,11 +10,11 @@ internal sealed class InvariantMetrics(KafkaNode node) : IMetricsSource
     public void Write(MetricsSink sink)
     {
         NodeInvariants now = InvariantChecks.Of(node);
-        const string Violations = "kraftsharp_invariant_violations";
-        sink.Metric(Violations, "gauge", "The number of items that violate an invariant, up to 10.");
+        MetricFamily violations = sink.Begin("kraftsharp_invariant_violations", "gauge",
+            "The number of items that violate an invariant, up to 10.", "invariant");
         foreach (InvariantData invariant in now.Invariants)
         {
-            sink.Sample(Violations, invariant.Violations.Count, "invariant", invariant.Name);
+            violations.Add(invariant.Violations.Count, invariant.Name);
         }
     }
 }

@@ -55,7 +55,8 @@ internal sealed class MetricsRoutes(IReadOnlyList<IMetricsSource> sources)
     {
         private readonly Dictionary<(string Label, string Value), bool> _decisions = [];
 
-        public override void Metric(string name, string type, string help) => target.Metric(name, type, help);
+        public override void Metric(string name, string type, string help, params string[] labels) =>
+            target.Metric(name, type, help, labels);
 
         public override void Sample(string name, double value, params ReadOnlySpan<string> labels)
         {

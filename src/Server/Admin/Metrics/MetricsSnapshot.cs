@@ -15,7 +15,8 @@ internal sealed class MetricsSnapshot : MetricsSink
 
     public Dictionary<string, Family> Families { get; } = new(StringComparer.Ordinal);
 
-    public override void Metric(string name, string type, string help) => _current = (name, type, help);
+    public override void Metric(string name, string type, string help, params string[] labels) =>
+        _current = (name, type, help);
 
     public override void Sample(string name, double value, params ReadOnlySpan<string> labels)
     {

@@ -13,34 +13,31 @@ internal sealed class MirrorMetrics(KafkaNode node) : IMetricsSource
 
     public void Write(MetricsSink sink)
     {
-        if (node.Image.Mirrors.Definitions.IsEmpty)
-        {
-            return;
-        }
-
-        MirroredTopicStatus[] topics = [.. node.Mirrors().DescribeLocal()];
-        sink.Metric(Prefix + "state", "gauge", "1 for the state of a mirrored topic.");
+        MirroredTopicStatus[] topics =
+            node.Image.Mirrors.Definitions.IsEmpty ? [] : [.. node.Mirrors().DescribeLocal()];
+        MetricFamily states = sink.Begin(
+            Prefix + "state", "gauge", "1 for the state of a mirrored topic.", "mirror", "topic", "state");
         foreach (MirroredTopicStatus one in topics)
         {
-            string state = MirrorStatuses.NameOf(one.State);
-            sink.Sample(Prefix + "state", 1, "mirror", one.Mirror, "topic", one.Topic, "state", state);
+            states.Add(1, one.Mirror, one.Topic, MirrorStatuses.NameOf(one.State));
         }
 
         Gauge("lag", "Offsets that are not copied yet; NaN if unknown.", one => one.IsLagKnown ? one.Lag : double.NaN);
         Gauge("lag_age_seconds", "The time since the copy was last complete.", one => one.LagAgeMs / 1000.0);
         Gauge("lost", "Offsets of the whole topic that the source deleted before they were copied.", one => one.Lost);
-        sink.Metric(Prefix + "errors", "gauge", "Errors that keep topics, offsets or ACLs from being copied.");
+        MetricFamily errors = sink.Begin(Prefix + "errors", "gauge",
+            "Errors that keep topics, offsets or ACLs from being copied: the causes of mirror-incomplete.", "mirror");
         foreach (string mirror in node.Image.Mirrors.Definitions.Keys)
         {
-            sink.Sample(Prefix + "errors", new MirrorFindings(node.Image, mirror).Errors().Count, "mirror", mirror);
+            errors.Add(new MirrorFindings(node.Image, mirror).Errors().Count, mirror);
         }
 
         void Gauge(string name, string help, Func<MirroredTopicStatus, double> value)
         {
-            sink.Metric(Prefix + name, "gauge", help);
+            MetricFamily family = sink.Begin(Prefix + name, "gauge", help, "mirror", "topic");
             foreach (MirroredTopicStatus one in topics)
             {
-                sink.Sample(Prefix + name, value(one), "mirror", one.Mirror, "topic", one.Topic);
+                family.Add(value(one), one.Mirror, one.Topic);
             }
         }
     }

@@ -89,13 +89,13 @@ internal sealed class PartitionMetrics : IMetricsSource, IMetadataSubscriber
         PerDisk("kraftsharp_log_directory_full", "1 while new records are refused for lack of space.",
             disk => disk.IsBelowReserve ? 1 : 0);
         PerDisk("kraftsharp_log_directory_free_bytes", "The usable space on the volume.", disk => disk.FreeBytes);
-        PerDisk("kraftsharp_log_directory_damaged_logs", "Replicas with known damaged or lost records.",
+        PerDisk("kraftsharp_log_directory_damaged_logs", "Replicas with known corrupt or lost records.",
             disk => disk.Damaged?.Count ?? 0);
 
         void PerDisk(string name, string help, Func<DiskState, long> value)
         {
-            sink.Metric(name, "gauge", help);
-            disks.ForEach(disk => sink.Sample(name, value(disk), "logdirectory", disk.Path));
+            MetricFamily family = sink.Begin(name, "gauge", help, "logdirectory");
+            disks.ForEach(disk => family.Add(value(disk), disk.Path));
         }
     }
 
@@ -152,11 +152,11 @@ internal sealed class PartitionMetrics : IMetricsSource, IMetadataSubscriber
         MetricsSink sink, IReadOnlyList<Partition> partitions, string name, string help,
         Func<Partition, double> value)
     {
-        sink.Metric(name, "gauge", help);
+        MetricFamily family = sink.Begin(name, "gauge", help, "topic", "partition");
         foreach (Partition partition in partitions)
         {
-            sink.Sample(
-                name, value(partition), "topic", partition.TopicPartition.Topic, "partition",
+            family.Add(
+                value(partition), partition.TopicPartition.Topic,
                 partition.TopicPartition.Partition.ToString(CultureInfo.InvariantCulture));
         }
     }

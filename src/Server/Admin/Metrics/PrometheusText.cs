@@ -7,7 +7,7 @@ namespace KRaftSharp.Server.Admin.Metrics;
 /// <summary>Writes the Prometheus text format 0.0.4.</summary>
 internal sealed class PrometheusText(IBufferWriter<byte> output) : MetricsSink
 {
-    public override void Metric(string name, string type, string help)
+    public override void Metric(string name, string type, string help, params string[] labels)
     {
         Write("# HELP ");
         Write(name);

@@ -19,10 +19,9 @@ internal sealed class QuorumMetrics(KafkaNode node) : IMetricsSource
             int id when id == node.Config.NodeId => "leader",
             _ => node.Quorum.Voters.Contains(node.Config.NodeId) ? "follower" : "observer",
         };
-        sink.Metric(Prefix + "current_state", "gauge", "1 for the state that this node is in.");
         RaftStats stats = node.RaftStats;
-        sink.Sample(
-            Prefix + "current_state", 1, "state", state, "current_state", state == "observer" ? state : stats.Role);
+        sink.Begin(Prefix + "current_state", "gauge", "1 for the state of this node.", "state", "current_state")
+            .Add(1, state, state == "observer" ? state : stats.Role);
         sink.Gauge(Prefix + "current_vote", "The node voted for in this epoch, or -1.", stats.Vote);
         sink.Gauge(Prefix + "current_leader", "The leader's id; -1 while none is known.", leader.LeaderId ?? -1);
         sink.Gauge(Prefix + "current_epoch", "The epoch of the quorum.", leader.Epoch);

@@ -9,13 +9,15 @@ internal sealed class RequestMetrics(KafkaNode node) : IMetricsSource
 {
     private const string Prefix = "kafka_network_requestmetrics_";
 
+    private static readonly string[] Labels = ["request", "version"];
+
     public void Write(MetricsSink sink)
     {
         List<RequestStats> stats = [.. node.RequestStats.Where(one => one.Total.Count > 0)];
-        sink.Metric(Prefix + "requests_total", "counter", "Completed requests.");
+        MetricFamily requests = sink.Begin(Prefix + "requests_total", "counter", "Completed requests.", Labels);
         foreach (RequestStats one in stats)
         {
-            sink.Sample(Prefix + "requests_total", one.Total.Count, Labels(one));
+            requests.Add(one.Total.Count, ValuesOf(one));
         }
 
         Summary(sink, stats, "totaltimems", "Milliseconds from request to response.", one => one.Total);
@@ -30,8 +32,8 @@ internal sealed class RequestMetrics(KafkaNode node) : IMetricsSource
     private static void Summary(
         MetricsSink sink, List<RequestStats> stats, string name, string help,
         Func<RequestStats, LatencyHistogram> of) =>
-        sink.Summary(Prefix + name, help, stats.ConvertAll(one => (Labels(one), of(one))));
+        sink.Summary(Prefix + name, help, stats.ConvertAll(one => (ValuesOf(one), of(one))), Labels);
 
-    private static string[] Labels(RequestStats one) =>
-        ["request", one.Key.ToString(), "version", one.Version.ToString(CultureInfo.InvariantCulture)];
+    private static string[] ValuesOf(RequestStats one) =>
+        [one.Key.ToString(), one.Version.ToString(CultureInfo.InvariantCulture)];
 }

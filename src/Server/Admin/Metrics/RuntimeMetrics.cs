@@ -19,11 +19,11 @@ internal sealed class RuntimeMetrics : IMetricsSource
             GC.GetTotalAllocatedBytes());
         sink.Gauge("dotnet_gc_last_collection_heap_size_bytes", "The managed heap after the last collection.",
             GC.GetGCMemoryInfo().HeapSizeBytes);
-        sink.Metric("dotnet_gc_collections_total", "counter", "Garbage collections by generation.");
+        MetricFamily collections =
+            sink.Begin("dotnet_gc_collections_total", "counter", "Garbage collections.", "generation");
         for (int generation = 0; generation <= GC.MaxGeneration; generation++)
         {
-            sink.Sample(
-                "dotnet_gc_collections_total", GC.CollectionCount(generation), "generation", $"gen{generation}");
+            collections.Add(GC.CollectionCount(generation), $"gen{generation}");
         }
 
         sink.Counter("dotnet_gc_pause_time_seconds_total", "Total garbage collection pause time.",
@@ -32,20 +32,12 @@ internal sealed class RuntimeMetrics : IMetricsSource
         sink.Gauge("dotnet_thread_pool_queue_length", "Queued work items.", ThreadPool.PendingWorkItemCount);
         sink.Counter("dotnet_monitor_lock_contentions_total", "Contended lock acquisitions.",
             Monitor.LockContentionCount);
-        Optional("process_open_fds", "Open file descriptors or handles.", CountOpenFiles());
-        Optional("process_max_fds", "The limit of open files.", ProcFiles.Number("limits", "Max open files"));
-        Optional("kafka_server_kafkaserver_linux_disk_read_bytes", "Bytes that this process has read from disks.",
+        sink.Gauge("process_open_fds", "Open file descriptors or handles.", CountOpenFiles());
+        sink.Gauge("process_max_fds", "The limit of open files.", ProcFiles.Number("limits", "Max open files"));
+        sink.Gauge("kafka_server_kafkaserver_linux_disk_read_bytes", "Bytes that this process has read from disks.",
             ProcFiles.Number("io", "\nread_bytes:"));
-        Optional("kafka_server_kafkaserver_linux_disk_write_bytes", "Bytes that this process has written to disks.",
+        sink.Gauge("kafka_server_kafkaserver_linux_disk_write_bytes", "Bytes that this process has written to disks.",
             ProcFiles.Number("io", "\nwrite_bytes:"));
-
-        void Optional(string name, string help, long? value)
-        {
-            if (value is { } known)
-            {
-                sink.Gauge(name, help, known);
-            }
-        }
     }
 
     private static int? CountOpenFiles()

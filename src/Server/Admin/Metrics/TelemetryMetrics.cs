@@ -25,7 +25,8 @@ internal sealed class TelemetryMetrics(KafkaNode node, TimeProvider time) : IMet
         sink.Counter(Prefix + "plugin_error_total",
             "Pushes with a malformed payload.", part.Telemetry.ReceiverErrorCount);
         sink.Counter(Prefix + "dropped_total", "Data points dropped at the series limit.", part.Metrics.DroppedCount);
-        sink.Metric(Pushed, "gauge", "The latest value of each metric pushed by a client.");
+        sink.Metric(Pushed, "gauge", "The latest value of each metric pushed by a client, with its own labels too.",
+            "metric", "client_id", "client_instance_id", "client_software_name");
         part.Metrics.Visit(time.MonotonicMs(), (client, name, labels, value) => sink.Sample(Pushed, value,
             [
                 "metric", name, "client_id", client.ClientId, "client_instance_id", client.InstanceId.ToString(),

@@ -51,10 +51,11 @@ internal sealed class TieringMetrics(KafkaNode node, StoreMonitor? monitor) : IM
 
         void Counter(string name, TierCounter counter, string help)
         {
-            sink.Counter(OfTopics + name, help, stats.TotalOf(counter));
+            MetricFamily family = sink.Begin(OfTopics + name, "counter", help, "topic");
+            family.Add(stats.TotalOf(counter));
             foreach (string topic in topics)
             {
-                sink.Sample(OfTopics + name, stats.Of(topic, counter), "topic", topic);
+                family.Add(stats.Of(topic, counter), topic);
             }
         }
     }
@@ -72,10 +73,11 @@ internal sealed class TieringMetrics(KafkaNode node, StoreMonitor? monitor) : IM
 
         void Gauge(string name, Func<PartitionTier, long> value, string help)
         {
-            sink.Gauge(OfTopics + name, help, led.Sum(value));
+            MetricFamily family = sink.Begin(OfTopics + name, "gauge", help, "topic");
+            family.Add(led.Sum(value));
             foreach (IGrouping<string, PartitionTier> topic in topics)
             {
-                sink.Sample(OfTopics + name, topic.Sum(value), "topic", topic.Key);
+                family.Add(topic.Sum(value), topic.Key);
             }
         }
     }
@@ -104,15 +106,15 @@ internal sealed class TieringMetrics(KafkaNode node, StoreMonitor? monitor) : IM
 
     private static void WriteStore(MetricsSink sink, StoreState store)
     {
-        sink.Metric(OfStore + "fault", "gauge", "1 for the present fault of the store.");
+        MetricFamily faults = sink.Begin(OfStore + "fault", "gauge", "1 for the present fault of the store.", "fault");
         for (StoreFault fault = StoreFault.Slow; fault <= StoreFault.Denied; fault++)
         {
-            sink.Sample(OfStore + "fault", fault == store.Fault ? 1 : 0, "fault", $"{fault}".ToLowerInvariant());
+            faults.Add(fault == store.Fault ? 1 : 0, $"{fault}".ToLowerInvariant());
         }
 
         sink.Gauge(OfStore + "disk_full_seconds", "The time until a disk is full if nothing is copied, up to a year.",
             Math.Min(store.DiskFullInMs ?? YearMs, YearMs) / 1000);
-        sink.Gauge(OfStore + "unreadable_object", "1 if a read has met a missing or damaged object in ten minutes.",
+        sink.Gauge(OfStore + "unreadable_object", "1 if a read has met a missing or corrupt object in ten minutes.",
             store.BadObject is null ? 0 : 1);
     }
 
@@ -126,14 +128,15 @@ internal sealed class TieringMetrics(KafkaNode node, StoreMonitor? monitor) : IM
 
         void Gauge(string name, Func<PartitionTier, PartitionLog, double> value)
         {
-            sink.Metric(OfManager + name, "gauge", "The size in percent of its limit; 0 without a limit.");
+            MetricFamily family = sink.Begin(OfManager + name, "gauge",
+                "The size in percent of its limit; 0 without a limit.", "topic", "partition");
             Predicate<string> hasSeries = PartitionSeries.Of(node);
             foreach (PartitionTier tier in led)
             {
                 if (hasSeries(tier.Partition.Topic) && node.Replicas!.Get(tier.Partition) is { } partition)
                 {
-                    sink.Sample(
-                        OfManager + name, value(tier, partition.Log), "topic", tier.Partition.Topic, "partition",
+                    family.Add(
+                        value(tier, partition.Log), tier.Partition.Topic,
                         tier.Partition.Partition.ToString(CultureInfo.InvariantCulture));
                 }
             }

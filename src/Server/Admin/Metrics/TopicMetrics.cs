@@ -34,10 +34,10 @@ internal sealed class TopicMetrics(KafkaNode node) : IMetricsSource
     private static void Counter(
         MetricsSink sink, List<TopicTraffic> topics, string name, string help, Func<TopicTraffic, long> value)
     {
-        sink.Metric(Prefix + name, "counter", help);
+        MetricFamily family = sink.Begin(Prefix + name, "counter", help, "topic");
         foreach (TopicTraffic topic in topics)
         {
-            sink.Sample(Prefix + name, value(topic), "topic", topic.Topic);
+            family.Add(value(topic), topic.Topic);
         }
     }
 }

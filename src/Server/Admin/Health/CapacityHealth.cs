@@ -22,10 +22,9 @@ internal static class CapacityHealth
         ];
         if (full.Length > 0)
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "partition-limit",
-                $"There is little or no room for new partitions on {Amounts.Of(full.Length, "broker")}",
-                [.. full.Select(one => $"{one.Id}")])
+            yield return HealthCodes.NearPartitionLimit.Finding(
+                $"There is little or no capacity for new partitions on {Amounts.Of(full.Length, "broker")}",
+                [.. full.Select(one => $"{one.Id}")]) with
             {
                 Details = [.. full.Select(one => one.Text), PartitionLimit.Remedy],
             };

@@ -7,19 +7,15 @@ namespace KRaftSharp.Server.Admin.Health;
 /// <summary>Names the nodes whose clocks no majority confirms.</summary>
 internal static class ClockHealth
 {
-    private const string Advice = "Such a node deletes nothing by age, so disks can fill. "
-        + "Correct the time of the machine; retention then resumes by itself.";
-
     public static IEnumerable<HealthReason> Reasons(IReadOnlyList<WrongClock> clocks)
     {
         if (clocks.Count > 0)
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "clock-skew",
+            yield return HealthCodes.ClockSkew.Finding(
                 $"No majority agrees with the clock of {Amounts.Of(clocks.Count, "node")}",
-                [.. clocks.Select(one => $"{one.Node}")])
+                [.. clocks.Select(one => $"{one.Node}")]) with
             {
-                Details = [.. clocks.Select(Describe), Advice],
+                Details = [.. clocks.Select(Describe), HealthCodes.ClockSkew.Remedy],
             };
         }
     }

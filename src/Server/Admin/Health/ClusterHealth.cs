@@ -14,34 +14,30 @@ internal static class ClusterHealth
     private const string RecoveryAdvice =
         "If the data is lost, 'kraftsharp partitions recover' shows what an election would lose.";
 
-    private const string LossAdvice = "Check the topics, configs and ACLs that changed last. Then run "
-        + $"'kraftsharp configs alter broker default --delete {LossMark.Key}'.";
-
     /// <summary>Lists the unhealthy partitions and brokers, most severe first.</summary>
     /// <param name="offline">The active controller's view of the partitions without a leader, if it gave one.</param>
     public static IReadOnlyList<HealthReason> Reasons(
         MetadataImage image, PartitionCensus census, OfflinePartitionsData? offline = null)
     {
         List<HealthReason> reasons = [];
-        Add(reasons, HealthStatus.Red, "leaderless", census.Offline, "partition has", "partitions have", "no leader");
+        Add(reasons, HealthCodes.Leaderless, census.Offline, "partition has", "partitions have", "no leader");
         if (reasons is [var leaderless] && offline is { Partitions.Count: > 0 })
         {
             var named = offline.Partitions.OrderBy(partition => InternalTopics.Contains(partition.Topic));
             reasons[0] = leaderless with { Details = [.. named.Select(Describe), Advise(image, offline)] };
         }
 
-        Add(reasons, HealthStatus.Red, "under-min-isr", census.UnderMinIsr, "partition has", "partitions have",
+        Add(reasons, HealthCodes.UnderMinIsr, census.UnderMinIsr, "partition has", "partitions have",
             "fewer in-sync replicas than min.insync.replicas");
-        Add(reasons, HealthStatus.Yellow, "under-replicated", census.UnderReplicated, "partition has",
+        Add(reasons, HealthCodes.UnderReplicated, census.UnderReplicated, "partition has",
             "partitions have", "replicas that are not in sync");
-        Add(reasons, HealthStatus.Yellow, "offline-replicas", census.OfflineReplicas, "replica is", "replicas are",
+        Add(reasons, HealthCodes.OfflineReplicas, census.OfflineReplicas, "replica is", "replicas are",
             "offline");
         List<string> fenced = [.. image.Cluster.Brokers.Values.Where(broker => broker.IsFenced)
             .Select(broker => $"{broker.Id}")];
         if (fenced.Count > 0)
         {
-            reasons.Add(new HealthReason(
-                HealthStatus.Yellow, "fenced-brokers",
+            reasons.Add(HealthCodes.FencedBrokers.Finding(
                 $"{fenced.Count} {(fenced.Count == 1 ? "broker is" : "brokers are")} fenced",
                 fenced));
         }
@@ -49,7 +45,8 @@ internal static class ClusterHealth
         if (LossMark.TimeIn(image) is { } time)
         {
             string message = $"Metadata changes before {time} may be lost: a majority of the voters had lost files";
-            reasons.Add(new HealthReason(HealthStatus.Yellow, "metadata-loss", message, []) { Details = [LossAdvice] });
+            HealthCode loss = HealthCodes.MetadataLoss;
+            reasons.Add(loss.Finding(message, []) with { Details = [loss.Remedy] });
         }
 
         return reasons;
@@ -80,9 +77,9 @@ internal static class ClusterHealth
         List<HealthReason> reasons = [];
         string share = leaderless.Count > 1 ? $"{unreplicated} of them " : "";
         string cause = unreplicated > 0 ? $", {share}because this broker has the only replica" : "";
-        Add(reasons, HealthStatus.Red, "leaderless", leaderless, "partition", "partitions",
+        Add(reasons, HealthCodes.Leaderless, leaderless, "partition", "partitions",
             "would have no leader" + cause);
-        Add(reasons, HealthStatus.Red, "under-min-isr", underMinIsr, "partition", "partitions",
+        Add(reasons, HealthCodes.UnderMinIsr, underMinIsr, "partition", "partitions",
             "would reject acks=all writes");
         return reasons;
     }
@@ -94,7 +91,7 @@ internal static class ClusterHealth
     {
         if (quorum is null)
         {
-            return [new HealthReason(HealthStatus.Red, "quorum", "The quorum has no leader", [])];
+            return [HealthCodes.Quorum.Finding("The quorum has no leader", [])];
         }
 
         // A dedicated controller is never fenced: only its fetches show that it is alive.
@@ -103,7 +100,7 @@ internal static class ClusterHealth
             && nowMs - voter.LastCaughtUpMs <= fetchTimeoutMs);
         return alive > quorum.Voters.Count / 2
             ? []
-            : [new(HealthStatus.Red, "quorum", $"The quorum would have {alive} of {quorum.Voters.Count} voters", [])];
+            : [HealthCodes.Quorum.Finding($"The quorum would have {alive} of {quorum.Voters.Count} voters", [])];
     }
 
     /// <summary>Words the remedy. A node that runs with an offline directory needs no start, and no election.</summary>
@@ -115,7 +112,7 @@ internal static class ClusterHealth
                 ?.OfflineReplicas(image.Cluster).Contains(id) == true)))
             .Distinct().ToLookup(one => one.HasBadDisk, one => one.Id);
         string start = byDisk[false].Any()
-            ? "Start the awaited nodes that are down. If one exits again, read its log output: its disk may be full. "
+            ? "Start the awaited nodes that are down. If one exits again, read its server log: its disk may be full. "
             : "";
         return string.Concat(byDisk[true].Order().Select(id =>
             $"Node {id} runs, but a log directory is offline: free space or repair the disk, then restart the node. "))
@@ -128,13 +125,13 @@ internal static class ClusterHealth
             .Select(replica => $" Node {replica.BrokerId} has {replica.Holds}."));
 
     private static void Add(
-        List<HealthReason> reasons, HealthStatus status, string code, IReadOnlyList<string> partitions,
+        List<HealthReason> reasons, HealthCode code, IReadOnlyList<string> partitions,
         string singular, string plural, string what)
     {
         if (partitions.Count > 0)
         {
-            reasons.Add(new HealthReason(
-                status, code, $"{partitions.Count} {(partitions.Count == 1 ? singular : plural)} {what}",
+            reasons.Add(code.Finding(
+                $"{partitions.Count} {(partitions.Count == 1 ? singular : plural)} {what}",
                 [.. InOrderOfInterest(partitions).Take(MaxExamples)]));
         }
     }

@@ -15,10 +15,6 @@ internal static class InternalTopicHealth
 {
     private const string NoLimit = "-1";
 
-    private const string Advice =
-        "Before you restart a node, read 'Repair an internal topic' in docs/concepts/groups.md. "
-        + "Do not delete such a topic, and do not add partitions.";
-
     /// <summary>Compares the topics with the configs of a broker. Returns null if all are right.</summary>
     public static IReadOnlyList<TopicFault>? FaultsOf(KafkaNode node)
     {
@@ -45,12 +41,12 @@ internal static class InternalTopicHealth
             string[] topics = [.. faults.Select(fault => fault.Topic).Distinct()];
             string[] texts = [.. faults.Select(fault => fault.Text)];
             string names = string.Join(", ", topics);
-            (string id, string message) = faults.Key
-                ? (TopicCreator.TooFewBrokers.Code, $"Clients wait for {names}, which cannot be created")
-                : ("internal-topics", $"The settings of {names} can lose records");
-            yield return new HealthReason(HealthStatus.Yellow, id, message, topics)
+            (HealthCode code, string message) = faults.Key
+                ? (HealthCodes.TooFewBrokers, $"Clients wait for {names}, which cannot be created")
+                : (HealthCodes.InternalTopics, $"The settings of {names} can lose records");
+            yield return code.Finding(message, topics) with
             {
-                Details = faults.Key ? texts : [.. texts, Advice],
+                Details = faults.Key ? texts : [.. texts, code.Remedy],
             };
         }
     }

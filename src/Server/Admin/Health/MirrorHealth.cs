@@ -70,18 +70,19 @@ internal static class MirrorHealth
 
     private static HealthReason ReasonOf(string mirror, string code, MirrorFault[] faults)
     {
-        string alter = $"run 'kraftsharp mirror alter {mirror}' with --source-config or --source.";
-        (string state, string remedy) = code switch
+        (string state, HealthCode kind) = code switch
         {
-            Unreachable => ("cannot read its source",
-                $"Check the source and the network. If its credentials or its address have changed, {alter}"),
-            Stopped => ("has stopped topics", "Remove the cause, such as damage or a missing right at the source."),
-            Behind => ("is more than a minute behind its source", "Check the network, and the source's quotas."),
-            _ => ("does not copy all that it should", $"Remove the cause. If the credentials have changed, {alter}"),
+            Unreachable => ("cannot read its source", HealthCodes.MirrorUnreachable),
+            Stopped => ("has stopped topics", HealthCodes.MirrorStopped),
+            Behind => ("is more than a minute behind its source", HealthCodes.MirrorBehind),
+
+            // A node of a newer release can send a code that this one lacks.
+            _ => ("does not copy all that it should", HealthCodes.MirrorIncomplete with { Code = code }),
         };
-        return new HealthReason(
-            HealthStatus.Yellow, code, $"Mirror {mirror} {state}",
-            [.. faults.SelectMany(fault => fault.Topics).Distinct().Take(ClusterHealth.MaxExamples)])
+        string remedy = kind.Remedy.Replace("NAME", mirror, StringComparison.Ordinal);
+        return kind.Finding(
+            $"Mirror {mirror} {state}",
+            [.. faults.SelectMany(fault => fault.Topics).Distinct().Take(ClusterHealth.MaxExamples)]) with
         {
             Details =
             [

@@ -69,17 +69,16 @@ internal sealed record Reachability(
         List<HealthReason> reasons = [];
         if (!HasController)
         {
-            reasons.Add(new HealthReason(HealthStatus.Red, "no-controller", Cause, []));
+            reasons.Add(HealthCodes.NoController.Finding(Cause, []));
         }
 
         reasons.AddRange(fromMetadata.Select(
             reason => HasController ? reason : reason with { Message = $"Last known: {reason.Message}" }));
         if (Unreachable.Count > 0)
         {
-            HealthReason lost = new(
-                HealthStatus.Yellow, "unreachable-nodes",
+            HealthReason lost = HealthCodes.UnreachableNodes.Finding(
                 $"Node {Self} cannot reach {Unreachable.Count} {(Unreachable.Count == 1 ? "node" : "nodes")}",
-                [.. Unreachable.Select(one => $"{one.Node}")])
+                [.. Unreachable.Select(one => $"{one.Node}")]) with
             {
                 Details = [.. Unreachable.Select(Describe)],
             };

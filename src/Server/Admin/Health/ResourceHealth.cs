@@ -27,10 +27,9 @@ internal static class ResourceHealth
         ];
         if (offline.Length > 0)
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "offline-dirs",
+            yield return HealthCodes.OfflineDirs.Finding(
                 Pluralize(offline.Length, "log directory is", "log directories are") + " offline",
-                Array.ConvertAll(offline, one => $"{one.Node}:{one.Disk.Path}"))
+                Array.ConvertAll(offline, one => $"{one.Node}:{one.Disk.Path}")) with
             {
                 Details = Array.ConvertAll(offline, one => Advise(one.Node, one.Disk)),
             };
@@ -49,16 +48,15 @@ internal static class ResourceHealth
         List<string> insecure = [.. samples.Where(one => one.AcceptsUnsignedTokens).Select(one => $"{one.Node}")];
         if (insecure.Count > 0)
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "unsigned-tokens", Pluralize(insecure.Count, "node accepts", "nodes accept")
-                    + " unsigned OAUTHBEARER tokens, so any client can log in as any user", insecure);
+            yield return HealthCodes.UnsignedTokens.Finding(
+                Pluralize(insecure.Count, "node accepts", "nodes accept")
+                    + " unsigned OAUTHBEARER tokens, so any client can authenticate as any user", insecure);
         }
 
         List<string> behind = quorum is null ? [] : [.. LaggingVoters(quorum).Select(replica => $"{replica.Id}")];
         if (behind.Count > 0)
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "quorum-lag",
+            yield return HealthCodes.QuorumLag.Finding(
                 Pluralize(behind.Count, "voter does", "voters do") + " not keep up with the metadata log", behind);
         }
     }
@@ -74,10 +72,9 @@ internal static class ResourceHealth
                select (sample.Node, log),
         ];
         (int Node, DamagedLog Log)[] named = [.. all.Take(MaxNamedLogs)];
-        return all.Length == 0 ? null : new HealthReason(
-            all[0].Log.IsLoss ? HealthStatus.Red : HealthStatus.Yellow, "damaged-logs",
-            Pluralize(all.Length, "replica has", "replicas have") + " damaged or lost records",
-            Array.ConvertAll(named, one => $"{one.Node}:{one.Log.Partition}"))
+        return all.Length == 0 ? null : HealthCodes.DamagedLogs.Finding(
+            Pluralize(all.Length, "replica has", "replicas have") + " corrupt or lost records",
+            Array.ConvertAll(named, one => $"{one.Node}:{one.Log.Partition}"), isRed: all[0].Log.IsLoss) with
         {
             Details =
             [

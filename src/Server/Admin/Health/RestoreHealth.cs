@@ -27,14 +27,14 @@ internal static class RestoreHealth
 
         found = [.. found.OrderBy(one => one.Topic, StringComparer.Ordinal)];
         var shown = found.Take(ClusterHealth.MaxExamples).ToList();
-        yield return new HealthReason(
-            HealthStatus.Yellow, "restore-unfinished",
-            $"The restore of {Amounts.Of(found.Length, "topic")} has not finished", shown.ConvertAll(one => one.Topic))
+        yield return HealthCodes.RestoreUnfinished.Finding(
+            $"The restore of {Amounts.Of(found.Length, "topic")} has not finished",
+            shown.ConvertAll(one => one.Topic)) with
         {
             Details =
             [
                 .. shown.Select(one => $"Topic {one.Topic}: {LackText.DetailOf(one.Lack)}."),
-                "If 'kraftsharp restore' no longer runs, repeat the same command, or delete these topics.",
+                HealthCodes.RestoreUnfinished.Remedy,
             ],
         };
     }

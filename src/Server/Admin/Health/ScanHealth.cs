@@ -11,15 +11,14 @@ internal static class ScanHealth
         NodeSample[] failed = [.. samples.Where(sample => sample.Scan?.Failure is not null)];
         if (failed.Length > 0)
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "scan-incomplete",
-                $"The scan for damage has left out files on {Amounts.Of(failed.Length, "node")}",
-                Array.ConvertAll(failed, sample => $"{sample.Node}"))
+            yield return HealthCodes.ScanIncomplete.Finding(
+                $"Scrubbing has left out files on {Amounts.Of(failed.Length, "node")}",
+                Array.ConvertAll(failed, sample => $"{sample.Node}")) with
             {
                 Details =
                 [
                     .. failed.Select(sample => $"Node {sample.Node}: {sample.Scan!.Failure}"),
-                    "Remove the cause, then run 'kraftsharp partitions verify'.",
+                    HealthCodes.ScanIncomplete.Remedy,
                 ],
             };
         }

@@ -14,16 +14,15 @@ internal static class SpaceHealth
         if (Describe(samples, static one => one.Disks.Where(disk => disk.IsBelowReserve)) is [_, ..] full)
         {
             bool hasRoom = samples.Any(one => one.Disks.Any(disk => disk is { IsOnline: true, IsBelowReserve: false }));
-            yield return new HealthReason(
-                hasRoom ? HealthStatus.Yellow : HealthStatus.Red, "disk-full",
-                $"{Subject(full)} full, so new records are refused there", full)
+            yield return HealthCodes.DiskFull.Finding(
+                $"{Subject(full)} full, so new records are refused there", full, isRed: !hasRoom) with
             {
                 Details =
                 [
                     .. full,
                     samples.Any(one => one.Disks.Any(disk => disk.LacksInodes))
                         ? DiskState.InodeAdvice
-                        : "Delete a topic, lower a retention, or enlarge the disk. Writes then resume.",
+                        : HealthCodes.DiskFull.Remedy,
                 ],
             };
         }
@@ -31,18 +30,18 @@ internal static class SpaceHealth
         if (Describe(samples, static one => one.Disks.Where(disk => !disk.IsBelowReserve && IsNearlyFull(disk)))
             is [_, ..] near)
         {
-            yield return new HealthReason(HealthStatus.Yellow, "disk-nearly-full", $"{Subject(near)} nearly full", near)
+            yield return HealthCodes.DiskNearlyFull.Finding($"{Subject(near)} nearly full", near) with
             {
-                Details = [.. near, "Enlarge the disk, or lower the retention of large topics, before it is full."],
+                Details = [.. near, HealthCodes.DiskNearlyFull.Remedy],
             };
         }
 
         if (Describe(samples, FullMetadataDisk) is [_, ..] metadata)
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "metadata-disk-full", $"{Subject(metadata)} too full for the metadata", metadata)
+            yield return HealthCodes.MetadataDiskFull.Finding(
+                $"{Subject(metadata)} too full for the metadata", metadata) with
             {
-                Details = [.. metadata, "Enlarge the disk or remove other files. Without space, the node exits."],
+                Details = [.. metadata, HealthCodes.MetadataDiskFull.Remedy],
             };
         }
     }

@@ -26,16 +26,15 @@ internal static class StoreHealth
         if (samples.SelectMany(one => one.Store?.Strays ?? []).Distinct()
             .OrderBy(stray => stray.Topic, StringComparer.Ordinal).ToArray() is [_, ..] strays)
         {
-            yield return new HealthReason(
-                HealthStatus.Yellow, "remote-strays", "The remote store keeps records that the metadata has lost",
-                [.. strays.Select(stray => stray.Topic).Distinct()])
+            yield return HealthCodes.RemoteStrays.Finding(
+                "The remote store keeps records that the metadata has lost",
+                [.. strays.Select(stray => stray.Topic).Distinct()]) with
             {
                 Details =
                 [
                     .. strays.GroupBy(stray => stray.Kind, stray => stray.Topic)
                         .Select(kind => Describe(kind.Key, string.Join(", ", kind))),
-                    "They may be the only copy. 'kraftsharp restore URL --topics NAME' makes a topic from them, and "
-                    + "names those that it leaves out.",
+                    HealthCodes.RemoteStrays.Remedy,
                 ],
             };
         }
@@ -44,10 +43,10 @@ internal static class StoreHealth
     private static string Describe(StrayKind kind, string topics) => kind switch
     {
         StrayKind.Unknown => $"The metadata lacks partitions of {topics}. See 'kraftsharp tier strays list URL'.",
-        StrayKind.Held => $"The metadata had lost configs of {topics}, so their remote retention is stopped. "
+        StrayKind.Held => $"The metadata had lost settings of {topics}, so their remote retention is paused. "
             + "See 'kraftsharp tier strays list URL'.",
         _ => $"__remote_log_metadata lacks segments of {topics}. They stay until the log start passes them. To give "
-            + "them up sooner, delete their objects, which the log output names. After 'tier take-over' they are the "
+            + "them up sooner, delete their objects, which the server log names. After 'tier take-over' they are the "
             + "former owner's, and the topic has its own records at their offsets, so do not delete records. "
             + "'kraftsharp dump' prints such segments.",
     };
@@ -55,40 +54,37 @@ internal static class StoreHealth
     private static HealthReason ReasonOf(StoreFault fault, NodeSample[] nodes)
     {
         bool isFolder = nodes[0].Store!.Name.StartsWith("file:", StringComparison.Ordinal);
-        (string state, string advice) = Describe(fault, isFolder);
+        (HealthCode code, string state, string? advice) = Describe(fault, isFolder);
         long? fullInMs = nodes.Min(one => one.Store!.DiskFullInMs);
         string forecast = fullInMs is { } ms
             ? $"without uploads, a disk is full in {InWords(ms)}"
             : "no records arrive in tiered topics, so no disk is filling";
-        return new HealthReason(
-            fullInMs < Hour && fault != StoreFault.Slow ? HealthStatus.Red : HealthStatus.Yellow,
-            $"remote-store-{fault}".ToLowerInvariant(),
+        return code.Finding(
             $"The remote store {state} for {Amounts.Of(nodes.Length, "broker")}; {forecast}",
-            [.. nodes.Select(one => $"{one.Node}")])
+            [.. nodes.Select(one => $"{one.Node}")], isRed: fullInMs < Hour && code.RedIf is not null) with
         {
             Details =
             [
                 .. nodes.Select(one => $"Node {one.Node}: {one.Store!.Cause?.TrimEnd('.')}. "
                     + $"Upload lag: {Amounts.Bytes(one.Store.UploadLagBytes)}."),
-                $"Writes continue, and no segment leaves a disk before it is copied. {advice}",
+                $"Writes continue, and no segment leaves a disk before it is copied. {advice ?? code.Remedy}",
             ],
         };
     }
 
-    private static (string State, string Advice) Describe(StoreFault fault, bool isFolder) => fault switch
-    {
-        StoreFault.Slow => ("is slow", "Check the network and the load of the store."),
-        StoreFault.Stalled => ("gets no uploads", "Uploads resume when the cause is gone."),
-        StoreFault.Full => ("is full", "Enlarge the store, or lower the retention of tiered topics."),
-        StoreFault.Denied when isFolder =>
-            ("refuses the requests", "Let the broker's user write to the folder, and check that it is not read-only."),
-        StoreFault.Denied =>
-            ("refuses the credentials or the requests",
-                "Renew the credentials, give them the missing right, or correct the URL."),
-        _ => ("is down", "Remote records are unreadable until it is back. " + (isFolder
-            ? "Mount the folder again, or move it back."
-            : "Check the network, the URL, and that the bucket or container exists.")),
-    };
+    /// <summary>Returns an advice only where the remedy of the code does not fit.</summary>
+    private static (HealthCode Code, string State, string? Advice) Describe(StoreFault fault, bool isFolder) =>
+        fault switch
+        {
+            StoreFault.Slow => (HealthCodes.StoreSlow, "is slow", null),
+            StoreFault.Stalled => (HealthCodes.StoreStalled, "gets no uploads", null),
+            StoreFault.Full => (HealthCodes.StoreFull, "is full", null),
+            StoreFault.Denied when isFolder => (HealthCodes.StoreDenied, "refuses the requests",
+                "Let the broker's user write to the directory, and check that it is not read-only."),
+            StoreFault.Denied => (HealthCodes.StoreDenied, "refuses the credentials or the requests", null),
+            _ => (HealthCodes.StoreDown, "is down", "Remote records are unreadable until it is back. "
+                + (isFolder ? "Mount the directory again, or move it back." : HealthCodes.StoreDown.Remedy)),
+        };
 
     // Rounded down, because the reader plans with it.
     private static string InWords(long ms) => ms switch

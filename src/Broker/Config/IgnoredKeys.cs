@@ -1,17 +1,16 @@
 namespace KRaftSharp.Broker.Config;
 
 /// <summary>Kafka's keys that are accepted and have no effect, each with the reason.</summary>
-/// <remarks>A test compares this list with the keys that the code reads, and with
-/// docs/reference/configuration.md.</remarks>
+/// <remarks>A test compares this list with the keys that the code reads.</remarks>
 internal static class IgnoredKeys
 {
     /// <summary>The keys that have an effect after listener.name.NAME.</summary>
     public static readonly string[] ReadPerListener = ["max.connections", "max.connection.creation.rate"];
 
     /// <summary>Keys by reason. A key that ends in * is a prefix.</summary>
-    public static readonly (string Reason, string[] Keys)[] Groups =
+    private static readonly (string Reason, string[] Keys)[] Groups =
     [
-        ("the key belongs to Java's security providers",
+        ("the setting belongs to Java's security providers",
         [
             "security.providers", "ssl.provider", "ssl.engine.factory.class", "ssl.keymanager.algorithm",
             "ssl.trustmanager.algorithm", "ssl.secure.random.implementation",
@@ -97,16 +96,18 @@ internal static class IgnoredKeys
         {
             null => "this node has no such listener (write the listener name in lower case)",
             _ when ReadPerListener.Contains(key[prefix.Length..]) => null,
-            _ => Find(bare) ?? (SecurityConfigRules.IsSecurityKey(bare) ? null : "the key is not read per listener"),
+            _ => Find(bare) ?? (SecurityConfigRules.IsSecurityKey(bare) ? null : "it is not read per listener"),
         };
     }
 
     /// <summary>Returns the reason why a dynamic value of a key (KIP-226) has no effect, or null.</summary>
     public static string? ReasonForDynamic(NodeConfig config, string key) =>
         ReasonFor(config, key) ?? SecurityConfigRules.ReasonFor(config, key)
-        ?? (ReadAtStartOnly.Contains(key) || SecurityConfigRules.IsStatic(key)
-            ? "only the static value is used"
-            : null);
+        ?? (IsReadAtStartOnly(key) ? "only the static value is used" : null);
+
+    /// <summary>True for a key whose dynamic value is accepted, but not used.</summary>
+    public static bool IsReadAtStartOnly(string key) =>
+        ReadAtStartOnly.Contains(key) || SecurityConfigRules.IsStatic(key);
 
     /// <summary>Returns the reason why a key has no effect on any node, or null.</summary>
     public static string? Find(string key) =>

@@ -84,7 +84,8 @@ internal static class NodeConfigRules
 
     private static void CheckLog(NodeConfig config)
     {
-        config.Require(config.MetadataDirectory.Length > 0, "metadata.log.dir", "name a directory or remove the key");
+        config.Require(
+            config.MetadataDirectory.Length > 0, "metadata.log.dir", "name a directory or remove the setting");
         config.Require((config.TryGetLong("log.roll.ms") ?? 1) >= 1, "log.roll.ms", "[1,...]");
         config.Require((config.TryGetLong("log.roll.jitter.ms") ?? 0) >= 0, "log.roll.jitter.ms", "[0,...]");
         string retention = Retention.FirstOrDefault(config.IsSet, Retention[^1]);

@@ -13,6 +13,6 @@ internal static class ReplicaSelectorConfig
         RackAware => true,
         var other => throw new NodeConfigException(
             $"Invalid value {other} for configuration {Key}: this broker cannot load Java classes. Use {RackAware}, "
-            + "which is built in, or remove the key to serve all reads from the leader."),
+            + "which is built in, or remove the setting to serve all reads from the leader."),
     };
 }

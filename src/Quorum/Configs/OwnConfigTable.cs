@@ -43,7 +43,7 @@ internal static class OwnConfigTable
             + "follows from the broker's memory."),
         new(OwnConfigs.SilenceTimeout, ConfigType.Int, "1000", new ConfigValidator.Range(0, null),
             "The time after which a node that a majority of the controllers no longer hears is replaced. Disabled by "
-            + "0, and by setting broker.session.timeout.ms or controller.quorum.fetch.timeout.ms."),
+            + "0, and by setting broker.session.timeout.ms or controller.quorum.fetch.timeout.ms. The minimum is 200."),
         new(OwnConfigs.MaxClockSkew, ConfigType.Int, "300000", new ConfigValidator.Range(0, null),
             "The difference from the clocks of most nodes above which this node deletes nothing by age. With 0, it "
             + "trusts its clock, and the other nodes do not count it."),
@@ -55,7 +55,7 @@ internal static class OwnConfigTable
             + "5 % of the disk, but at most 1 GiB. Disabled by 0."),
         new(OwnConfigs.DiskStallTimeout, ConfigType.Int, "5000", new ConfigValidator.Range(0, null),
             "The time after which a replica whose write hangs leaves its partition to replicas that can write. "
-            + "Disabled by 0."),
+            + "Disabled by 0. The minimum is 1000."),
         new(OwnConfigs.RemoteStorageUrl, ConfigType.String, null, null,
             "The store of tiered topics: file:///FOLDER, s3://BUCKET/PREFIX or a container of Azure Blob Storage."),
         new(OwnConfigs.BackupUrls, ConfigType.List, "", null,

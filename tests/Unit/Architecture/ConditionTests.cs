@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Server.Admin.Json;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -59,20 +60,24 @@ public sealed partial class ConditionTests
     }
 
     [Fact]
-    public void Codes_OfAllKindsAndJudgedWarnings_AreInTheManual()
+    public void Codes_OfAllFindingsAndJudgedWarnings_AreInTheManual()
     {
-        string manual = string.Concat(
-            from page in (string[])["troubleshoot/symptoms", "recover/mirror", "operate/tiered-storage"]
-            select File.ReadAllText(Path.Combine(SourceTree.Root, "docs", $"{page}.md")));
-        string[] codes =
-        [
-            .. from kind in Kinds()
-               let first = kind.DescendantNodes().OfType<ArgumentSyntax>().First().Expression
-               select ((LiteralExpressionSyntax)first).Token.ValueText,
-        ];
+        string[] listed = [.. MarkdownPage.Read(SourceTree.Root, "docs/troubleshoot/health-codes.md").Anchors];
+        var ofKinds = Kinds().Select(kind => kind.DescendantNodes().OfType<ArgumentSyntax>().First());
 
-        Assert.NotEmpty(codes);
-        Assert.All(codes.Concat(OffBoard.Judged.Keys), code => Assert.Contains($"`{code}`", manual));
+        // Only these two files make findings from codes that the page has by its construction.
+        var ofFindings =
+            from creation in NodesOf<BaseObjectCreationExpressionSyntax>()
+            where Path.GetFileName(creation.SyntaxTree.FilePath) is not ("HealthCode.cs" or "ConditionHealth.cs")
+            let arguments = creation.ArgumentList?.Arguments ?? default
+            where creation is ObjectCreationExpressionSyntax { Type: IdentifierNameSyntax type }
+                ? type.Identifier.Text == nameof(HealthReason)
+                : arguments.Count == 4 && arguments[0].ToString().Contains(nameof(HealthStatus))
+            select arguments[1];
+
+        Assert.NotEmpty(ofKinds);
+        Assert.Empty(ofKinds.Concat(ofFindings).Select(code => code.ToString().Trim('"')).Concat(OffBoard.Judged.Keys)
+            .Except(listed));
     }
 
     private static IEnumerable<T> NodesOf<T>() =>

@@ -107,9 +107,13 @@ public sealed partial class DocsTests
         return page.Links.Where(link => !link.Contains("://") && !LinkExists(page, link))
             .Concat(Matches(RepositoryPath(), code).Where(path => !Path.Exists(Path.Combine(SourceTree.Root, path))))
             .Concat(Matches(ToolCall(), code).Where(call => !ToolAccepts(call)))
-            .Concat(PagesWithOtherNames.Contains(page.Name) ? [] : MissingNames(code))
+            .Concat(PagesWithOtherNames.Contains(page.Name) || IsGenerated(page) ? [] : MissingNames(code))
             .Distinct();
     }
+
+    // Its names come from the running product, which joins some of them from parts.
+    private static bool IsGenerated(MarkdownPage page) =>
+        page.Text.StartsWith("<!-- Generated from the product.", StringComparison.Ordinal);
 
     private static IEnumerable<string> MissingNames(string[] code) =>
         Matches(TypeOrMember(), code).SelectMany(name => name.Split('.')).Concat(Matches(KeyOrMetric(), code))

@@ -58,15 +58,6 @@ public sealed class KeyEffectTests
     public void SilentKeys_ReaderRemoved_FindsTheKey(string removed, string expected) =>
         Assert.Contains(expected, SilentKeys(ReadKeys(removed)));
 
-    [Fact]
-    public void Manual_IgnoredAndOwnKeys_ListsThemAll()
-    {
-        string manual = string.Join('\n', SourceTree.Lines("docs/reference/configuration.md"));
-        Assert.All(
-            IgnoredKeys.Groups.SelectMany(group => group.Keys).Concat(OwnConfigs.All.All.Select(key => key.Name)),
-            key => Assert.Contains($"`{key}`", manual));
-    }
-
     private static List<string> SilentKeys(HashSet<string> read) =>
         [.. Keys.Where(key => !read.Contains(key.Name) && !IsRefused(key) && !IsNamed(key)).Select(key => key.Name)];
 

@@ -1,0 +1,87 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Json;
+using static KRaftSharp.Tests.Unit.Reference.PageWriter;
+
+namespace KRaftSharp.Tests.Unit.Reference;
+
+/// <summary>Writes the page of all health codes from <see cref="HealthCodes"/> and each <see cref="ConditionKind"/>.
+/// ConditionTests checks that no finding has another source.</summary>
+internal static class HealthCodesPage
+{
+    // The first pattern that matches a code gives its link.
+    private static readonly (string Pattern, string Link)[] Guides =
+    [
+        ("no-controller", "[The majority is down](emergencies.md#the-majority-is-down)"),
+        ("leaderless", "[Partitions without a leader](emergencies.md#partitions-without-a-leader)"),
+        ("metadata-loss", "[After the loss of a majority](../operate/quorum.md#after-the-loss-of-a-majority)"),
+        ("unreachable-nodes|fenced-brokers", "[A node is down](symptoms.md#a-node-is-down)"),
+        ("clock-skew", "[Wrong clocks](../operate/operations.md#wrong-clocks)"),
+        ("partition-limit", "[The partition limit](../operate/sizing.md#the-partition-limit)"),
+        ("too-few-brokers|internal-topic-refused", "[Groups](../concepts/groups.md)"),
+        ("unsigned-tokens|token-keys-stale|certificate-.*|tls-.*", "[Authentication](../operate/authentication.md)"),
+        (".*disk-(nearly-)?full|offline-dirs", "[A disk is full](symptoms.md#a-disk-is-full)"),
+        ("disk-hanging", "[A disk that hangs](disks.md#a-disk-that-hangs)"),
+        ("damaged-logs", "[Corrupt segments](disks.md#corrupt-segments)"),
+        ("scan-incomplete", "[Scrubbing](disks.md#scrubbing)"),
+        ("records-cut", "[Records that a replica truncates](disks.md#records-that-a-replica-truncates)"),
+        ("restore-unfinished", "[Backup and restore](../recover/backup.md)"),
+        ("mirror-.*", "[Mirror](../recover/mirror.md)"),
+        ("remote-.*", "[Tiered storage](../operate/tiered-storage.md)"),
+        ("config-not-applied", "[Configuration](../reference/configuration.md#precedence)"),
+    ];
+
+    public static PageWriter Write()
+    {
+        PageWriter page = new("Health codes", """
+            The health is Green, Yellow or Red. `kraftsharp cluster health`, the console and `/v1/health` list its
+            findings, and each finding has one of these codes. Yellow needs attention. With Red, some reads or writes
+            fail, or the metadata cannot change. If you have no code, start with [the symptoms](symptoms.md).
+            """);
+        HealthCode[] judged = [.. Members.StaticFields<HealthCode>(typeof(HealthCodes))];
+        page.Section("State of the cluster");
+        Write(page, judged.Where(one => !one.IsOfCheck));
+        page.Section("Work that keeps failing", """
+            A node repeats work that fails, so most failures count only after some seconds. The finding names the node
+            and the cause, and can have a more exact remedy. It ends when the work succeeds.
+            """);
+        Write(page, Kinds().ExceptBy(judged.Select(one => one.Code), same => same.Key).Select(CodeOf));
+        page.Section("Readiness and restart checks", """
+            Only `/readyz` and `/v1/brokers/{id}/safe-to-restart` have these codes. The first can also report
+            `no-controller`. The second reports `leaderless` and `under-min-isr` for what a restart would cause.
+            """);
+        Write(page, judged.Where(one => one.IsOfCheck));
+        return page;
+    }
+
+    private static IEnumerable<IGrouping<string, ConditionKind>> Kinds() => Members.StaticFields<ConditionKind>(
+        from file in Directory.GetFiles(AppContext.BaseDirectory, "KRaftSharp.*.dll").Order(StringComparer.Ordinal)
+        let name = Path.GetFileNameWithoutExtension(file)
+        where !name.Contains(".Tests.") && !name.EndsWith(".Generator", StringComparison.Ordinal)
+        from type in Assembly.Load(name).GetTypes()
+        select type).GroupBy(kind => kind.Code);
+
+    private static HealthCode CodeOf(IGrouping<string, ConditionKind> same) => new(
+        same.Key, same.All(kind => kind.IsRed) ? HealthStatus.Red : HealthStatus.Yellow,
+        Sentence(same.Select(kind => kind.Title).Distinct().Single()),
+        string.Join(" Or: ", same.Select(kind => kind.Remedy).Distinct().Order(StringComparer.Ordinal)))
+    {
+        RedIf = same.DistinctBy(kind => kind.IsRed).Count() > 1 ? "it makes a part of the cluster unavailable" : null,
+    };
+
+    private static void Write(PageWriter page, IEnumerable<HealthCode> codes)
+    {
+        HealthCode[] sorted = [.. codes.OrderBy(one => one.Code, StringComparer.Ordinal)];
+        page.Add(string.Join(" · ", sorted.Select(one => Link(Code(one.Code), one.Code))));
+        foreach (HealthCode one in sorted)
+        {
+            string status = $"**{one.Status}**{(one.RedIf is null ? "" : $", and **Red** if {one.RedIf}")}.";
+            string? link = Array.Find(Guides, guide => Regex.IsMatch(one.Code, $"^({guide.Pattern})$")).Link;
+            page.Add(
+                $"### {one.Code}", $"{status} {Prose(one.Meaning)}",
+                Prose(one.Remedy) + (link is null ? "" : $" See {link}."));
+        }
+    }
+}

@@ -15,7 +15,9 @@ internal sealed class OutageLoad(LoadOptions options)
 
     public Task<JsonObject> FailoverAsync() => RepeatAsync(() =>
     {
-        LoadTopic topic = CreateTopic(replicas: 3);
+        // A leader that is also the controller needs an election first. By chance, the figure would mix both cases.
+        LoadTopic topic = Enumerable.InfiniteSequence(0, 1).Select(_ => CreateTopic(replicas: 3))
+            .First(one => one.WaitForLeaders()[0].Leader != FindController(one));
         Interrupt("leader", ("kill", "start"), topic.WaitForLeaders()[0].Leader, topic, topic.ProduceOnce);
         Interrupt("controller", ("kill", "start"), FindController(topic), topic, () => CreateTopic(replicas: 1));
     });
@@ -72,6 +74,10 @@ internal sealed class OutageLoad(LoadOptions options)
             ? leader
             : throw new IOException("the quorum has no leader"));
 
+    // The control program would start a .NET process, which takes the cores just when the other nodes need them.
+    private static Process Kill(string pidFile) =>
+        Process.Start("sh", ["-c", "kill -9 $0", File.ReadAllText(pidFile).Trim()]);
+
     private static void Finish(Process command)
     {
         using (command)
@@ -92,7 +98,9 @@ internal sealed class OutageLoad(LoadOptions options)
         string series, (string Begin, string End) verbs, int node, LoadTopic replicated, Action operation)
     {
         operation();
-        Process fault = Control(verbs.Begin, node);
+        Process fault = verbs.Begin == "kill" && options.PidFile is { } first
+            ? Kill(Path.Combine(Path.GetDirectoryName(first)!, $"{node}.pid"))
+            : Control(verbs.Begin, node);
         TimeSpan longest = TimeSpan.Zero;
         for (bool isDead = false; !isDead;)
         {

@@ -11,6 +11,7 @@
 #              --connections 1                       for each leader
 #   fetch      --topic NAME                          reads every partition from offset 0 to its end
 #   failover   --control PROGRAM --rounds 3          kills a leader, then the active controller; needs three nodes
+#              --pid-file FILE                       of node 1: sends the signal itself, to the pid in ID.pid beside it
 #   silence    --control PROGRAM --rounds 3          freezes a leader; needs three nodes
 #   restart    --control PROGRAM --pid-file FILE     from the start of node 1's process to its first record
 # PROGRAM is called like cluster.sh: with kill, stop, start, pause or resume, and a node id.

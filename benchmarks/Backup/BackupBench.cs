@@ -127,7 +127,7 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
         Console.Error.WriteLine($"a point without new records read {_idleBytes} bytes of records");
         return
         [
-            new("A backup to a folder, beside `kcat -C`",
+            new("A backup to a directory, beside `kcat -C`",
                 Print("backup create", _megabytes, saved), Print("kcat -C > file", _megabytes, consumed)),
             new("A restore, beside `kcat -P`",
                 Print("restore", _megabytes, restored), Print("kcat -P", _megabytes, produced)),

@@ -1,6 +1,8 @@
+using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Security;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Manifests;
 
@@ -119,9 +121,12 @@ internal static class ManifestReader
         }
 
         QuotaEntity entity = new(isEntity[true].Select(pair => KeyValuePair.Create(pair.Key, NameOf(pair.Value))));
-        return isEntity[false].Select(limit => new QuotaEntry(
-            entity, limit.Key, limit.Value.Convert(limit.Value.Text(), text => QuotasCommand.ValueOf(limit.Key, text)),
-            limit.Value.Place));
+        return isEntity[false].Select(limit => QuotaEffects.OfKey(entity, TextFile.Excerpt(limit.Key)) is { } mistake
+            ? throw limit.Value.Error(mistake.Text)
+            : new QuotaEntry(
+                entity, limit.Key,
+                limit.Value.Convert(limit.Value.Text(), text => QuotasCommand.ValueOf(limit.Key, text)),
+                limit.Value.Place));
     }
 
     // The form {name: default} is for a client that really has this name.

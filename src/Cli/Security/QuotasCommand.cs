@@ -79,11 +79,15 @@ internal sealed class QuotasCommand
             Arity = ArgumentArity.OneOrMore,
         };
         Command set = new("set", "Set quotas of an entity") { values, _user, _client, _ip };
-        return set.Run(options, (context, cancellation) => AlterAsync(
-            context,
-            KeyValueOption.Parse(context.Required(values))
-                .ToDictionary(pair => pair.Key, double? (pair) => ValueOf(pair.Key, pair.Value)),
-            cancellation));
+        return set.Run(options, (context, cancellation) =>
+        {
+            var texts = KeyValueOption.Parse(context.Required(values));
+            QuotaEntity entity = EntityOf(context);
+            Confirmation.Tell(context, texts.Select(pair => QuotaEffects.OfKey(entity, pair.Key)).OfType<Effect>());
+            return AlterAsync(
+                context, entity, texts.ToDictionary(pair => pair.Key, double? (pair) => ValueOf(pair.Key, pair.Value)),
+                cancellation);
+        });
     }
 
     private Command Remove(ClusterOptions options)
@@ -91,15 +95,20 @@ internal sealed class QuotasCommand
         Argument<string[]> names = ListArgument.Required("quota", "Quota keys, such as producer_byte_rate");
         Command remove = new("remove", "Remove quotas of an entity") { names, _user, _client, _ip };
         return remove.Run(options, (context, cancellation) => AlterAsync(
-            context, context.Required(names).Distinct().ToDictionary(name => name, double? (_) => null),
-            cancellation));
+            context, EntityOf(context),
+            context.Required(names).Distinct().ToDictionary(name => name, double? (_) => null), cancellation));
     }
 
-    private async Task<int> AlterAsync(
-        ToolContext context, Dictionary<string, double?> values, CancellationToken cancellation)
+    private QuotaEntity EntityOf(ToolContext context)
     {
         QuotaEntity entity = new(Parts(context));
         Usage.RejectIf(entity.Parts.Count == 0, "no entity selected: give --user, --client-id, both, or --ip");
+        return entity;
+    }
+
+    private static async Task<int> AlterAsync(
+        ToolContext context, QuotaEntity entity, Dictionary<string, double?> values, CancellationToken cancellation)
+    {
         await using KafkaAdmin admin = context.Admin();
         NodeFacts node = await new ChangeFacts(context, admin, cancellation).NodeAsync();
         ChangeReport changes = Confirmation.Tell(context, EffectsWith(node).Of(

@@ -22,8 +22,20 @@ internal sealed class QuotaEffects(NodeFacts node, string defaultName)
         IReadOnlyDictionary<QuotaEntity, IReadOnlyDictionary<string, double>>? stored) =>
     [
         .. values.Values.Any(value => value is not null) ? OfNames(entity) : [],
-        .. values.Select(one => stored is null ? null : OfValue(entity, one.Key, one.Value, stored)).OfType<Effect>(),
+        .. values.Select(one => OfKey(entity, one.Key)
+            ?? (stored is null ? null : OfValue(entity, one.Key, one.Value, stored))).OfType<Effect>(),
     ];
+
+    /// <summary>Returns the mistake if the entity can have no such quota. Call it before a value with a unit is read,
+    /// because the key gives the unit.</summary>
+    public static Effect? OfKey(QuotaEntity entity, string key)
+    {
+        string[] keys = entity.Parts.ContainsKey(QuotaEntity.Ip) ? AddressKeys : ClientKeys;
+        return keys.Contains(key) ? null : Effect.Mistake($"The quota '{key}' is not known for {entity}."
+            + (SimilarNames.Of(key, keys) is [var near, ..]
+                ? $" Did you mean '{near}'?"
+                : $" Use {string.Join(", ", keys)}."));
+    }
 
     /// <summary>Finds the names that brokers store, as Kafka does, but that match no client.</summary>
     public IEnumerable<Effect> OfNames(QuotaEntity entity) =>
@@ -48,15 +60,6 @@ internal sealed class QuotaEffects(NodeFacts node, string defaultName)
         if (value is not null)
         {
             return null;
-        }
-
-        string[] keys = entity.Parts.ContainsKey(QuotaEntity.Ip) ? AddressKeys : ClientKeys;
-        if (!keys.Contains(key))
-        {
-            return Effect.Mistake($"The quota '{key}' is not known for {entity}."
-                + (SimilarNames.Of(key, keys) is [var near, ..]
-                    ? $" Did you mean '{near}'?"
-                    : $" Use {string.Join(", ", keys)}."));
         }
 
         string? nearest = stored.Where(one => one.Value.ContainsKey(key)).Select(one => $"{one.Key}")

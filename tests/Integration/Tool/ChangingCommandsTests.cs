@@ -99,6 +99,9 @@ public sealed class ChangingCommandsTests
         ("quotas set --user alice producer_byte_rate=1MB", 0, "Nothing to set"),
         ("quotas remove --user alcie producer_byte_rate", 0, "The nearest that has it is user alice"),
         ("quotas remove --user alice producer_byterate", 1, "Did you mean 'producer_byte_rate'?"),
+        ("quotas set --user alice producer_byte_rat=1MiB", 1, "Did you mean 'producer_byte_rate'?"),
+        ("quotas set --user alice producer_byte_rat=1", 1, "Did you mean 'producer_byte_rate'?"),
+        ("apply {dir}/quota.yaml", 2, "Did you mean 'producer_byte_rate'?"),
         ("quotas set --user User:alice producer_byte_rate=1MB", 0, "limits nobody"),
         ("tokens renew AAAA", 1, "DELEGATION_TOKEN_NOT_FOUND"),
         ("tokens expire AAAA", 1, "DELEGATION_TOKEN_NOT_FOUND"),
@@ -131,6 +134,8 @@ public sealed class ChangingCommandsTests
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, "same.yaml"), "topics: [{name: carts}]");
         await File.WriteAllTextAsync(
             Path.Combine(folder.FullName, "internal.yaml"), "topics: [{name: __share_group_state}]");
+        await File.WriteAllTextAsync(
+            Path.Combine(folder.FullName, "quota.yaml"), "quotas: [{user: alice, producer_byte_rat: 1MiB}]");
         foreach (string line in Preparation)
         {
             ToolRun run = await RunAsync(line);

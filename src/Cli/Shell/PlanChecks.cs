@@ -3,6 +3,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Cli;
 
@@ -49,6 +50,41 @@ internal sealed class PlanChecks(KafkaAdmin admin, CancellationToken cancellatio
                 $"the offsets of group '{id}' cannot be changed while it has members",
                 $"stop them first: 'kraftsharp groups describe {id}' shows them", ErrorCode.NonEmptyGroup);
         }
+    }
+
+    /// <summary>Returns the results that a deletion of topics would have, as far as the caller may see.</summary>
+    public async Task<IReadOnlyDictionary<string, Outcome>> TryDeletionsAsync(string[] topics)
+    {
+        const string Switch = "delete.topic.enable";
+        var found = await admin.Topics.DescribeAsync(topics, cancellation);
+        ConfigResource[] broker = [.. (await Calls.BrokerIdsAsync(cancellation)).Take(1).Select(ConfigResource.Broker)];
+        var configs = await admin.Configs.DescribeAsync(
+            [.. broker, .. found.Where(one => one.Value.IsOk).Select(one => ConfigResource.Topic(one.Key))],
+            new ConfigDetail { Keys = [Switch, TopicConfigs.DeletionProtection] }, cancellation);
+        Dictionary<string, Outcome> results = [];
+        foreach (string topic in topics.Distinct())
+        {
+            try
+            {
+                found[topic].ThrowIfFailed();
+                await RequireOnTopicAsync(topic, AclOperation.Delete);
+                results[topic] =
+                    broker.Any(one => Has(one, Switch, "false"))
+                        ? new(ErrorCode.TopicDeletionDisabled, $"{Switch} is false")
+                    : Has(ConfigResource.Topic(topic), TopicConfigs.DeletionProtection, "true")
+                        ? new(ErrorCode.PolicyViolation, $"{TopicConfigs.DeletionProtection} is true")
+                    : Outcome.Ok;
+            }
+            catch (KafkaException error)
+            {
+                results[topic] = new(error.Code, error.Message);
+            }
+        }
+
+        return results;
+
+        bool Has(ConfigResource resource, string key, string value) => configs[resource] is { IsOk: true } entries
+            && entries.Value.Any(one => one.Name == key && value.Equals(one.Value, StringComparison.OrdinalIgnoreCase));
     }
 
     private static Outcome<int> First(IEnumerable<int> rights) => Outcome.Of(rights.FirstOrDefault(NotReported));

@@ -14,9 +14,9 @@ internal static class Deletions
     public const long AllRecords = -1;
 
     public static async Task<IEnumerable<Effect>> OfTopicsAsync(
-        ToolContext context, KafkaAdmin admin, string[] names, CancellationToken cancellation)
+        ToolContext context, KafkaAdmin admin, string[] names, bool isDryRun, CancellationToken cancellation)
     {
-        string[] counted = [.. names.Where(name => IsTold(context, name))];
+        string[] counted = [.. names.Where(name => isDryRun || IsTold(context, name))];
         if (counted.Length == 0)
         {
             return [];

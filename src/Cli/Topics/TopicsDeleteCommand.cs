@@ -15,22 +15,29 @@ internal static class TopicsDeleteCommand
     {
         Argument<string[]> names = ListArgument.Required("topic", "Topic names");
         Option<bool> ifExists = new("--if-exists") { Description = "Succeed if the topic does not exist" };
+        Option<bool> dryRun = new("--dry-run") { Description = "Count the records, and delete nothing" };
         Confirmation confirmation = new();
-        Command command = new("delete", "Delete topics and their records") { names, ifExists, confirmation.Yes };
+        Command command = new("delete", "Delete topics and their records")
+        {
+            names, ifExists, dryRun, confirmation.Yes,
+        };
         names.CompleteWith(Completions.Topics(options));
         return command.Run(options, async (context, admin, cancellation) =>
         {
+            string[] wanted = context.Required(names);
+            bool isDryRun = context.Value(dryRun);
             ChangeReport changes = await confirmation.ReviewAsync(
-                context, await Deletions.OfTopicsAsync(context, admin, context.Required(names), cancellation),
-                context.Required(names), isDryRun: false, cancellation);
+                context, await Deletions.OfTopicsAsync(context, admin, wanted, isDryRun, cancellation), wanted,
+                isDryRun, cancellation);
             IReadOnlyList<TopicView>? all = null;
-            foreach ((string name, Outcome result) in await admin.Topics.DeleteAsync(
-                context.Required(names), cancellation))
+            foreach ((string name, Outcome result) in isDryRun
+                ? await new PlanChecks(admin, cancellation).TryDeletionsAsync(wanted)
+                : await admin.Topics.DeleteAsync(wanted, cancellation))
             {
                 if (result.Error == ErrorCode.UnknownTopicOrPartition && context.Value(ifExists))
                 {
                     all ??= await admin.Topics.ListAsync(includeInternal: false, cancellation);
-                    if (SimilarNames.Question(name, all.Select(topic => topic.Name).Except(context.Required(names)))
+                    if (SimilarNames.Question(name, all.Select(topic => topic.Name).Except(wanted))
                         is [_, ..] question)
                     {
                         context.Warn($"warning: Nothing to delete: there is no topic '{name}'.{question}");
@@ -53,7 +60,9 @@ internal static class TopicsDeleteCommand
                 }
                 else
                 {
-                    changes.Add(result, $"deleted topic {name}", ("topic", name), ("deleted", result.IsOk));
+                    changes.Add(
+                        result, isDryRun ? $"topic {name} could be deleted" : $"deleted topic {name}", ("topic", name),
+                        ("deleted", result.IsOk && !isDryRun));
                 }
             }
 

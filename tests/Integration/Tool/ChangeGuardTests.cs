@@ -71,6 +71,7 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
         await node.ExpectAsync(204, http, $"PUT ~/topics/ledger/configs/{Protection} {{'value':'true'}}");
 
         await RefuseAsync($"--delete-config {Protection}", RunAsync("topics delete ledger --yes"));
+        await RefuseAsync($"--delete-config {Protection}", RunAsync("topics delete ledger --dry-run"));
         await node.ExpectAsync(403, http, "DELETE ~/topics/ledger?force=true");
         await node.ExpectAsync(403, http, "DELETE ~/topics/ledger?dry_run=true");
         await RefuseAsync("loses its protection", ApplyAsync("topics: [{name: ledger}]"));
@@ -80,7 +81,20 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
         await SucceedAsync("topics delete ledger");
     }
 
+    [Fact]
+    public async Task TopicsDelete_DryRun_CountsAndKeepsTheRecords()
+    {
+        ToolRun run = await RunAsync("topics delete classified clasified --dry-run");
+
+        Assert.Equal((1, "topic classified could be deleted\n"), (run.Code, run.Output));
+        Assert.Contains("'classified' and its 1 record.", run.Error);
+        Assert.Contains("did you mean 'classified'?", run.Error);
+        await SucceedAsync("topics describe classified");
+    }
+
     [Theory]
+    [InlineData("POST", "~/topics", """{"topic_name":"__share_group_state"}""", "is an internal topic")]
+    [InlineData("DELETE", "~/topics/classified", "", "'classified' and its 1 record.")]
     [InlineData("POST", "/v1/quotas:alter", """{"entity":{"user":"é*"},"values":{"request_percentage":1}}""", "u00e9")]
     [InlineData("PUT", "~/broker-configs/retention.ms", """{"value":"1d"}""", "Did you mean 'log.retention.ms'?")]
     [InlineData("DELETE", "~/topics/classified/configs/segment.ms", "", "Nothing to reset")]

@@ -11,18 +11,22 @@ namespace KRaftSharp.Server.Admin.Services;
 /// </summary>
 internal sealed class ChangeGuards(AdminServices services, AdminCall call)
 {
+    // A leader that hangs must not keep its topic from being deleted.
+    private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(3);
+
     public async Task ReviewDeletionAsync(Metadata.TopicImage topic)
     {
-        // To count can wait for a leader, and to delete a user's topic is what the request says.
-        if (InternalTopics.Contains(topic.Name))
+        long? records;
+        try
         {
-            (string, int)[] keys = [.. topic.Partitions.Keys.Select(partition => (topic.Name, partition))];
-            var starts = await services.Offsets.ListAsync(keys, OffsetCalls.Earliest);
-            var ends = await services.Offsets.ListAsync(keys, OffsetCalls.Latest);
-            call.Review(TopicEffects.OfDeletion(
-                topic.Name,
-                Math.Min(starts.Count, ends.Count) < keys.Length ? null : ends.Values.Sum() - starts.Values.Sum()));
+            records = await CountAsync(topic).WaitAsync(CountTimeout, services.Time);
         }
+        catch (TimeoutException)
+        {
+            records = null;
+        }
+
+        call.Review(TopicEffects.OfDeletion(topic.Name, records));
     }
 
     /// <param name="changes">Changes that the cluster has validated.</param>
@@ -77,6 +81,15 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
             Host = acl.Host,
             Permission = (AclPermission)acl.PermissionType,
         };
+
+    /// <summary>Returns null if a partition cannot be measured.</summary>
+    private async Task<long?> CountAsync(Metadata.TopicImage topic)
+    {
+        (string, int)[] keys = [.. topic.Partitions.Keys.Select(partition => (topic.Name, partition))];
+        var starts = await services.Offsets.ListAsync(keys, OffsetCalls.Earliest);
+        var ends = await services.Offsets.ListAsync(starts.Keys, OffsetCalls.Latest);
+        return ends.Count < keys.Length ? null : ends.Values.Sum() - starts.Values.Sum();
+    }
 
     private AclEffects Acls() => new([.. services.Image.Acls.Entries.Values.Select(BindingOf)], Facts());
 

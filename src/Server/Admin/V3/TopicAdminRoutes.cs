@@ -85,6 +85,7 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         }
 
         bool isDryRun = call.IsDryRun || body.ValidateOnly == true;
+        call.Review(TopicEffects.OfCreation(body.TopicName));
         await services.Topics.CreateAsync(topic, isDryRun);
         string path = $"topics/{V3Scope.Escape(body.TopicName)}";
         if (isDryRun)

@@ -63,7 +63,7 @@ internal static class CommandErrors
         ToolContext context, string message, ErrorCode error, string? hint)
     {
         ClusterWatch cluster = context.Cluster;
-        Diagnosis? found = cluster.Rights.Explain(error, message) switch
+        Diagnosis? found = cluster.Rights.Explain(context.Command, error, message) switch
         {
             { } denial => denial with { Hint = hint ?? denial.Hint },
             _ => context.Outage.Current is null ? cluster.Addresses.Explain(error) : null,

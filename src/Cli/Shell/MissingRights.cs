@@ -30,7 +30,8 @@ internal sealed partial class MissingRights
         _denied[(error, name)] = (new Right(operation, type, name), Interlocked.Increment(ref _order));
 
     /// <summary>Returns the user, the operation and the resource of a denial; null for another error.</summary>
-    public Diagnosis? Explain(ErrorCode error, string message)
+    /// <param name="command">Such as <c>groups delete</c>.</param>
+    public Diagnosis? Explain(string command, ErrorCode error, string message)
     {
         if (TypeOf(error) is not { } type)
         {
@@ -45,6 +46,9 @@ internal sealed partial class MissingRights
             return new($"{user ?? "this user"} lacks a right", "'kraftsharp events' shows it to an administrator");
         }
 
+        AclOperation operation = right.Operation == AclOperation.Describe
+            ? NeededOperations.AfterLookup(command, right.Type)
+            : right.Operation;
         string kind = JsonNamingPolicy.KebabCaseLower.ConvertName($"{right.Type}");
         (string resource, string option) = right switch
         {
@@ -52,11 +56,13 @@ internal sealed partial class MissingRights
             { Name: { } name } => ($"{kind.Replace('-', ' ')} '{name}'", $"--{kind} {Quote(name)}"),
             _ => ($"a {kind.Replace('-', ' ')}", $"--{kind} NAME"),
         };
+
+        // A denial looks the same with a DENY rule, against which one more ACL would not help.
         return new(
-            $"{user ?? "this user"} lacks {JsonNamingPolicy.SnakeCaseUpper.ConvertName($"{right.Operation}")} on "
-            + resource,
-            $"an administrator may allow it with: kraftsharp acls add --principal {Quote(user ?? "User:NAME")} "
-            + $"--operation {JsonNamingPolicy.KebabCaseLower.ConvertName($"{right.Operation}")} {option}");
+            $"{user ?? "this user"} lacks {JsonNamingPolicy.SnakeCaseUpper.ConvertName($"{operation}")} on {resource}",
+            "unless a DENY rule forbids it ('kraftsharp acls list --deny'), an administrator may allow it with: "
+            + $"kraftsharp acls add --principal {Quote(user ?? "User:NAME")} "
+            + $"--operation {JsonNamingPolicy.KebabCaseLower.ConvertName($"{operation}")} {option}");
     }
 
     // Of several denied resources, a message names its own. The longest name wins, because it can contain another.

@@ -25,6 +25,22 @@ internal static class NeededOperations
             : Of(request.Key, denied);
     }
 
+    /// <summary>Returns the operation that a command needs after a lookup, or DESCRIBE if the lookup is all. Each
+    /// includes DESCRIBE, so that one ACL is enough.</summary>
+    /// <param name="command">Such as <c>groups delete</c>.</param>
+    public static AclOperation AfterLookup(string command, AclResourceType denied) => (command, denied) switch
+    {
+        ("groups delete" or "groups delete-offsets", AclResourceType.Group)
+            or ("topics delete" or "topics delete-records", AclResourceType.Topic) => AclOperation.Delete,
+        ("groups delete-offsets" or "groups reset-offsets" or "groups remove-members" or "consume" or "perf consume"
+            or "transactions producers", AclResourceType.Topic or AclResourceType.Group) => AclOperation.Read,
+        ("produce" or "perf produce", AclResourceType.Topic)
+            or ("transactions fence", AclResourceType.TransactionalId) => AclOperation.Write,
+        ("acls remove" or "users delete" or "users remove" or "quorum add-voter" or "quorum remove-voter"
+            or "partitions cancel", AclResourceType.Cluster) => AclOperation.Alter,
+        _ => AclOperation.Describe,
+    };
+
     private static AclOperation? Of(ApiKey key, AclResourceType denied) => key switch
     {
         ApiKey.Metadata or ApiKey.DescribeTopicPartitions or ApiKey.ListOffsets or ApiKey.OffsetForLeaderEpoch

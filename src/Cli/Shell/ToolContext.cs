@@ -20,6 +20,9 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
 
     public ParseResult Arguments => arguments;
 
+    /// <summary>The command's name, such as <c>groups delete</c>.</summary>
+    public string Command => path;
+
     public ToolConfiguration Configuration => (ToolConfiguration)arguments.InvocationConfiguration;
 
     public Screen Screen => new(Configuration, options.FormatOf(arguments));

@@ -121,6 +121,12 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
             ("consume classified", "READ on topic 'classified'", "read --topic classified"),
             ("produce x --transactional-id tx", "WRITE on transactional id 'tx'", "write --transactional-id tx"),
             ("groups describe g", "DESCRIBE on group 'g'", "describe --group g"),
+            ("groups delete g", "DELETE on group 'g'", "delete --group g"),
+            ("groups reset-offsets g --to-earliest", "READ on group 'g'", "read --group g"),
+            ("topics delete t --dry-run", "DELETE on topic 't'", "delete --topic t"),
+            ("topics delete-records t --all", "DELETE on topic 't'", "delete --topic t"),
+            ("transactions fence tx", "WRITE on transactional id 'tx'", "write --transactional-id tx"),
+            ("acls remove --topic t", "ALTER on the cluster", "alter --cluster"),
             ("quotas list", "DESCRIBE_CONFIGS on the cluster", "describe-configs --cluster"),
         ])
         {
@@ -128,6 +134,7 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
 
             Assert.Contains($"cause: User:guest lacks {right}\n", error);
             Assert.Contains($"acls add --principal User:guest --operation {acl}\n", error);
+            Assert.Contains("unless a DENY rule forbids it", error);
         }
     }
 
@@ -141,6 +148,8 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         await AllowAsync("describe --cluster --group planned --topic classified");
 
         await FailAsync(Remove, "needs ALTER on the cluster");
+        Assert.Contains(
+            "needs DELETE on topic", (await RunAsync(node.Cluster, "topics delete classified --dry-run", viewer)).Error);
         await FailAsync(Reset, "needs READ on group 'planned'");
         await AllowAsync("read --group planned");
         await FailAsync(Reset, "needs READ on topic 'classified'");

@@ -41,7 +41,7 @@ internal static class BrokerAdd
         }
 
         await starter.StartAsync([added]);
-        ClusterStatus.Print(context);
+        await ClusterStatus.PrintAsync(context);
         await context.Io.Error.WriteLineAsync(
             $"broker {added.Id} is empty: '{context.Tool} balance --execute' gives it its share");
     }

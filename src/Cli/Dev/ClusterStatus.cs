@@ -1,3 +1,5 @@
+using KRaftSharp.Cli.Output;
+
 namespace KRaftSharp.Cli.Dev;
 
 /// <summary>Prints one line for each node. Scripts read these lines.</summary>
@@ -6,12 +8,12 @@ internal static class ClusterStatus
     private static readonly (string Label, string Listener)[] Listeners =
         [("kafka", "PLAINTEXT"), ("kafka", ClusterSecrets.Listener), ("controller", "CONTROLLER")];
 
-    public static void Print(DevContext context)
+    public static async Task PrintAsync(DevContext context)
     {
         NodeFiles[] nodes = context.Folder.ListNodes();
         if (nodes.Length == 0)
         {
-            context.Io.Output.WriteLine($"no cluster in {context.Folder.FullPath}");
+            await context.Io.Output.WriteLineAsync($"no cluster in {context.Folder.FullPath}");
         }
 
         foreach (NodeFiles node in nodes)
@@ -28,7 +30,13 @@ internal static class ClusterStatus
                     { } running => $"up pid {running.Pid}",
                 },
             ];
-            context.Io.Output.WriteLine(string.Join("  ", cells.Where(cell => cell.Length > 0)));
+            await context.Io.Output.WriteLineAsync(string.Join("  ", cells.Where(cell => cell.Length > 0)));
+        }
+
+        foreach ((NodeFiles node, List<string> warnings) in nodes.Zip(
+            await Task.WhenAll(nodes.Select(node => AdvertisedAddresses.CheckAsync(node, context.Cancellation)))))
+        {
+            warnings.ForEach(text => context.Io.Error.WriteLine($"node {node.Id}: warning: {VisibleText.Line(text)}"));
         }
 
         new ClusterFaults(context).Remind();

@@ -49,7 +49,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
         }
 
         await starter.StartAsync(stopped);
-        ClusterStatus.Print(context);
+        await ClusterStatus.PrintAsync(context);
         if (_folder.Secure.IsSet)
         {
             await new SecureExamples(_folder, options.Start.Timeout, context.Cancellation).AddAsync();

@@ -11,11 +11,7 @@ internal sealed class DevCommand
 
     public static Command Create() => new DevCommand().Build();
 
-    private static Task StatusAsync(DevContext context, ParseResult _)
-    {
-        ClusterStatus.Print(context);
-        return Task.CompletedTask;
-    }
+    private static Task StatusAsync(DevContext context, ParseResult _) => ClusterStatus.PrintAsync(context);
 
     private static Task DownAsync(DevContext context, ParseResult arguments) =>
         context.Folder.ListNodes().Length == 0 ? StatusAsync(context, arguments) : new NodeStopper(context).DownAsync();

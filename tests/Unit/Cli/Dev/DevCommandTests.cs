@@ -65,6 +65,24 @@ public sealed class DevCommandTests : IDisposable
             await RunAsync("status"));
     }
 
+    [Theory]
+    [InlineData("127.0.0.1:11", "127.0.0.1:13", true)]
+    [InlineData("127.0.0.1:11", "127.0.0.2:11", true)]
+    [InlineData(":11", "127.0.0.1:13", true)]
+    [InlineData("127.0.0.1:11", "localhost:11", false)]
+    [InlineData("127.0.0.1:11", "127.0.0.1:0", false)]
+    [InlineData("0.0.0.0:11", "127.0.0.1:11", false)]
+    [InlineData("127.0.0.1:11", "no port", false)]
+    public async Task Status_AdvertisedAddress_IsNamedIfTheNodeIsNotThere(string own, string advertised, bool isNamed)
+    {
+        Write("1.properties", $"listeners=PLAINTEXT://{own}\nadvertised.listeners=plaintext://{advertised}\n");
+
+        (int code, string output) = await RunAsync("status");
+
+        Assert.Equal((0, isNamed), (code, output.Contains(
+            $"node 1: warning: advertised.listeners sends the clients of PLAINTEXT to {advertised}, but")));
+    }
+
     // A signal for any of these ids would end this test run.
     [Theory]
     [InlineData("own")]

@@ -17,13 +17,17 @@ internal sealed class Report(params string[] columns)
     /// <summary>The columns that a terminal leaves out, to have room for the others.</summary>
     public string[] Minor { get; init; } = [];
 
+    /// <summary>The columns that become a heading above the rows that share them, if a terminal is too narrow.
+    /// </summary>
+    public string[] Heading { get; init; } = [];
+
     /// <summary>The lines that a terminal shows in a page instead, for rows with sentences that fit no table.</summary>
     public IReadOnlyList<string>? Prose { get; init; }
 
     public Report WithoutMinor()
     {
         int[] kept = [.. Enumerable.Range(0, columns.Length).Where(i => !Minor.Contains(columns[i]))];
-        return new Report(Array.ConvertAll(kept, i => columns[i])) { Empty = Empty }.AddRange(
+        return new Report(Array.ConvertAll(kept, i => columns[i])) { Empty = Empty, Heading = Heading }.AddRange(
             _rows.Select(row => Array.ConvertAll(kept, i => row[i])));
     }
 

@@ -110,6 +110,7 @@ internal static class AclsCommand
         Report report = new("principal", "permission", "operation", "resource", "name", "pattern", "host")
         {
             Empty = "no ACL matches",
+            Heading = ["pattern", "resource", "name"],
         };
         foreach (AclBinding acl in acls.OrderBy(acl => acl.ResourceType).ThenBy(
             acl => acl.ResourceName, StringComparer.Ordinal).ThenBy(acl => acl.Principal, StringComparer.Ordinal)

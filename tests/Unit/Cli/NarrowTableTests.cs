@@ -21,6 +21,24 @@ public sealed class NarrowTableTests
         Assert.Equal(expected, output.ToString().ReplaceLineEndings("\n").TrimEnd().Split('\n'));
     }
 
+    [Theory]
+    [InlineData(
+        34, "user   kind   name", "alice  topic  orders-of-last-year", "bob    group  billing",
+        "carol  topic  orders-of-last-year")]
+    [InlineData(30, "  user", "topic orders-of-last-year", "  alice", "  carol", "group billing", "  bob")]
+    public void Table_WithAHeading_UsesItOnlyIfTooWide(int width, params string[] expected)
+    {
+        using StringWriter output = new();
+        Report report = new("user", "kind", "name") { Heading = ["kind", "name"] };
+        report.Add("alice", "topic", "orders-of-last-year");
+        report.Add("bob", "group", "billing");
+        report.Add("carol", "topic", "orders-of-last-year");
+
+        new Screen(new() { Output = output, IsOutputTerminal = true, Width = width }, OutputFormat.Text).Show(report);
+
+        Assert.Equal(expected, output.ToString().ReplaceLineEndings("\n").TrimEnd().Split('\n'));
+    }
+
     [Fact]
     public void Table_OfShortCells_MovesItsZerosIntoOneLine()
     {

@@ -71,7 +71,7 @@ internal sealed class ModelChannel(ModelCluster cluster, BrokerAddress address) 
 
             ended.ForEach(end => end.Done.SetResult(response is null
                 ? new BrokerResponse(ResponseStatus.Disconnected, null, -1, "lost", null)
-                : new BrokerResponse(ResponseStatus.Ok, response, 0, null, null)));
+                : new BrokerResponse(ResponseStatus.Ok, response, 0, null, cluster.ResponseBuffer)));
             if (isLast)
             {
                 return;

@@ -51,6 +51,9 @@ internal sealed class ModelCluster : IConnector
     /// <summary>Returns true for a request that finds no connection.</summary>
     public Func<IApiMessage, bool>? IsUnreachable { get; set; }
 
+    /// <summary>Stands for the pooled buffer of each response.</summary>
+    public IDisposable? ResponseBuffer { get; set; }
+
     /// <summary>The broker that handled the latest request.</summary>
     public int LastBroker { get; private set; }
 

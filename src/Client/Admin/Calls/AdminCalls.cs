@@ -212,7 +212,9 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
                 keys, ErrorCode.NotController, "the request needs the active controller and was not sent")];
         }
 
-        using BrokerResponse response = address is { } known
+        // Never disposed, so that its buffer does not return to the pool: tagged fields and other bytes of a result
+        // lie in it.
+        BrokerResponse response = address is { } known
             ? await cluster.ChannelTo(known).SendAsync(request, call.Versions, cluster.Options.RequestTimeout)
             : await cluster.SendToAnyAsync(request, call.Versions, cluster.Options.RequestTimeout, PreferredBroker());
         if (response.Status == ResponseStatus.UnsupportedVersion && call.OlderRequest is { } older)

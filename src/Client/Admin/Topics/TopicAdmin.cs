@@ -98,7 +98,7 @@ public sealed class TopicAdmin
                 IncludeTopicAuthorizedOperations = withRights,
                 UnknownTags = OwnMessages.CopyOrigin.ToFields(true),
             },
-            response => Outcome.Of(response.ErrorCode, null, WithOwnOrigins(response)), cancellation);
+            response => Outcome.Of(response.ErrorCode, null, response), cancellation);
 
     /// <summary>Makes a broker with <c>auto.create.topics.enable</c> create a topic that does not exist.</summary>
     internal Task AutoCreateAsync(string name, CancellationToken cancellation) =>
@@ -177,17 +177,5 @@ public sealed class TopicAdmin
                 (response, _) => response.Results.Select(
                     topic => (topic.Name, Items.Done(topic.ErrorCode, topic.ErrorMessage)))),
             cancellation);
-    }
-
-    /// <summary>Copies the origins, because tagged fields lie in a buffer that the next response reuses.</summary>
-    private static MetadataResponse WithOwnOrigins(MetadataResponse response)
-    {
-        OwnMessage<CopyOriginData> field = OwnMessages.CopyOrigin.Response;
-        foreach (MetadataResponse.MetadataResponseTopic topic in response.Topics)
-        {
-            topic.UnknownTags = field.Read(topic.UnknownTags) is { } origin ? field.ToFields(origin) : null;
-        }
-
-        return response;
     }
 }

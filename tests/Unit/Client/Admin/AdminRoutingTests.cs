@@ -35,6 +35,21 @@ public sealed class AdminRoutingTests
     }
 
     [Fact]
+    public async Task Result_WithBytesOfItsResponse_KeepsTheBuffer()
+    {
+        ModelCluster cluster = new(1, 1, faulty: false);
+        await using KafkaAdmin admin =
+            KafkaAdmin.Create(new ClientOptions { BootstrapServers = "broker:1" }, cluster.Runtime);
+        await admin.Logs.ListOffsetsAsync([new TopicPartition(ModelCluster.Topic, 0)], OffsetSpec.Latest);
+        using MemoryStream buffer = new();
+        cluster.ResponseBuffer = buffer;
+
+        await admin.Topics.MetadataAsync(null, withRights: false, default);
+
+        Assert.True(buffer.CanRead, "the buffer has returned to the pool");
+    }
+
+    [Fact]
     public async Task Calls_AfterAChange_StayWithItsBrokerForTwoSeconds()
     {
         ModelCluster cluster = new(1, 1, faulty: false);

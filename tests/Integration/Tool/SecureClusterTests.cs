@@ -148,8 +148,8 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         await AllowAsync("describe --cluster --group planned --topic classified");
 
         await FailAsync(Remove, "needs ALTER on the cluster");
-        Assert.Contains(
-            "needs DELETE on topic", (await RunAsync(node.Cluster, "topics delete classified --dry-run", viewer)).Error);
+        ToolRun deletion = await RunAsync(node.Cluster, "topics delete classified --dry-run", viewer);
+        Assert.Contains("needs DELETE on topic 'classified'", deletion.Error);
         await FailAsync(Reset, "needs READ on group 'planned'");
         await AllowAsync("read --group planned");
         await FailAsync(Reset, "needs READ on topic 'classified'");

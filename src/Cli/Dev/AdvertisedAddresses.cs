@@ -16,7 +16,8 @@ internal static class AdvertisedAddresses
     {
         List<string> warnings = [];
         foreach ((ListenerAddress own, ListenerAddress told) in
-            from told in Read(node, Key) join own in Read(node, "listeners") on told.Name equals own.Name
+            from told in Read(node, Key)
+            join own in Read(node, "listeners") on told.Name equals own.Name
             select (own, told))
         {
             if ((told.Port != 0 && told.Port != own.Port) || !await LeadsToAsync(told.Host, own, cancellation))

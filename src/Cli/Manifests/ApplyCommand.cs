@@ -47,6 +47,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             Usage.RejectIf(named.Length == 0, "no file selected: give a file, a folder, or - for the standard input");
             Manifest file = ManifestReader.Parse(
                 await ManifestFiles.ReadAsync(context, named, context.Value(recursive), cancellation));
+            Confirmation.Tell(context, PlanEffects.OfKeys(file));
             await using KafkaAdmin admin = context.Admin();
             return await new ApplyCommand(context, admin, file, cancellation)
                 .RunAsync(context.Value(execute), confirmation);

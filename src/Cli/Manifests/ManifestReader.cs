@@ -1,4 +1,3 @@
-using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Security;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
@@ -121,12 +120,14 @@ internal static class ManifestReader
         }
 
         QuotaEntity entity = new(isEntity[true].Select(pair => KeyValuePair.Create(pair.Key, NameOf(pair.Value))));
-        return isEntity[false].Select(limit => QuotaEffects.OfKey(entity, TextFile.Excerpt(limit.Key)) is { } mistake
-            ? throw limit.Value.Error(mistake.Text)
-            : new QuotaEntry(
-                entity, limit.Key,
-                limit.Value.Convert(limit.Value.Text(), text => QuotasCommand.ValueOf(limit.Key, text)),
-                limit.Value.Place));
+
+        // An unknown key gives its value no unit. PlanEffects.OfKeys rejects it.
+        return isEntity[false].Select(limit => new QuotaEntry(
+            entity, limit.Key,
+            QuotaEffects.OfKey(entity, limit.Key) is null
+                ? limit.Value.Convert(limit.Value.Text(), text => QuotasCommand.ValueOf(limit.Key, text))
+                : double.NaN,
+            limit.Value.Place));
     }
 
     // The form {name: default} is for a client that really has this name.

@@ -11,6 +11,11 @@ namespace KRaftSharp.Cli.Manifests;
 /// delete records or end a topic's protection.</summary>
 internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts node, CancellationToken cancellation)
 {
+    /// <summary>Returns the mistakes that show without a cluster.</summary>
+    public static IEnumerable<Effect> OfKeys(Manifest file) => (file.Quotas?.Entries ?? []).SelectMany(quota => At(
+        $"{quota.Place}: quota '{quota.Entity}'",
+        QuotaEffects.OfKey(quota.Entity, quota.Key) is { } mistake ? [mistake] : []));
+
     /// <summary>Returns the effects that last while the cluster matches the file.</summary>
     public IEnumerable<Effect> OfFile() =>
     [

@@ -68,12 +68,13 @@ internal sealed class PlanChecks(KafkaAdmin admin, CancellationToken cancellatio
             {
                 found[topic].ThrowIfFailed();
                 await RequireOnTopicAsync(topic, AclOperation.Delete);
-                results[topic] =
-                    broker.Any(one => Has(one, Switch, "false"))
-                        ? new(ErrorCode.TopicDeletionDisabled, $"{Switch} is false")
-                    : Has(ConfigResource.Topic(topic), TopicConfigs.DeletionProtection, "true")
-                        ? new(ErrorCode.PolicyViolation, $"{TopicConfigs.DeletionProtection} is true")
-                    : Outcome.Ok;
+                bool isProtected = Has(ConfigResource.Topic(topic), TopicConfigs.DeletionProtection, "true");
+                results[topic] = (broker.Any(one => Has(one, Switch, "false")), isProtected) switch
+                {
+                    (true, _) => new(ErrorCode.TopicDeletionDisabled, $"{Switch} is false"),
+                    (_, true) => new(ErrorCode.PolicyViolation, $"{TopicConfigs.DeletionProtection} is true"),
+                    _ => Outcome.Ok,
+                };
             }
             catch (KafkaException error)
             {

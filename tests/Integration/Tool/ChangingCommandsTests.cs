@@ -101,7 +101,7 @@ public sealed class ChangingCommandsTests
         ("quotas remove --user alice producer_byterate", 1, "Did you mean 'producer_byte_rate'?"),
         ("quotas set --user alice producer_byte_rat=1MiB", 1, "Did you mean 'producer_byte_rate'?"),
         ("quotas set --user alice producer_byte_rat=1", 1, "Did you mean 'producer_byte_rate'?"),
-        ("apply {dir}/quota.yaml", 2, "Did you mean 'producer_byte_rate'?"),
+        ("apply {dir}/quota.yaml", 1, "Did you mean 'producer_byte_rate'?"),
         ("quotas set --user User:alice producer_byte_rate=1MB", 0, "limits nobody"),
         ("tokens renew AAAA", 1, "DELEGATION_TOKEN_NOT_FOUND"),
         ("tokens expire AAAA", 1, "DELEGATION_TOKEN_NOT_FOUND"),

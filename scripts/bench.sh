@@ -3,7 +3,7 @@
 #   report       the figures of docs/reference/benchmarks.md, beside Apache Kafka
 #   broker       throughput, latency, start, failover, groups and transactions (the default)
 #   acls         produce and fetch with 10,000 ACLs, beside a node without an authorizer
-#   backup       a backup and a restore beside kcat; the tool's memory for 1 and 10 GB
+#   backup       a backup and a restore beside kcat; the CLI's memory for 1 and 10 GB
 #   balance      the time of a plan for 100,000 partitions; a producer's p99 during throttled moves
 #   client       our client compared with Confluent.Kafka and the Java client
 #   cost         CPU per GB beside the least possible or another checkout; flush.messages=1
@@ -13,13 +13,13 @@
 #   mirror       the first copy beside kcat and a producer; the lag; 1,000 and 10,000 partitions
 #   registry     the schema registry: lookups, registrations, failover, memory and start
 #   scale        very many partitions, groups and connections: memory, failover and start
-#   secure       SASL_SSL: throughput, CPU per GB, logins per second
+#   secure       SASL_SSL: throughput, CPU per GB, authentications per second
 #   search       the search in the brokers compared with kcat | grep
 #   silence      failover after SIGSTOP, and none under load with short stops
 #   tail         p99.9 while segments roll, the cleaner or a search runs, a group rebalances, a node restarts
 #   tiered       tiered storage: cold reads, a producer beside them, a new replica, the start with many segments
 #   load         the load generator alone, against any Kafka address
-# If KRAFTSHARP_KAFKA_HOME names a folder of Apache Kafka 4, Kafka is measured in the same run.
+# If KRAFTSHARP_KAFKA_HOME names a directory of Apache Kafka 4, Kafka is measured in the same run.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"

@@ -5,7 +5,7 @@
 #   mutate            applies each mutation and checks that a property finds it
 #   models            checks the Promela models with Spin, and that their broken variants fail
 #   native            three nodes of the native binary under kills, with TLS, registry, tier, mirror and backup
-#   chaos             real processes under kills, network partitions, disk faults and damaged files
+#   chaos             real processes under kills, network partitions, disk faults and corrupt files
 #   rolling-restart   restarts each node under load; no client may see an error
 #   upgrade           rolls three nodes from the previous release to this one and back, under load
 #   migrate           mirrors and replaces Apache Kafka 2.1, 3.4 and 3.9, with ZooKeeper and with KRaft, under load
@@ -17,7 +17,7 @@
 #   pages             the console's pages in each theme and width; the guide on adding and removing brokers
 #   commands          our commands with Kafka's names against all recordings of Kafka's tools
 #   lint              shellcheck for the scripts, and the TypeScript compiler for the console's JavaScript
-#   rooms             prints the folders of each project in the order of their dependencies
+#   rooms             prints the directories of each project in the order of their dependencies
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"

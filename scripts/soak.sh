@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a long scenario on a new cluster and checks the records: soak.sh SCENARIO [OPTIONS]. Each has a --help.
 #   client         our producers and consumers, while brokers are killed
-#   service        the sample web service, while nodes, disks, the remote store and the registry fail
+#   service        the sample web service, while nodes, disks, the object store and the registry fail
 #   groups         a consumer group of another client, while members join and die
 #   share          a share group of Java's client, while members join and die
 #   exactly-once   consume, transform and produce, while nodes and the client are killed

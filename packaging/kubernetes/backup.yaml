@@ -12,8 +12,8 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 0 # the next point has the records of a failed one
-      activeDeadlineSeconds: 86400 # also for a pod that never starts; the tool gives up after 15 minutes without progress
+      backoffLimit: 0 # the next restore point has the records of a failed one
+      activeDeadlineSeconds: 86400 # also for a pod that never starts; the CLI gives up after 15 minutes without progress
       template:
         spec:
           restartPolicy: Never

@@ -3,10 +3,11 @@
 #   --mb N           the size of the topic (default 1000)
 #   --partitions N   its partitions (default 4)
 #   --rounds N       the number of turns (default 3)
-#   --large-mb N     the size of a second topic, for the tool's memory (default 10000; 0 for none)
+#   --large-mb N     the size of a second topic, for the CLI's memory (default 10000; 0 for none)
 #   --port N         the first of the node's ports (default: free ones)
-# Fails if a backup to a folder is slower than kcat -C into a file, a restore is slower than kcat -P, the tool needs
-# 200 MB, or the node sends records for a point without new ones. The temporary folder needs twice the larger size.
+# Fails if a backup to a directory is slower than kcat -C into a file, a restore is slower than kcat -P, the CLI needs
+# 200 MB, or the node sends records for a restore point without new ones.
+# The temporary directory needs twice the larger size.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -8,9 +8,9 @@
 #   bench.sh --transactions [--rounds N]            commits per second of the Java client, three nodes
 #   bench.sh --console [--rounds N]                 overhead of an open console and metrics scraping, three nodes
 #   bench.sh --all                                  all of these; transactions only with Apache Kafka
-#     --against FOLDER                              compares with another checkout instead of Apache Kafka
-# Environment: KRAFTSHARP_KAFKA_HOME is a folder of Apache Kafka; without it only KRaftSharp is measured.
-# KRAFTSHARP_BENCH_PORT (default 21000) is the first of the ports used, KRAFTSHARP_BENCH_DATA the folder for data.
+#     --against DIR                                 compares with another checkout instead of Apache Kafka
+# Environment: KRAFTSHARP_KAFKA_HOME is a directory of Apache Kafka; without it only KRaftSharp is measured.
+# KRAFTSHARP_BENCH_PORT (default 21000) is the first of the ports used, KRAFTSHARP_BENCH_DATA the directory for data.
 # CPU time and memory come from the operating system, summed over all nodes. Each cell is the median of its rounds. The
 # two sides alternate, after one warm-up round each. Fetches read a 1 GB topic three times per round, after warm-up
 # passes.

@@ -13,8 +13,8 @@
 #   --only      runs only the workloads with a matching name
 #   --client    adds a client: a command that behaves like benchmarks/Clients/ClientWorker.cs
 # Environment: KRAFTSHARP_KAFKA_HOME (needed for the Java client), KRAFTSHARP_BENCH_PORT (default: 21000),
-# KRAFTSHARP_BENCH_DATA (the folder for the brokers' data), KRAFTSHARP_DEKAF_HOME (adds the Dekaf client: a folder with
-# the assemblies of its package and of its dependencies).
+# KRAFTSHARP_BENCH_DATA (the directory for the brokers' data), KRAFTSHARP_DEKAF_HOME (adds the Dekaf client:
+# a directory with the assemblies of its package and of its dependencies).
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

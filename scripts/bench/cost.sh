@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares the cost of producing with the least possible (benchmarks/Least), in alternating runs. Needs a C compiler.
 #   bench.sh cost [--nodes 1] [--batches "1100 65536 1000000"] [--mb 300] [--rounds 5] [--warmup 3]
-#     --against FOLDER   also measures another checkout of KRaftSharp
+#     --against DIR      also measures another checkout of KRaftSharp
 #     --durable          sets log.flush.interval.messages=1, and also measures this checkout without it
 #     --rate N           measures the latency of N single records per second instead; "least" is the fsync alone
 #     --readers 0        with --rate and --nodes 3: no consumer waits. Compares CPU, latency and allocations for each

@@ -7,8 +7,8 @@
 #   --against  also measures another checkout of KRaftSharp, in the parts durable and deletion
 #   PART       start, failover, traffic, partitions, brokers, durable, deletion, copies or clients. The default is all
 # It takes over an hour, and needs Linux, Java, kcat, curl, a C compiler and an otherwise idle machine.
-# Environment: KRAFTSHARP_KAFKA_HOME (a folder of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
-# KRAFTSHARP_BENCH_DATA (the folder for the nodes' data).
+# Environment: KRAFTSHARP_KAFKA_HOME (a directory of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
+# KRAFTSHARP_BENCH_DATA (the directory for the nodes' data).
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Measures one node with SASL_SSL and the authorizer: throughput, server CPU per GB, and logins per second.
+# Measures one node with SASL_SSL and the authorizer: throughput, server CPU per GB, and authentications per second.
 #   bench.sh secure [--mb N] [--seconds N] [--rounds N]
 #   --mb        data per run, in records of 1000 bytes (default: 1000)
-#   --seconds   duration of a run of logins: a full TLS handshake, ApiVersions and SASL each (default: 2)
+#   --seconds   duration of a run of authentications: a full TLS handshake, ApiVersions and SASL each (default: 2)
 #   --rounds    rounds after one to warm up; each cell is their median (default: 3)
-# Both sides have the same config and the same client, ours, which shares the machine with the server.
+# Both sides have the same settings and the same client, ours, which shares the machine with the server.
 # Environment: KRAFTSHARP_KAFKA_HOME (to measure Apache Kafka too), KRAFTSHARP_BENCH_PORT, KRAFTSHARP_BENCH_DATA.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh

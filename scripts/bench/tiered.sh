@@ -5,7 +5,7 @@
 #   replica    the time until a new replica of a large partition is in sync, without tiering and with it
 #   start      the start and the memory of a node with --segments N remote segments (default 100000), and with a few
 # Options:
-#   --store folder   a temporary folder. The default is SeaweedFS, if scripts/lib/install-clients.sh has installed it.
+#   --store folder   a temporary directory. The default is SeaweedFS, if scripts/lib/install-clients.sh installed it.
 #   --delay-ms N     read: also measure with this delay for each request to SeaweedFS (default 100)
 #   --mb N           the size of the history; several times the cache of 192 MiB (default 2000)
 #   --replica-mb N   replica: the size of the partition (default 10000); the disk must hold three times that

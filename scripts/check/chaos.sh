@@ -9,7 +9,7 @@
 #   --loopback      run without network namespaces
 #   --port-base P   with --loopback, nodes listen at P + 10, P + 20 and P + 30 (default: 43000)
 #   --data DIR      data directory of the nodes (default: a temporary one, removed at the end)
-#   --report DIR    directory for summary.txt, timeline.svg and the log output (default: artifacts/chaos)
+#   --report DIR    directory for summary.txt, timeline.svg and the server logs (default: artifacts/chaos)
 # Network namespaces, small file systems and time namespaces need root. Unavailable faults are listed and skipped.
 # Exits with 1 if the history checker finds a violation; see docs/internals/testing.md.
 set -euo pipefail
@@ -23,8 +23,8 @@ report=$artifacts/chaos data=''
 rest=()
 while [ $# -gt 0 ]; do
   case $1 in
-    --report) report=${2:-}; [ -n "$report" ] || fail "--report needs a folder"; shift 2 ;;
-    --data) data=${2:-}; [ -n "$data" ] || fail "--data needs a folder"; shift 2 ;;
+    --report) report=${2:-}; [ -n "$report" ] || fail "--report needs a directory"; shift 2 ;;
+    --data) data=${2:-}; [ -n "$data" ] || fail "--data needs a directory"; shift 2 ;;
     *) rest+=("$1"); shift ;;
   esac
 done

@@ -4,7 +4,7 @@
 #   mirror-2.1, mirror-3.9     a mirror of three brokers with ZooKeeper, through a rolling restart
 #   replace-3.4, replace-3.9   three nodes with KRaft are replaced, and rolled back
 #   migrated                   a cluster begins on 2.1 with an old message format, is migrated by 3.9, and is replaced
-# It needs Java 17, and Maven for the jars that it does not find. The nodes' log output is in artifacts/migrate.
+# It needs Java 17, and Maven for the jars that it does not find. The server logs are in artifacts/migrate.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the rooms (folders) of each project: the floor, the name, and the rooms that it uses.
+# Prints the rooms (directories) of each project: the floor, the name, and the rooms that it uses.
 # Usage: check.sh rooms. Fails if rooms form a circle.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh

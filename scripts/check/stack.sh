@@ -9,7 +9,7 @@
 #   flink                              Flink with an exactly-once sink; also a failover and a restore
 #   --remove-record, --double-record   spoils the first application's output, so the check must fail
 # It needs Debian's openjdk-17-jdk-headless, postgresql, prometheus and curl, and Maven for the jars that it does not
-# find. The applications' log output is in artifacts/stack.
+# find. The applications' output is in artifacts/stack.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

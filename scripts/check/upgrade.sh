@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Rolls three nodes from the previous release to the working tree and back, under the load of rolling-restart.
-# Usage: check.sh upgrade [--from COMMIT | --from FOLDER] [OPTIONS of check.sh chaos]. A folder holds kraftsharp.dll.
+# Usage: check.sh upgrade [--from COMMIT | --from DIR] [OPTIONS of check.sh chaos]. A directory holds kraftsharp.dll.
 # It fails if a record or a committed offset is lost, or if a client sees an error.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -27,7 +27,7 @@ build_release() (
 
 if [ ! -f "$from/kraftsharp.dll" ]; then
   commit=$(git -C "$root" rev-parse -q --verify "$from^{commit}") ||
-    fail "$from is neither a commit of this clone nor a folder with kraftsharp.dll"
+    fail "$from is neither a commit of this clone nor a directory with kraftsharp.dll"
   from=$artifacts/releases/$commit
   [ -f "$from/kraftsharp.dll" ] || build_release
 fi

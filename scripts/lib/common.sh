@@ -52,7 +52,7 @@ has_kafka() { [ -n "${KRAFTSHARP_KAFKA_HOME:-}" ]; }
 # Sets kafka_jars to Kafka's class path, and kafka_logging to the JVM option for its log output.
 require_kafka() {
   local folder
-  has_kafka || fail "Apache Kafka is needed: set KRAFTSHARP_KAFKA_HOME to its folder"
+  has_kafka || fail "Apache Kafka is needed: set KRAFTSHARP_KAFKA_HOME to its directory"
   command -v java >/dev/null 2>&1 || fail "java is missing, which Apache Kafka needs"
   kafka_logging=-Dlog4j2.configurationFile=$root/scripts/lib/log4j2.properties
   for folder in "$KRAFTSHARP_KAFKA_HOME"{/libs,/server,}; do

@@ -42,7 +42,7 @@ PROJECT
 if ! dotnet publish "$work/precompile.csproj" -o "$work/out" --disable-build-servers -p:ImportDirectoryBuildProps=false \
   -p:ImportDirectoryBuildTargets=false -p:ImportDirectoryPackagesProps=false >"$artifacts/precompile.log" 2>&1 9>&-; then
   if same_build "$work/tool"; then : >"$artifacts/tool/.precompile-failed"; rm -f "$artifacts/tool/.precompile"; fi
-  fail "precompiling failed, so the tool starts more slowly (see $artifacts/precompile.log)"
+  fail "precompiling failed, so the CLI starts more slowly (see $artifacts/precompile.log)"
 fi
 rm "$work/out/precompile.dll"
 cp "$work/out"/*.dll "$work/tool"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# publish.sh deb [--from FOLDER]: writes artifacts/deb/kraftsharp_VERSION_ARCHITECTURE.deb. It needs no root.
-#   --from FOLDER   packages a built tool instead of the native binary; a managed one gets a copy of the .NET runtime
+# publish.sh deb [--from DIR]: writes artifacts/deb/kraftsharp_VERSION_ARCHITECTURE.deb. It needs no root.
+#   --from DIR      packages a built CLI instead of the native binary; a managed one gets a copy of the .NET runtime
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

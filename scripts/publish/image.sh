@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# publish.sh image [--from FOLDER]: writes artifacts/image/kraftsharp.tar for 'docker load', and its files to rootfs/.
+# publish.sh image [--from DIR]: writes artifacts/image/kraftsharp.tar for 'docker load', and its files to rootfs/.
 # It needs no container engine and no root. Shells and libraries come from this machine's apt sources.
-#   --from FOLDER   packages a built tool instead of the native binary; a managed one gets a copy of the .NET runtime
+#   --from DIR      packages a built CLI instead of the native binary; a managed one gets a copy of the .NET runtime
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -2,7 +2,7 @@
 # Runs KRaftSharp and Apache Kafka nodes in one cluster under load. Every record must arrive exactly once.
 #   soak.sh mixed together   two KRaftSharp nodes, one Kafka node; kills each, then leaders until both kinds have led
 #   soak.sh mixed move       replaces three Kafka nodes one by one, keeping their data
-# Needs kcat, Java and KRAFTSHARP_KAFKA_HOME: a folder of Apache Kafka 4 with its jars (in it, in libs/ or in server/).
+# Needs kcat, Java and KRAFTSHARP_KAFKA_HOME: a directory of Apache Kafka 4 with its jars (in it, libs/ or server/).
 # Options:
 #   --data DIR       data directory; emptied first and kept (default: a temporary one, kept if records are wrong)
 #   --port-base P    node N listens at P + 10 * N, and its controller one port higher (default: 25092)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Performs maintenance on a cluster under load. Every record must arrive exactly once.
 #   soak.sh operations [STEP...]     default: all steps, in this order
-#     voters      upgrade to dynamic voters (kraft.version 1); remove and add a voter, with the tool and over HTTP
+#     voters      upgrade to dynamic voters (kraft.version 1); remove and add a voter, with the CLI and over HTTP
 #     reassign    move the topic's 100 partitions to other brokers
 #     disk        remove a log directory, so that it goes offline, and restore it
 #     downgrade   lower metadata.version by two levels from 4.2, restore it, then upgrade to the latest

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Takes one process of samples/Shop through outages of the remote store and the registry, a rolling restart, a lost
+# Takes one process of samples/Shop through outages of the object store and the registry, a rolling restart, a lost
 # majority and full disks. Its health must name each wait, and it must handle every order without a retry.
 #   soak.sh service
 # It needs unshare with user namespaces, to mount a small disk that only this run sees.

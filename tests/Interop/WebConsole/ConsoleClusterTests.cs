@@ -63,7 +63,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         Require.All(Installed.Chromium);
         await using ConsolePage page = await console.OpenAsync("cluster/1");
 
-        await page.Expect(".heading.top button").ToHaveTextAsync(["Fence", "Retire", "Unregister"]);
+        await page.Expect(".heading.top button").ToHaveTextAsync(["Fence", "Decommission", "Unregister"]);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
 
         await page.ShowsAsync("Version ", "#about");
         await page.ShowsAsync("Cluster id ", "main .cluster");
-        await page.ShowsAsync("Scans for damage", "main h2 >> nth=-1");
+        await page.ShowsAsync("Scrubbing", "main h2 >> nth=-1");
     }
 
     [Fact]
@@ -298,7 +298,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.GoAsync("security/acls");
         await page.BeginAsync("Create ACL", "Principal", "bob", "Resource name", "shared");
         await page.SubmitAsync("User:bobALLOWREAD", "main");
-        await page.BeginAsync("Create ACL", "Principal", "eve", "Rights", "both", "Topic", "pay*", "Group", "eve");
+        await page.BeginAsync("Create ACL", "Principal", "eve", "Permissions", "both", "Topic", "pay*", "Group", "eve");
         await page.ShowsAsync("'pay*' is a literal name", "dialog");
         await page.AuditAsync("security role");
         await page.SubmitAsync("Created 5 ACLs");
@@ -344,7 +344,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.SubmitAsync("Copy the password now", "body");
         await page.AuditAsync("security login");
         string properties = await page.Page.Locator("dialog pre").Nth(1).InnerTextAsync();
-        await page.BeginAsync("Give rights", "Topic", "shared", "Group", "mailer");
+        await page.BeginAsync("Give permissions", "Topic", "shared", "Group", "mailer");
         await page.SubmitAsync("Created 5 ACLs");
         ProducerConfig config = new(properties.Split('\n').Select(line => line.Split('=', 2))
             .ToDictionary(pair => pair[0], pair => pair[1]))

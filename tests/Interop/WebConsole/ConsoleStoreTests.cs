@@ -29,7 +29,7 @@ public sealed class ConsoleStoreTests(DevNodes nodes) : IClassFixture<DevNodes>
         await using IBrowser browser = await ConsoleFixture.LaunchAsync(playwright);
 
         await using ConsolePage page = await ConsoleFixture.OpenAsync(browser, nodes.AdminAddressOf(1), "backups");
-        await page.ShowsAsync("Its topics1Points1", "section >> nth=0");
+        await page.ShowsAsync("Its topics1Restore points1", "section >> nth=0");
         await page.Expect("section .note.bad").ToHaveCountAsync(2);
         await page.Expect("main").Not.ToContainTextAsync("user:secret");
         await page.AuditWithPhoneAsync("backups");
@@ -43,7 +43,7 @@ public sealed class ConsoleStoreTests(DevNodes nodes) : IClassFixture<DevNodes>
         await Wait.UntilAsync(() => !File.Exists(nodes.PathOf($"1/old-0/{0:D20}.log")));
         Directory.Move(nodes.PathOf("volume"), nodes.PathOf("unmounted"));
         await page.Page.GetByRole(AriaRole.Link, new() { Name = "Records" }).ClickAsync();
-        await page.ShowsAsync("remote store", "main .note");
+        await page.ShowsAsync("object store", "main .note");
         await page.AuditAsync("records: store down");
         await page.GoAsync("topics/old/tiering");
         await page.ShowsAsync("the store has a fault", ".toolbar .pill.bad");

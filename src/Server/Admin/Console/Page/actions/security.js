@@ -38,14 +38,14 @@ function showLogin({ name, generated, listeners }) {
   const listener = listeners.find(one => one.sasl_mechanisms.some(isScram));
   const common = listener && `bootstrap.servers=${listener.bootstrap_servers}\nsecurity.protocol=${
     listener.security_protocol}\nsasl.mechanism=${listener.sasl_mechanisms.findLast(isScram)}\n`;
-  const dialog = openDialog(`Login of ${name}`, '',
+  const dialog = openDialog(`Credentials of ${name}`, '',
     generated && [note('warn', 'Copy the password now. The console does not show it again.'),
       copyable('Password', generated)],
-    !listener ? note('warn', 'No listener offers SCRAM, so clients cannot log in with it yet.') : [
+    !listener ? note('warn', 'No listener offers SCRAM, so clients cannot authenticate with it yet.') : [
       copyable('KRaftSharp and librdkafka', `${common}sasl.username=${name}\nsasl.password=${password}`),
       copyable('Java', common + jaas(name, password)),
       listener.security_protocol === 'SASL_SSL' && h('p.soft', "Clients must also trust the brokers' certificates.")],
-    h('div.footer', session.authorizer && button('Give rights', () => {
+    h('div.footer', session.authorizer && button('Give permissions', () => {
       dialog.close();
       openAction({ submit: 'Create ACLs', ...createAcl(name) });
     }), button('Done', () => dialog.close(), 'primary')));
@@ -77,7 +77,7 @@ const removalNotes = ({ summary, failures, notes }) => [note(failures.length ? '
 export const removeUser = user => ({
   title: user ? `Remove user ${user}` : 'Remove a user',
   submit: 'Remove',
-  about: 'Deletes the SCRAM credentials, expires the tokens, and ends the connections and console logins.',
+  about: 'Deletes the SCRAM credentials, expires the tokens, and ends the connections and console sessions.',
   danger: true,
   fields: [!user && field('name', 'Name')],
   request: ({ name = user }) => ['POST', url`/v1/users/${name}:remove`],
@@ -103,7 +103,7 @@ export const createAcl = user => ({
   about: 'Give a client all that a producer or consumer needs, or allow or deny one operation.',
   fields: [
     { ...principalField, value: user && `User:${user}` },
-    field('role', 'Rights', { half: true, value: user && 'both', choices: [['single', 'One operation'],
+    field('role', 'Permissions', { half: true, value: user && 'both', choices: [['single', 'One operation'],
       ['producer', 'Producer'], ['consumer', 'Consumer'], ['both', 'Producer and consumer']] }),
     ...operationFields.map(onlyIfSingle),
     onlyIfSingle(field('permission', 'Permission', { choices: ['ALLOW', 'DENY'], half: true })),
@@ -167,7 +167,7 @@ export const renewToken = id => ({
 
 export const expireToken = id => ({
   title: `Expire token ${id}`,
-  about: 'Clients can no longer log in with it.',
+  about: 'Clients can no longer authenticate with it.',
   danger: true,
   request: () => ['DELETE', url`/v1/tokens/${id}`],
   done: () => 'The token has expired.',

@@ -15,7 +15,7 @@ const RETENTION =
 function configsOf(values) {
   const chosen = Object.entries(values).filter(([name, value]) => name.includes('.') && value);
   const typed = lines(values.configs).map(pair), twice = typed.find(([name]) => values[name] && name.includes('.'));
-  if (twice) throw new Error(`${twice[0]} is set twice: in its field and in the other configs.`);
+  if (twice) throw new Error(`${twice[0]} is set twice: in its field and in the other settings.`);
   return [...chosen, ...typed].map(([name, value]) => ({ name, value: value.trim() }));
 }
 
@@ -28,7 +28,7 @@ export const createTopic = () => ({
     field('cleanup.policy', 'Cleanup', { choices: POLICIES }),
     ...RETENTION.map(([unit, label, example]) => field(unit, label, { unit, optional: true, half: true,
       placeholder: `Default, or ${example}`, when: values => values['cleanup.policy'] !== 'compact' })),
-    field('configs', 'Other configs, one per line', { rows: 2, optional: true, placeholder: 'max.message.bytes=4MB' }),
+    field('configs', 'Other settings, one per line', { rows: 2, optional: true, placeholder: 'max.message.bytes=4MB' }),
   ],
   request: ({ name, partitions, factor, ...rest }) => ['POST', url`~/topics`,
     { topic_name: name, partitions_count: partitions, replication_factor: factor, configs: configsOf(rest) }],
@@ -52,7 +52,7 @@ export const growTopic = topic => ({
 
 export const emptyTopic = topic => ({
   title: `Empty ${topic}`,
-  about: 'The topic, its configs and the offsets of groups remain.',
+  about: 'The topic, its settings and the offsets of groups remain.',
   danger: true,
   confirm: topic,
   request: () => ['DELETE', url`/v1/topics/${topic}/records`],

@@ -22,7 +22,7 @@ const PHASES = { Copying: 'is a read-only copy', Held: 'is compared with its sou
 // Mirrors, restores and the balancer store their state as configs. These give the words for each kind of key.
 const MIRROR_KEYS = {
   definition: ([name], isSet) => `Mirror ${name} was ${isSet ? 'created or changed' : 'deleted'}`,
-  login: ([name], isSet) => `Mirror ${name}: its login was ${isSet ? 'stored' : 'removed'}`,
+  login: ([name], isSet) => `Mirror ${name}: its credentials were ${isSet ? 'stored' : 'removed'}`,
   note: ([name, kind], isSet) => `Mirror ${name}: a note (${kind}) was ${isSet ? 'stored' : 'removed'}`,
   topic: ([id], _, copy) => !copy ? `Topic ${nameOf(id)} belongs to no mirror or restore any more`
     : `${copy.mirror ? `Mirror ${copy.mirror}` : 'Restore'}: topic ${nameOf(id)} ${PHASES[copy.phase]}`,
@@ -34,7 +34,7 @@ const RUN_KEYS = {
   head: fields => `its progress${fields.at(-1) && ` (${fields.at(-1)})`}`,
   move: ([topic, index, from, to]) => `the move of ${topic}-${index} from ${from} to ${to}`,
   set: () => 'a throttle', was: () => 'an earlier throttle', stop: () => 'a request to stop',
-  cordon: ([id]) => `the drain of broker ${id}`,
+  cordon: ([id]) => `the decommissioning of broker ${id}`,
 };
 
 /** Returns the kind and the fields of such a key, or nothing. */

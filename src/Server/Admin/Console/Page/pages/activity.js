@@ -67,8 +67,8 @@ export const eventList = (view, filter) => polled(view,
     return [missing(nodes, 'events'),
       !rows.length ? noRows(view, 'No events yet.') : h('ol.log', rows.slice(offset, offset + PAGE_SIZE).map(eventRow)),
       pager(view, rows.length),
-      h('p', h('small', soft(omitted > 0 ? `These are the newest ${exact(MAX_EVENTS)}. The tool shows more.`
-        : `All events since ${dateTime(since)}. The log output of the nodes has the earlier ones.`)))];
+      h('p', h('small', soft(omitted > 0 ? `These are the newest ${exact(MAX_EVENTS)}. The CLI shows more.`
+        : `All events since ${dateTime(since)}. The server log of the nodes has the earlier ones.`)))];
   });
 
 /** @param {View} view */

@@ -28,23 +28,23 @@ const COLUMNS = [
 /** @param {Backup} backup */
 const show = ({ url, total, points, errors }) => section(url,
   errors.map(error => note('bad', error)),
-  points.length === 0 ? errors.length === 0 && note('bad', 'This backup has no point, so it protects nothing.') : [
-    figures(['Newest point', `${duration(Math.max(0, Date.now() - points[0].time_ms))} ago`],
-      ['Its topics', exact(points[0].topics)], ['Points', exact(total)]),
-    h('div.toolbar', h('div.full', table(`Points of ${url}`, COLUMNS, points))),
+  points.length === 0 ? errors.length === 0 && note('bad', 'No restore point: this backup protects nothing.') : [
+    figures(['Newest restore point', `${duration(Math.max(0, Date.now() - points[0].time_ms))} ago`],
+      ['Its topics', exact(points[0].topics)], ['Restore points', exact(total)]),
+    h('div.toolbar', h('div.full', table(`Restore points of ${url}`, COLUMNS, points))),
     h('p.caption', h('code', 'kraftsharp backup verify'), ' checks the records, and ',
       h('code', 'kraftsharp restore --until'), ' takes one of these times.'),
   ]);
 
 const unknown = () => [
-  note('', 'This node knows no backup. The tool makes one:'), code('kraftsharp backup create URL --every 5m'),
-  h('p', 'To see its points here, set ', h('code', 'kraftsharp.admin.backup.urls=URL'),
+  note('', 'This node knows no backup. The CLI makes one:'), code('kraftsharp backup create URL --every 5m'),
+  h('p', 'To see its restore points here, set ', h('code', 'kraftsharp.admin.backup.urls=URL'),
     ' in the file of each broker, and restart it.'),
 ];
 
 /** @param {import('../ui/view.js').View} view */
 export const backupsPage = view => [
-  hint('A backup keeps records, configs and group offsets outside the cluster. Each point can be restored.'),
+  hint('A backup keeps records, settings and group offsets outside the cluster. Each run adds a restore point.'),
   view.panel(() => get('/v1/backups', view.signal),
     (/** @type {Backup[]} */ backups) => backups.length ? backups.map(show) : unknown(),
     /** @type {object} */ ({ every: 30_000 })),

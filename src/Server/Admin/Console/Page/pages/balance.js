@@ -20,7 +20,7 @@ import { colour, dot, empty, figures, hint, link, meter, note, pill, section, so
 /** @template Row @typedef {[string, (row: Row) => unknown, string?][]} Columns */
 
 /** @type {Record<string, string>} */
-const OWNERS = { automatic: 'The automatic mode', request: 'A user', tool: 'The tool', released: 'An earlier run' };
+const OWNERS = { automatic: 'The automatic mode', request: 'A user', tool: 'The CLI', released: 'An earlier run' };
 const ENABLE = 'kraftsharp.balance.enable';
 
 /** @param {string} text */
@@ -43,7 +43,7 @@ function bars({ brokers, measures, moves }) {
   /** @type {Columns<Broker>} */
   const columns = [
     ['Broker', ({ id, is_fenced, is_cordoned }) => [link(`#/cluster/${id}`, dot(colour(id)), `Broker ${id}`), ' ',
-      is_fenced ? pill('Fenced', 'bad') : is_cordoned && pill('Retired', 'warn')]],
+      is_fenced ? pill('Fenced', 'bad') : is_cordoned && pill('Cordoned', 'warn')]],
     ...measures.map(column),
   ];
   return table('Load of the brokers', columns, brokers);
@@ -77,11 +77,11 @@ const start = (title, about, brokers) => ({
 });
 
 /** @param {string} id */
-export const openAdd = id => openAction({ submit: 'Add', ...start(`Add broker ${id}`,
-  'It gets its share of the replicas and leaders. A retired broker is taken back.', { add: [Number(id)] }) });
+export const openAdd = id => openAction({ submit: 'Recommission', ...start(`Recommission broker ${id}`,
+  'It gets its share of the replicas and leaders. This also works for a new broker.', { add: [Number(id)] }) });
 
 /** @param {string} id */
-export const openRetire = id => openAction({ submit: 'Retire', ...start(`Retire broker ${id}`,
+export const openRetire = id => openAction({ submit: 'Decommission', ...start(`Decommission broker ${id}`,
   'All its replicas move to other brokers, and it gets no new ones. Then stop and unregister it.',
   { drain: [Number(id)] }) });
 

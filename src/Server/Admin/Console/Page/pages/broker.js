@@ -17,9 +17,9 @@ export function brokerPage(view, id, tab) {
     heading(`Broker ${id}`, link('#/cluster', 'Cluster'), sampled(now => h('div.row',
       own(now.nodes)[0]?.is_held ? actionButton('Unfence', unfence(id)) : actionButton('Fence', fence(id)),
       own(now.brokers).some(broker => broker.state === 'alive' && (broker.is_cordoned || !broker.keeps))
-        && changeButton('Add', async () => (await import('./balance.js')).openAdd(id)),
+        && changeButton('Recommission', async () => (await import('./balance.js')).openAdd(id)),
       own(now.brokers).some(broker => !broker.is_cordoned || broker.keeps)
-        && changeButton('Retire', async () => (await import('./balance.js')).openRetire(id), 'danger'),
+        && changeButton('Decommission', async () => (await import('./balance.js')).openRetire(id), 'danger'),
       actionButton('Unregister', unregister(id))))),
     sampled(now => brokerTable(now, own(now.brokers))),
     view.tabs(url`#/cluster/${id}`, tab, {

@@ -15,9 +15,9 @@ import { addVoter, removeVoter } from '../actions/cluster.js';
 import { findings } from './findings.js';
 
 export const HEALTH = {
-  Green: ['Healthy', 'good', 'All partitions are available and in sync.'],
-  Yellow: ['Degraded', 'warn', 'All partitions are available, but the cluster needs attention.'],
-  Red: ['Unhealthy', 'bad', 'Some reads or writes fail.'],
+  Green: ['Green', 'good', 'All partitions are available and in sync.'],
+  Yellow: ['Yellow', 'warn', 'All partitions are available, but the cluster needs attention.'],
+  Red: ['Red', 'bad', 'Some reads or writes fail.'],
 };
 const ABSENT = { fenced: 'Fenced', stopping: 'Stopping', unreachable: 'Unreachable' };
 const DAY = 864e5;
@@ -49,7 +49,7 @@ export function clusterPage(view) {
           events.map(event => h('li', h('time', dateTime(event.ms)), h(`span.${event.tone}`, event.text))));
       }, { events: ['committed', 'connected', 'noted'] }))),
     historySection(view, '/v1/history', nodes => [withoutHistory(nodes), nodeHistory(nodes, events)]),
-    section('Scans for damage',
+    section('Scrubbing',
       hint('Each broker checks its files in the background. The counts begin at its last start.'),
       sampled(now => scanTable(now.nodes))),
   ];
@@ -82,7 +82,7 @@ export function brokerTable(now, brokers) {
       : row.disks ? pill('Online', 'good') : pill('No figures', 'warn');
   return table('Brokers', [
     ['Broker', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Broker ${row.id}`)],
-    ['State', row => [state(row), ' ', row.is_cordoned && [pill('Retired', 'warn'), ' '],
+    ['State', row => [state(row), ' ', row.is_cordoned && [pill('Cordoned', 'warn'), ' '],
       row.id === now.controller && pill('Controller')]],
     ['Address', row => row.host && `${row.host}:${row.port}`, 'wrap.wide'],
     rows.some(row => row.rack) && ['Rack', row => row.rack, 'extra'],
@@ -100,16 +100,16 @@ export function brokerTable(now, brokers) {
 function scanTable(nodes) {
   const damaged = row => sum(row.disks, disk => disk.damaged?.length ?? 0);
   const state = row => {
-    if (damaged(row)) return pill(plural(damaged(row), 'damaged log'), 'bad');
+    if (damaged(row)) return pill(plural(damaged(row), 'corrupt log'), 'bad');
     if (row.scan.failure) return pill('Files left out', 'warn');
-    return row.scan.progress === null ? pill('No known damage', 'good') : ['Scanning', meter(row.scan.progress)];
+    return row.scan.progress === null ? pill('Nothing found', 'good') : ['Scanning', meter(row.scan.progress)];
   };
   const rows = nodes.filter(row => row.scan);
-  return !rows.length ? empty('No running broker reports a scan.') : table('Scans for damage', [
+  return !rows.length ? empty('No running broker reports a scan.') : table('Scrubbing', [
     ['Broker', row => nodeTag(row.node)], ['State', state],
     ['Last complete scan', ({ scan }) => scan.completed_ms ? dateTime(scan.completed_ms) : soft('None yet'), 'wrap'],
     ['Checked', ({ scan }) => bytes(scan.scanned_bytes), 'num.extra'],
-    ['Logs found damaged', ({ scan }) => exact(scan.damaged_logs), 'num.wide'],
+    ['Logs found corrupt', ({ scan }) => exact(scan.damaged_logs), 'num.wide'],
     ['Logs repaired', ({ scan }) => exact(scan.repaired_logs), 'num.wide'],
     ['Indexes rebuilt', ({ scan }) => exact(scan.rebuilt_indexes), 'num.wide'],
   ], rows, { key: row => row.node });
@@ -123,7 +123,7 @@ function quorum({ quorum, time_ms, nodes, health, is_quorum_dynamic }) {
     ['Node', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Node ${row.id}`)],
     ['Role', row => row.id === quorum.leader ? 'Leader' : isVoter(row) ? 'Voter' : 'Observer'],
     ['Log end', row => row.log_end_offset < 0 ? '–' : exact(row.log_end_offset), 'num.wide'],
-    ['Behind', row => row.log_end_offset < 0 ? '–' : exact(Math.max(0, row.lag)), 'num.wide'],
+    ['Lag', row => row.log_end_offset < 0 ? '–' : exact(Math.max(0, row.lag)), 'num.wide'],
     ['Last fetch', ({ id, last_fetch_ms: ms }) => id === quorum.leader ? '–' : !ms ? 'never'
       : time_ms - ms > 3000 ? h('span.bad', `${duration(time_ms - ms)} ago`) : 'now'],
     is_quorum_dynamic && quorum.voters.length > 1

@@ -111,18 +111,19 @@ export function configsTab(view, resource, owner) {
       if (target) focusTarget = null;
       describeInput(panel.querySelector('form')); // a reload keeps the typed text
     });
-    return pagedTable(view, 'Configs', [
-      ['Config', row => [h('b', row.name), h('p.soft', row.ignored ? `No effect: ${row.ignored}.` : row.doc)], 'prose'],
+    return pagedTable(view, 'Settings', [
+      ['Setting', row => [h('b', row.name), h('p.soft', row.ignored ? `No effect: ${row.ignored}.` : row.doc)],
+        'prose'],
       ['Value', row => isEdited(row) ? editor(row) : row.is_sensitive ? soft('hidden')
         : display(row.value, row.in_words), 'wrap'],
       ['Default', row => [display(row.default, row.default_in_words), inherited(row)], 'wrap.soft.default'],
       ['Set by', row => SOURCES[row.source] && pill(SOURCES[row.source], isOwn(row) ? 'accent' : '')],
       ['', row => row.is_read_only || (row.ignored && !isOwn(row) && !isShared(row)) ? soft('Read-only')
         : changeButton(isEdited(row) ? 'Cancel' : 'Edit', () => edit(row, !isEdited(row)))],
-    ], rows, 'No configs.', row => row.name);
+    ], rows, 'No settings.', row => row.name);
   }, { watch: [...LIST_QUERY, 'edit'] });
   return [
-    toolbar(view.filter('Filter configs'), view.select('Show', 'show', [['', 'All'], ['set', 'Not default']])),
+    toolbar(view.filter('Filter settings'), view.select('Show', 'show', [['', 'All'], ['set', 'Not default']])),
     h('div.configs.cards', panel),
   ];
 }

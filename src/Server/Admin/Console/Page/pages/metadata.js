@@ -31,7 +31,7 @@ export function metadataPage(view) {
   }
   return [
     heading('Metadata log'),
-    hint('This log replaces ZooKeeper. It holds topics, leaders and configs, and every broker applies it in order.'),
+    hint('This log replaces ZooKeeper. It holds topics, leaders and settings, and every broker applies it in order.'),
     toolbar(view.filter('Filter the last 1,000 records'),
       view.select('Show', 'show', [['', 'Changes'], ['all', 'With heartbeats']]),
       view.select('Updates', 'paused', [['', 'Live'], ['true', 'Paused']])),

@@ -52,7 +52,7 @@ function planOf({ warnings, plan }) {
 // It has no `request`, because the dialog would show the login in its command line.
 const create = {
   title: 'Create a mirror',
-  about: 'The brokers copy the topics, configs and group offsets of the source, and never write to it.',
+  about: 'The brokers copy the topics, settings and group offsets of the source, and never write to it.',
   fields: [
     field('name', 'Name', { half: true }),
     field('source', 'Brokers of the source', { half: true, placeholder: 'host:9092' }),
@@ -103,7 +103,7 @@ const actions = name => [
     request: () => ['DELETE', url`/v1/mirrors/${name}`],
     command: () => ['mirror', 'delete', name],
     preview: (/** @type {Change} */ change) =>
-      [note('warn', 'This forgets the mirror and its login. The topics stay.'), planOf(change)],
+      [note('warn', 'This forgets the mirror and its credentials. The topics stay.'), planOf(change)],
     done() {
       location.hash = '#/mirrors';
       return `Deleted mirror ${name}.`;
@@ -132,7 +132,7 @@ const MIRROR_COLUMNS = [
 const TOPIC_COLUMNS = [
   ['Topic', row => topicLink(row.topic), 'wrap'], ['State', row => pill(row.state, TONES[row.state])],
   ['Lag in offsets', row => exact(row.lag < 0 ? null : row.lag), 'num'],
-  ['Behind for', row => duration(row.lag !== 0 && row.lag_age_ms > 0 ? row.lag_age_ms : null), 'num.wide'],
+  ['Lag in time', row => duration(row.lag !== 0 && row.lag_age_ms > 0 ? row.lag_age_ms : null), 'num.wide'],
   ['Lost', row => exact(row.lost), 'num'], ['Reason', row => row.reason, 'wrap.grow.wide'],
 ];
 
@@ -166,7 +166,7 @@ function charts(history) {
   return [incomplete(history), !lag ? empty('No history yet.') : h('div.charts',
     // Without the source the lag is unknown, and a line at 0 would look healthy.
     chart('Lag in offsets', exact, axis, [{ tone: 'c0', series: [lag.map((value, i) => unknown[i] ? null : value)] }]),
-    chart('Behind for', duration, axis, [{ tone: 'c0', series: [ages] }]))];
+    chart('Lag in time', duration, axis, [{ tone: 'c0', series: [ages] }]))];
 }
 
 /** @param {View} view */

@@ -35,7 +35,7 @@ export const operationsPage = view => [
 ];
 
 const reassignments = moves => !moves.length
-  ? empty('None in progress. Reassign a partition on the page of its topic, or retire a broker.')
+  ? empty('None in progress. Reassign a partition on the page of its topic, or decommission a broker.')
   : [table('Reassignments', [
     ['Partition', partitionName, 'grow'], ['Adding', move => move.adding_replicas.join(', ')],
     ['Removing', move => move.removing_replicas.join(', ')], ['In sync', move => move.isr.join(', ')],

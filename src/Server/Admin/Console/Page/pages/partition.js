@@ -57,7 +57,7 @@ export function partitionDetail(view, topic, partition) {
           ` in epoch ${state.leader_epoch}. ${state.isr.length} of ${state.replicas.length} replicas are in sync.`),
         hint('An eligible replica is out of sync, but has all committed records and can still become the leader.'),
         replicaTable(state, replicas)),
-      section('Story', story(steps(records, replicas).slice(-STORY_COLUMNS))),
+      section('History', story(steps(records, replicas).slice(-STORY_COLUMNS))),
     ], { every: 1500 }),
     section('Producers', view.panel(() => get(`${base}/${partition}/producers`), rows =>
       !rows.length ? empty('No idempotent producer has written recently.') : table('Producers', [
@@ -81,7 +81,7 @@ function replicaTable(state, replicas) {
     ['Log end', row => !row.role ? h('span.bad', 'No response')
       : [exact(row.log_end_offset), meter((endOf(row) - start) / (end - start), colour(row.broker))], 'num'],
     // The replicas respond at different times, so a follower can seem to be ahead.
-    ['Behind', row => exact(row.role && Math.max(0, end - endOf(row))), 'num'],
+    ['Lag', row => exact(row.role && Math.max(0, end - endOf(row))), 'num'],
   ], replicas);
 }
 
@@ -92,7 +92,7 @@ function story(columns) {
     : !step.replicas.includes(id) ? h('td', '–')
     : h(`td.${toneOf(step, id)}.${step.leader === id ? 'leads' : ''}`, roleOf(step, id));
   return [
-    h('div.story', scroller('Story', h('table',
+    h('div.story', scroller('History', h('table',
       h('thead', h('tr', h('th', 'Time'), columns.map(({ ms, epoch }) =>
         h('th', { scope: 'col', title: dateTime(ms) }, clock(ms), epoch >= 0 && ` e${epoch}`)))),
       h('tbody', brokers.map(id =>

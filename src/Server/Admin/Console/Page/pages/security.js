@@ -16,8 +16,8 @@ const list = (view, noun, load, textOf, buttons, columns) => [
 ];
 
 const users = view => [
-  hint('These users log in with SCRAM. Users of PLAIN, OAuth, Kerberos and certificates are defined elsewhere.'),
-  !session.login_required && note('warn', 'This node has no SASL listener, so clients connect without a login.'),
+  hint('These users authenticate with SCRAM. Users of PLAIN, OAuth, Kerberos and certificates are defined elsewhere.'),
+  !session.login_required && note('warn', 'This node has no SASL listener, so clients connect without authentication.'),
   list(view, 'users', () => get('/v1/users'), user => user.name,
     [actionButton('Remove by name', actions.removeUser()),
       actionButton('Create user', actions.setPassword(), 'primary')], [
@@ -32,7 +32,7 @@ const aclText = acl => [acl.principal, acl.permission, acl.operation,
   acl.resource_type, acl.resource_name, acl.pattern_type, acl.host].join(' ');
 
 const acls = view => !session.authorizer
-  ? empty('ACLs are off, so every client has all rights. Set authorizer.class.name on all nodes to use them.') : [
+  ? empty('ACLs are off, so every client has all permissions. Set authorizer.class.name on all nodes to use them.') : [
     hint('An ACL allows or denies one operation on a resource. DENY overrides ALLOW, and super users need no ACL.'),
     h('div.cards', list(view, 'ACLs', () => getAll(url`~/acls?page_size=10000`), aclText, [
       button('Check access', () => openAction(actions.checkAccess)),
@@ -48,7 +48,7 @@ const acls = view => !session.authorizer
   ];
 
 const tokens = view => [
-  hint('A delegation token lets a job log in as its owner for a limited time, without the password.'),
+  hint('A delegation token lets a job authenticate as its owner for a limited time, without the password.'),
   list(view, 'tokens', () => get('/v1/tokens'), token => `${token.token_id} ${token.owner}`,
     actionButton('Create token', actions.createToken, 'primary'), [
       ['Token id', token => token.token_id, 'mono'], ['Owner', token => token.owner],

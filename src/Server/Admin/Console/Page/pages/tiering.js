@@ -48,7 +48,7 @@ const switchOn = topic => ({
   })),
   title: `Switch tiering on for ${topic}`,
   submit: 'Switch on',
-  about: 'Closed segments are copied to the remote store, the old ones too. Consumers still read all records.',
+  about: 'Closed segments are copied to the object store, the old ones too. Consumers still read all records.',
   fields: [
     field('local.retention.ms', 'Keep on the disks for', { unit: 'local.retention.ms', value: '1d', half: true }),
     field('retention.ms', 'Keep in all for',
@@ -63,7 +63,7 @@ const stopCopying = topic => ({
     ({ 'remote.log.copy.disable': 'true', 'local.retention.ms': '-2', 'local.retention.bytes': '-2' })),
   title: `Stop copying ${topic}`,
   submit: 'Stop copying',
-  about: `${KEEP} The disks need room for the whole retention.`,
+  about: `${KEEP} The disks need free space for the whole retention.`,
   done: () => `${topic} is no longer copied.`,
 });
 
@@ -115,7 +115,7 @@ function state(tiering) {
     facts(store && ['Store', store],
       limits && ['Local retention', limit(limits.local_retention_ms, limits.local_retention_bytes) || 'No limit']),
     h('div', healthReasons({ reasons }), reasons.length === 0 && (tiering.is_failing
-      ? note('bad', partitions.find(row => row.error)?.error ?? 'The remote store fails.')
+      ? note('bad', partitions.find(row => row.error)?.error ?? 'The object store fails.')
       : isWaiting && note('', 'Nothing is in the store yet. ', whyNothingIsRemote(tiering)))),
   ];
 }
@@ -147,11 +147,11 @@ function sizes(view, rows) {
 
 /** @param {import('../ui/view.js').View} view @param {string} topic */
 export const tieringTab = (view, topic) => [
-  hint('Tiering moves old segments to a remote store. The upload lag is the closed segments that are not copied yet.'),
+  hint('Tiering moves old segments to object storage. The upload lag is the closed segments that are not copied yet.'),
   view.panel(() => get(url`/v1/topics/${topic}/tiering`, view.signal), (/** @type {Tiering} */ tiering) =>
     tiering.is_available
       ? [controls(topic, tiering), state(tiering), tiering.is_tiered && sizes(view, tiering.partitions)]
-      : note('', 'The brokers have no remote store. Set ', h('code', 'remote.log.storage.system.enable=true'), ' and ',
+      : note('', 'The brokers have no object store. Set ', h('code', 'remote.log.storage.system.enable=true'), ' and ',
         h('code', 'kraftsharp.remote.storage.url'), ' on each, and restart them.'),
   /** @type {any} */ ({ every: 2000, watch: LIST_QUERY })),
 ];

@@ -83,7 +83,7 @@ const topicTabs = (view, topic, tab, partition) =>
       toolbar(view.filter('Filter the events')),
       view.lazy(async () => (await import('./activity.js')).eventList(view, { topic }))],
     Story: allows('DESCRIBE') && (() => [
-      hint('The changes of configs, leaders and in-sync replicas that this node remembers, newest first.'),
-      toolbar(view.filter('Filter the story')), recordLog(view, () => loadStory(topic)),
+      hint('The changes of settings, leaders and in-sync replicas that this node remembers, newest first.'),
+      toolbar(view.filter('Filter the history')), recordLog(view, () => loadStory(topic)),
     ]),
   });

@@ -13,7 +13,7 @@ const NO_TOPICS = 'No topics yet. Create one to produce the first record.';
 
 export const topicState = topic => topic.offline ? pill(`${topic.offline} offline`, 'bad')
   : topic.under_min_isr ? pill(`${topic.under_min_isr} under min ISR`, 'bad')
-    : topic.damaged ? pill(`${topic.damaged} damaged`, 'bad')
+    : topic.damaged ? pill(`${topic.damaged} corrupt`, 'bad')
       : topic.under_replicated > 0 && pill(`${topic.under_replicated} under-replicated`, 'warn');
 export const copyState = topic => topic?.read_only && pill(topic.mirror ? 'Read-only copy' : 'Restoring', 'accent');
 const title = topic => [topicLink(topic.name), ' ', topic.is_internal && pill('Internal'), copyState(topic),

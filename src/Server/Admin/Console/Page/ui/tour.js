@@ -10,7 +10,7 @@ const STOPS = [
   ['cluster', '.pair', 'The quorum', 'The active controller chooses the leaders. A change counts when a majority of '
     + 'the voters has it. If the controller fails, they elect another.'],
   ['topics?layout=map', '.panel', 'Topics', 'A topic is split into partitions, here one cell each. Open a topic to '
-    + 'search its records, or a cell for the story of that partition.'],
+    + 'search its records, or a cell for the history of that partition.'],
   ['groups', '.panel', 'Groups', 'The consumers of a group share the partitions. Lag is the number of records that '
     + 'the group has yet to process.'],
   ['metadata', '.panel', 'Metadata log', 'Every change that the controller makes. Stop a broker and watch.'],

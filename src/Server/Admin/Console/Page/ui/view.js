@@ -2,6 +2,9 @@ import { fill, h } from '../lib/dom.js';
 import { on, withQuery } from '../lib/api.js';
 import { empty, note, options } from './widgets.js';
 
+/** The labels of tabs whose addresses have another word. @type {Record<string, string>} */
+const TAB_LABELS = { Configs: 'Settings', Story: 'History' };
+
 /** One visit of a page. Its state is the query of the address, and its timers end with it. */
 export class View {
   #lifetime = new AbortController();
@@ -89,7 +92,8 @@ export class View {
     const active = titles.find(title => !current || title.toLowerCase() === current);
     return [
       h('nav.tabs', { 'aria-label': 'Sections' }, titles.map(title =>
-        h('a', { href: `${base}/${title.toLowerCase()}`, 'aria-current': title === active && 'page' }, title))),
+        h('a', { href: `${base}/${title.toLowerCase()}`, 'aria-current': title === active && 'page' },
+          TAB_LABELS[title] ?? title))),
       active ? tabs[active](this) : empty('This section does not exist, or you have no access to it.'),
     ];
   }

@@ -12,7 +12,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not respond. Check its process and its log output."
+          summary: "{{ $labels.instance }} does not respond. Check its process and its server log."
       - alert: KafkaNoActiveController
         expr: >-
           max by (job, namespace) (kafka_server_raftmetrics_current_leader) < 0
@@ -50,7 +50,7 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} logs of {{ $labels.instance }} are damaged and not repaired yet. /v1/health names the offsets and the remedy."
+          summary: "{{ $value }} logs of {{ $labels.instance }} are corrupt and not repaired yet. /v1/health names the offsets and the remedy."
       - alert: KafkaDamageRepaired
         expr: >-
           (kraftsharp_log_repairs_total + kraftsharp_log_scan_rebuilt_indexes_total) > 0
@@ -58,14 +58,14 @@ groups:
           == (kraftsharp_log_repairs_total offset 6h + kraftsharp_log_scan_rebuilt_indexes_total offset 6h)
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has repaired damaged files. Check its disk and its memory."
+          summary: "{{ $labels.instance }} has repaired corrupt files. Check its disk and its memory."
       - alert: KafkaLogScanOld
         expr: >-
           time() - (kraftsharp_log_scan_completed_timestamp_seconds != 0
           or process_start_time_seconds and kraftsharp_log_scan_completed_timestamp_seconds) > 14 * 86400
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has completed no scan for damage for {{ $value | humanizeDuration }}. See /v1/health, or raise kraftsharp.log.scan.max.bytes.per.second."
+          summary: "{{ $labels.instance }} has completed no scrubbing for {{ $value | humanizeDuration }}. See /v1/health, or raise kraftsharp.log.scan.max.bytes.per.second."
       - alert: KafkaUnderReplicated
         expr: kafka_server_replicamanager_underreplicatedpartitions > 0
         for: 5m
@@ -97,7 +97,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The remote store of {{ $labels.instance }} is slow, down, full or refuses the credentials. Without uploads, a disk is full in {{ $value | humanizeDuration }}. See /v1/health."
+          summary: "The object store of {{ $labels.instance }} is slow, down, full or refuses the credentials. Without uploads, a disk is full in {{ $value | humanizeDuration }}. See /v1/health."
       - alert: KafkaRemoteStoreFillsDisk
         expr: >-
           kraftsharp_remote_store_disk_full_seconds < 6 * 3600
@@ -110,7 +110,7 @@ groups:
         expr: kraftsharp_remote_store_unreadable_object > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has met a missing or damaged object. /v1/health names it."
+          summary: "{{ $labels.instance }} has met a missing or corrupt object. /v1/health names it."
       - alert: KafkaOpenFilesHigh
         expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) kraftsharp_invariant_violations
         for: 5m
@@ -166,7 +166,7 @@ groups:
         expr: max_over_time(kraftsharp_backup_newest_point_lost_offsets[6h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Records were deleted before the backup {{ $labels.backup }} could save them. Add points more often, or raise the retention."
+          summary: "Records were deleted before the backup {{ $labels.backup }} could save them. Add restore points more often, or raise the retention."
       - alert: KafkaBackupLacksTopics
         expr: >-
           max_over_time(kraftsharp_backup_newest_point_missing_topics[6h]) > 0
@@ -193,4 +193,4 @@ groups:
         expr: kraftsharp_certificate_expiry_timestamp_seconds < time()
         labels: {severity: critical}
         annotations:
-          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} has expired. Replace its store."
+          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} has expired. Replace its keystore."

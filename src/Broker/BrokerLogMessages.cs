@@ -81,7 +81,7 @@ internal static partial class BrokerLogMessages
         ILogger logger, string purpose, string host, int port, RpcStatus status, string reason);
 
     [LoggerMessage(4030, LogLevel.Information,
-        "node {Node} is heard again after {SilenceMs} ms of silence. If it was neither stopped nor cut off, "
+        "node {Node} responds again after {SilenceMs} ms. If it was neither stopped nor in a network partition, "
         + "consider raising kraftsharp.silence.timeout.ms")]
     public static partial void SilenceEnded(ILogger logger, int node, long silenceMs);
 

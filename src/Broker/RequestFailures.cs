@@ -13,7 +13,7 @@ internal static class RequestFailures
     // One kind for all of them, because they usually fail for the same reason.
     private static readonly ConditionKind ToController = new(
         "controller-requests-failing", "The requests of a node to the controller fail",
-        "Check the network to the controller's listener and the credentials for it, and read its log output.")
+        "Check the network to the controller's listener and the credentials for it, and read its server log.")
     {
         LapseMs = ConditionKind.DemandMs,
     };

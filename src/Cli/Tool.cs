@@ -33,7 +33,7 @@ internal static class Tool
     public static RootCommand CreateRoot(Func<string, string?>? environment = null)
     {
         ClusterOptions options = new(environment ?? (static _ => null));
-        RootCommand root = new("Kafka without ZooKeeper and without the JVM: the server and its tools. "
+        RootCommand root = new("Kafka without ZooKeeper and without the JVM: the server and its CLI. "
             + "Kafka's commands work too, for example 'kraftsharp kafka-topics --help'.")
         {
             ServerCommand.Create(),

@@ -32,7 +32,7 @@ internal static class AwsErrors
         string advice = error is AmazonClientException { InnerException: null }
             ? "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role. "
             : "";
-        return (Failures.OfLogin(canPass), $"no keys for the login: {advice}{Failures.DetailOf(error)}");
+        return (Failures.OfLogin(canPass), $"no AWS credentials: {advice}{Failures.DetailOf(error)}");
     }
 
     private static ObjectStoreError CauseOf(AmazonServiceException error) => error.ErrorCode switch

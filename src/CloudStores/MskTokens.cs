@@ -21,7 +21,8 @@ public sealed class MskTokens
     public MskTokens(StoreLogin login, string? region)
     {
         _region = region ?? AwsClients.RegionOfEnvironment() ?? throw new SecurityConfigException(
-            "the IAM login needs a region, and the brokers' names have none; give the process the variable AWS_REGION");
+            "IAM authentication needs a region, and the brokers' names have none; "
+            + "give the process the variable AWS_REGION");
         _login = new AwsLogin(login, _region);
     }
 
@@ -49,7 +50,7 @@ public sealed class MskTokens
         }
         catch (ObjectStoreException error)
         {
-            string message = $"the IAM login failed: {error.Message}";
+            string message = $"IAM authentication failed: {error.Message}";
             throw error.Error == ObjectStoreError.Unavailable
                 ? new TokenUnavailableException(message)
                 : new SaslException(message);

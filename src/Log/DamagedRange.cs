@@ -10,7 +10,7 @@ public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffse
 {
     /// <summary>The remedy for a damaged log.</summary>
     public const string Advice = "Check the disk. The node repairs the log by itself if another copy is intact. If "
-        + "the damage stays, 'kraftsharp partitions accept-loss TOPIC' shows the reason.";
+        + "the corruption stays, 'kraftsharp partitions accept-loss TOPIC' shows the reason.";
 
     internal const int FieldCount = 4;
 
@@ -23,9 +23,9 @@ public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffse
         string offsets = $"offsets {FirstOffset} to {EndOffset - 1}";
         return Kind switch
         {
-            DamageKind.Unreadable => $"{file} is damaged at {offsets}.",
-            DamageKind.Hole => $"{file} was damaged or removed: this replica has lost {offsets}.",
-            DamageKind.Moved => $"{file} is damaged: a batch among {offsets} has a wrong offset.",
+            DamageKind.Unreadable => $"{file} is corrupt at {offsets}.",
+            DamageKind.Hole => $"{file} was corrupt or removed: this replica has lost {offsets}.",
+            DamageKind.Moved => $"{file} is corrupt: a batch among {offsets} has a wrong offset.",
             DamageKind.Differs => $"{directory} may differ from the other replicas among {offsets}.",
             _ => $"{directory} is shorter than it was: this replica has lost {offsets}.",
         };

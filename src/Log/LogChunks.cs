@@ -123,6 +123,6 @@ public sealed class LogChunks(PartitionLog log, long from, long to, bool isBackw
             }
         }
 
-        throw new IOException($"{_segment.File.Path} has a damaged batch at position {scanner.Position}");
+        throw new IOException($"{_segment.File.Path} has a corrupt batch at position {scanner.Position}");
     }
 }

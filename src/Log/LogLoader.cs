@@ -346,7 +346,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     {
         LogCut cut = new(
             openOptions.TopicPartition, openOptions.TopicId, _directory,
-            $"the log is damaged or incomplete at offset {segment.NextOffset}")
+            $"the log is corrupt or incomplete at offset {segment.NextOffset}")
         {
             LogStartOffset = openOptions.LogStartOffset,
             Segments = isUnflushed ? _segments[(_segments.IndexOf(segment) + 1)..] : [],

@@ -83,7 +83,7 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
             return false;
         }
 
-        openOptions.Warn?.Invoke($"{file.Path}: the last batch has the damaged offset {batch.BaseOffset}, "
+        openOptions.Warn?.Invoke($"{file.Path}: the last batch has the corrupt offset {batch.BaseOffset}, "
             + $"and gets its offset {at.Offset} again. No record is lost. Check the disk.");
         BinaryPrimitives.WriteInt64BigEndian(bytes, at.Offset);
         file.Write(bytes.AsSpan(0, sizeof(long)), at.Position);

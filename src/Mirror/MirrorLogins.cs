@@ -27,7 +27,7 @@ internal sealed class MirrorLogins(NodeConfig config, Func<IConfigSources> newSo
             // The caller chooses the address, and a server can use the token that it receives.
             options.Dispose();
             throw new KafkaConfigException(
-                $"An IAM login uses the brokers' own AWS identity. Start each with {OwnConfigs.MirrorIam}=true");
+                $"IAM authentication uses the brokers' own AWS identity. Start each with {OwnConfigs.MirrorIam}=true");
         }
 
         return options;

@@ -59,13 +59,13 @@ internal sealed class RemovalFindings(string user)
         int connections = Responses.Sum(broker => _counts[broker.Id].Connections);
         int sessions = Responses.Sum(broker => _counts[broker.Id].Sessions);
         string amounts = $"{Count(_mechanisms.Count, "SCRAM credential")}, {Count(_tokens.Count, "token")}, "
-            + $"{Count(connections, "connection")} and {Count(sessions, "console login")}";
+            + $"{Count(connections, "connection")} and {Count(sessions, "console session")}";
         string summary = (isDryRun, failures.Length) switch
         {
             (true, _) => $"Removing user {user} would end {amounts}.",
-            (_, > 0) => $"User {user} is not fully cut off. Ended {amounts}.",
+            (_, > 0) => $"User {user} is not fully locked out. Ended {amounts}.",
             _ when _mechanisms.Count + _tokens.Count + connections + sessions == 0 =>
-                $"User {user} has no SCRAM credential, token, connection or console login.",
+                $"User {user} has no SCRAM credential, token, connection or console session.",
             _ => $"Removed user {user}: ended {amounts}.",
         };
         return new RemovedUser(summary, [.. _mechanisms], [.. _tokens], connections, sessions, failures, [.. Notes()]);
@@ -82,7 +82,7 @@ internal sealed class RemovalFindings(string user)
             + "it keeps the user's connections. Remove the user again when the broker responds.",
         { Value: null } => $"Broker {broker} {OtherSoftware}, which cannot close a user's connections. Restart it.",
         { Value.IsBehind: true } => $"Broker {broker} has not read the removal from the metadata yet, so the user can "
-            + "still log in there. Remove the user again when the broker has caught up.",
+            + "still authenticate there. Remove the user again when the broker has caught up.",
         _ => null,
     };
 
@@ -108,7 +108,7 @@ internal sealed class RemovalFindings(string user)
         int[] plain = [.. Responses.Where(broker => broker.Logins.HasPlainPassword).Select(broker => broker.Id)];
         if (plain.Length > 0)
         {
-            yield return $"The user can log in again with PLAIN. Delete user_{user} from the JAAS config of "
+            yield return $"The user can authenticate again with PLAIN. Delete user_{user} from the JAAS config of "
                 + $"{Named("broker", plain)}, restart each, and remove the user again.";
         }
     }
@@ -117,7 +117,7 @@ internal sealed class RemovalFindings(string user)
     {
         if (Responses.SelectMany(broker => broker.Logins.OtherLogins).Distinct().ToList() is [_, ..] others)
         {
-            yield return $"The cluster also accepts {string.Join(" and ", others)}. If the user has such a login, "
+            yield return $"The cluster also accepts {string.Join(" and ", others)}. If the user has such credentials, "
                 + "end it where it was issued, or add a DENY ACL.";
         }
 
@@ -135,7 +135,7 @@ internal sealed class RemovalFindings(string user)
         if (_controller?.Acls is > 0 and int acls)
         {
             yield return $"The cluster keeps {Count(acls, "ACL")} for User:{user}. A new user of this name would get "
-                + "the same rights.";
+                + "the same permissions.";
         }
     }
 }

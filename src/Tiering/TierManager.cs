@@ -44,7 +44,7 @@ internal sealed class TierManager : IDisposable
         _orphans = new OrphanSweep(services, gate, _remover, _deleted, _probe);
         _claiming = NewJob("the check of the store's owner", gate.RenewAsync);
         _deletedTopics = NewJob("the cleanup after deleted topics", _deleted.RunAsync);
-        _sweep = NewJob("the search for orphans in the store", _orphans.RunAsync);
+        _sweep = NewJob("the search for orphaned objects in the store", _orphans.RunAsync);
         _strand = new Strand { OnFatalError = services.OnFatalError, Dispatcher = services.Offload };
         _timer = services.Time.CreateTimer(
             _ => _strand.Post(RunRound), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

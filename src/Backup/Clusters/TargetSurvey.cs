@@ -22,7 +22,7 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
     /// <param name="others">The topics of the cluster that do not belong to the restore.</param>
     public async Task<Destination> ReadAsync(Original original, IReadOnlySet<string> others)
     {
-        Dictionary<string, string> broker = await TryAsync("its brokers' configs", BrokerConfigsAsync) ?? [];
+        Dictionary<string, string> broker = await TryAsync("its brokers' settings", BrokerConfigsAsync) ?? [];
 
         // A trial needs no right that the restore itself does not need.
         NewTopic plain = new(original.Topics[^1].NewName) { Partitions = 1 };
@@ -40,7 +40,7 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
                 .ToDictionary(topic => topic.Name, topic => topic.Partitions[0].Replicas.Count),
             OtherTopics = others.Where(new TopicPattern(null).Matches).ToHashSet(),
             Groups = original.Groups.Count > 0 ? await TryAsync("its groups", GroupsAsync) ?? [] : [],
-            OwnConfigs = await TryAsync("its groups' configs", () => GroupConfigsAsync(original)) ?? [],
+            OwnConfigs = await TryAsync("its groups' settings", () => GroupConfigsAsync(original)) ?? [],
             Acls = original.Acls.Count > 0 ? await TryAsync("its ACLs", AclsAsync) ?? [] : [],
             Schemas = original.Schemas is not null && others.Contains(SchemasTopic.Name)
                 ? await TryAsync("its schemas", () => SchemaReads.ReadAsync(Admin, cancellation))

@@ -24,7 +24,7 @@ internal sealed class BackupOwner(BackupPoint? previous, string[] brokers, bool 
         {
             throw new BackupException(
                 $"{archive.Name} is the store of a cluster's tiered storage; nothing was saved",
-                "give the backup its own folder or prefix, so that one mistake cannot destroy both");
+                "give the backup its own directory or prefix, so that one mistake cannot destroy both");
         }
     }
 

@@ -106,8 +106,8 @@ internal static class Coverage
         foreach (var topic in plans.Where(plan => DamageOf(plan) is not null).GroupBy(plan => plan.Topic.Name))
         {
             warn($"{DamageOf(topic.First())!.Message}, so this restore point copies "
-                + $"{Amounts.Of(topic.Count(), "partition")} of topic {topic.Key} again. Earlier points need that "
-                + "file: check the store's lifecycle rules, and run 'kraftsharp backup verify'");
+                + $"{Amounts.Of(topic.Count(), "partition")} of topic {topic.Key} again. Earlier restore points "
+                + "need that file: check the store's lifecycle rules, and run 'kraftsharp backup verify'");
         }
 
         return plans.ConvertAll(plan => DamageOf(plan) is null ? plan : copyAgain(plan));

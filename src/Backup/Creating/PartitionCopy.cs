@@ -164,7 +164,7 @@ internal sealed class PartitionCopy
             _read = _read with { Gap = default };
             throw new KafkaException(
                 ErrorCode.CorruptMessage,
-                $"the leader of {Plan.Partition} sends a damaged batch at offset {read.DamagedOffset}");
+                $"the leader of {Plan.Partition} sends a corrupt batch at offset {read.DamagedOffset}");
         }
 
         if ((await CheckEpochAsync(read, cancellation) ?? CheckExpiry(read)) is { } interrupted)

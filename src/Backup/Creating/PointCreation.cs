@@ -8,7 +8,7 @@ namespace KRaftSharp.Backup.Creating;
 
 /// <summary>The failure of a run that another run or a prune has overtaken. The next run can succeed.</summary>
 internal sealed class OvertakenException(string message) : BackupException(
-    message, "the backup is not damaged; let only one 'backup create' use it at a time");
+    message, "the backup is not corrupt; let only one 'backup create' use it at a time");
 
 /// <summary>Adds a point to a backup. The point's file is written last, and only if it is absent.</summary>
 internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
@@ -28,7 +28,7 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         {
             throw new BackupException(
                 $"{archive.Name} is a backup of the cluster {previous.Summary.ClusterId}, and this is the cluster "
-                + cluster.ClusterId, "give each cluster its own folder or prefix");
+                + cluster.ClusterId, "give each cluster its own directory or prefix");
         }
 
         string run = BackupKeys.Run(points.Next, archive.Services.Random.NextBits());

@@ -63,8 +63,8 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
                 options.Topics, Array.ConvertAll(point.Topics, topic => topic.Name), "Check --topics and --until"),
             .. (cut?.Broken ?? []).Select(topic => new PlanItem(
                 PlanKinds.Topic, topic, IsRefilled(topic) ? PlanResults.LeftOut : PlanResults.Lost,
-                "the records end at the restore point, since the next point does not continue them. A transaction "
-                + "after the point can lack its part there", earlier)),
+                "the records end at the restore point, since the next one does not continue them. A transaction "
+                + "after the restore point can lack its part there", earlier)),
             .. (cut?.Newer ?? []).Select(topic => PlanItem.Lost(
                 PlanKinds.Topic, topic, "partitions that were created after the restore point are not restored",
                 "To get them, give --until the time of the next restore point")),
@@ -92,7 +92,7 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
         if (options.RestoresAcls && point.Unsaved is null && (point.Acls is null || point.Quotas is null))
         {
             gaps.Add(PlanItem.Unread(
-                point.Acls is null ? "the ACLs" : "the quotas", "the user of 'backup create' lacked the right"));
+                point.Acls is null ? "the ACLs" : "the quotas", "the user of 'backup create' lacked the permission"));
         }
 
         return gaps;

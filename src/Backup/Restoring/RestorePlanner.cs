@@ -27,8 +27,9 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         catch (DamagedFileException damage) when (choice.IsResumed)
         {
             throw new BackupException(
-                $"this continues the restore of the point {PointTime.TextOf(choice.Point.Time)}, and {damage.Message}",
-                "take the file from a copy of the backup. For another point, first delete the unfinished topics");
+                $"this continues from the restore point {PointTime.TextOf(choice.Point.Time)}, and {damage.Message}",
+                "take the file from a copy of the backup. For another restore point, first delete the unfinished "
+                + "topics");
         }
     }
 

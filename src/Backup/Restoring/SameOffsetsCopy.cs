@@ -24,7 +24,7 @@ internal sealed class SameOffsetsCopy(RestoredRecords records, IRestoreTarget ta
             if (round > MaxRounds)
             {
                 throw new BackupException(
-                    "the cluster keeps losing restored records", "run the command again when the cluster is healthy");
+                    "the cluster keeps losing restored records", "run the command again when the health is Green");
             }
 
             try

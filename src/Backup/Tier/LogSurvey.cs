@@ -89,7 +89,7 @@ internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retri
         {
             throw new BackupException(
                 $"{segment} is encrypted, and the key pair '{keyId}' is missing or does not fit",
-                "add --store-config with a file that has the rsm.config.encryption keys of the brokers");
+                "add --store-config with a file that has the rsm.config.encryption settings of the brokers");
         }
     }
 

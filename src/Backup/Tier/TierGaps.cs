@@ -37,7 +37,7 @@ internal static class TierGaps
         if (logs.All(log => log.Survey.Description is null))
         {
             yield return LeftOut(
-                logs.Key, "the store does not describe its configs, its replicas and its number of partitions",
+                logs.Key, "the store does not describe its settings, its replicas and its number of partitions",
                 "Check them afterwards, and set them with 'kraftsharp topics alter'");
         }
 
@@ -75,7 +75,7 @@ internal static class TierGaps
         if (survey.Description is null)
         {
             yield return LeftOut(
-                name, $"its description is missing or damaged, so its start at offset {survey.Start} is a guess",
+                name, $"its description is missing or corrupt, so its start at offset {survey.Start} is a guess",
                 "If deleted records return, use 'kraftsharp topics delete-records'");
         }
 

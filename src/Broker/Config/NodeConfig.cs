@@ -213,7 +213,7 @@ public sealed class NodeConfig
     private T? Get<T>(string key)
         where T : class
     {
-        ConfigKey declared = Declared(key) ?? throw new ArgumentException($"There is no config {key}", nameof(key));
+        ConfigKey declared = Declared(key) ?? throw new ArgumentException($"There is no setting {key}", nameof(key));
         string? text = _properties.GetValueOrDefault(key) ?? declared.Default;
         return ConfigValue.TryParse(declared, text, out object? value, out _) ? value as T : null;
     }

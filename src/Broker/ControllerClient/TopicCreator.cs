@@ -17,7 +17,7 @@ internal sealed class TopicCreator(
 {
     public static readonly ConditionKind TooFewBrokers = new(
         "too-few-brokers", "Clients wait for an internal topic, which needs more brokers",
-        "Start more brokers, or lower that key and restart.")
+        "Start more brokers, or lower that setting and restart.")
     {
         PatienceMs = RefusedMs,
     };

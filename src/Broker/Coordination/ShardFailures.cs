@@ -17,7 +17,7 @@ internal sealed class ShardFailures(ConditionBoard conditions, Partition partiti
 
     private static readonly ConditionKind Unwritten = new(
         "coordinator-writes-failing", "A coordinator cannot write its timeouts and cleanups",
-        "Check the replicas and the configs of that topic.")
+        "Check the replicas and the settings of that topic.")
     {
         LapseMs = 3_900_000, // By default, the rarest cleanup runs once an hour.
     };

@@ -27,7 +27,7 @@ internal static class ShardLoader
             if (read.Error == ErrorCode.CorruptMessage)
             {
                 throw new InvalidDataException(
-                    $"the log is damaged at offset {loadedTo}; it is loaded after its repair");
+                    $"the log is corrupt at offset {loadedTo}; it is loaded after its repair");
             }
 
             if (read.Error != ErrorCode.None)

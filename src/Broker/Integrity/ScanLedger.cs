@@ -106,6 +106,6 @@ internal sealed partial class ScanLedger
     [LoggerMessage(4560, LogLevel.Warning, "{Description} No records were lost. Check the disk.")]
     private static partial void LogRebuilt(ILogger logger, string description);
 
-    [LoggerMessage(4561, LogLevel.Warning, "{Partition}: the scan for damage has left out a file: {Cause}")]
+    [LoggerMessage(4561, LogLevel.Warning, "{Partition}: scrubbing has left out a file: {Cause}")]
     private static partial void LogUnverified(ILogger logger, TopicPartition partition, string cause);
 }

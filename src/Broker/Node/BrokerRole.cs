@@ -145,7 +145,7 @@ internal sealed class BrokerRole
     public void Adopt(IReadOnlyList<IBrokerPart> parts) =>
         _parts = _replicas.HasTier || !TieringOptions.IsEnabled(_core.Config)
             ? [Scans, _cleaner, .. parts, _directories, _transactions, _groups, _shares, _stalls]
-            : throw new NodeConfigException("Tiered storage is enabled, but the node has no store.");
+            : throw new NodeConfigException("Tiered storage is enabled, but the node has no object store.");
 
     /// <summary>Completes when the broker is unfenced.</summary>
     public Task StartAsync(MetadataLoader loader)

@@ -89,7 +89,7 @@ internal sealed class SpacePart : IDisposable
             {
                 Remedy = DiskState.InodeAdvice,
             }
-            : new($"The disk of {space.Path} is full: it has less room than the reserve of {space.ReserveBytes} bytes "
-                + $"({OwnConfigs.DiskReserve})");
+            : new($"The disk of {space.Path} is full: it has less free space than the reserve of "
+                + $"{space.ReserveBytes} bytes ({OwnConfigs.DiskReserve})");
     }
 }

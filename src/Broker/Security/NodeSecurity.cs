@@ -117,7 +117,7 @@ internal sealed class NodeSecurity : IDisposable
     {
         foreach (string key in SecurityConfigRules.Unread(_config, name => _readKeys.GetValueOrDefault(name)))
         {
-            yield return $"configuration {key} has no effect: no listener, mechanism or login of this node uses it";
+            yield return $"configuration {key} has no effect: no listener, mechanism or client of this node uses it";
         }
 
         foreach (string option in _sasl.UnusedOptions)
@@ -140,7 +140,7 @@ internal sealed class NodeSecurity : IDisposable
 
         foreach (ListenerTls tls in _tls.Values.Where(one => one.Stores.KeyCount > 1))
         {
-            yield return $"the key store of listener {tls.Name} holds {tls.Stores.KeyCount} keys: the node serves with "
+            yield return $"the keystore of listener {tls.Name} holds {tls.Stores.KeyCount} keys: the node serves with "
                 + $"{tls.Stores.Identity!.Certificate.Subject}, and connects with "
                 + tls.Stores.ClientIdentity!.Certificate.Subject;
         }

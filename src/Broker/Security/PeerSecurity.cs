@@ -13,8 +13,8 @@ internal sealed class PeerSecurity(
     : IPeerSecurity
 {
     private static readonly ConditionKind Refused = new(
-        "node-login-failing", "A node cannot log in at another node",
-        "Read that node's log output, and compare the ssl and sasl keys of both nodes.")
+        "node-login-failing", "A node cannot authenticate to another node",
+        "Read that node's server log, and compare the ssl and sasl settings of both nodes.")
     {
         PatienceMs = ConditionKind.RefusalMs,
         LapseMs = 15_000, // A node that stops or starts breaks a single handshake.
@@ -36,7 +36,8 @@ internal sealed class PeerSecurity(
         string address = $"{peer.Host}:{peer.Port}";
         conditions.Report(Refused, address, failure is null
             ? null
-            : new($"this node could not log in at {address} (listener {config.Name}, {config.Protocol}): {failure}"));
+            : new($"this node could not authenticate to {address} (listener {config.Name}, {config.Protocol}): "
+                + failure));
     }
 
     private sealed class ConnectOnly : IPeerSecurity

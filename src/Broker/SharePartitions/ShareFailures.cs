@@ -9,7 +9,7 @@ internal static class ShareFailures
 {
     private static readonly ConditionKind State = new(
         "share-state-failing", "A share group cannot read or write its state",
-        "Check the replicas of __share_group_state, and read the log output of its leaders.")
+        "Check the replicas of __share_group_state, and read the server log of its leaders.")
     {
         LapseMs = ConditionKind.DemandMs,
     };
@@ -17,7 +17,7 @@ internal static class ShareFailures
     // No attempt follows a loss, so it stays for long enough to be noticed.
     private static readonly ConditionKind DeadLetters = new(
         "dead-letters-failing", "Dead letters of a share group do not reach their queue",
-        "Create or repair that topic. The log output names the dropped offsets.")
+        "Create or repair that topic. The server log names the dropped offsets.")
     {
         PatienceMs = 0,
         LapseMs = 600_000,

@@ -11,7 +11,7 @@ namespace KRaftSharp.Broker.Subscription;
 internal sealed class VariableResolver(NodeConfig config, DynamicVariables variables, ConditionBoard conditions)
 {
     private static readonly ConditionKind NotApplied = new(
-        "config-not-applied", "A node cannot apply a dynamic config",
+        "config-not-applied", "A node cannot apply a dynamic setting",
         "Correct or delete it. Until then the node uses the previous value or, after a restart, the default.")
     {
         PatienceMs = 0,

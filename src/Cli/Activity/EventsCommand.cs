@@ -89,7 +89,7 @@ internal sealed class EventsCommand
         { SinceMs: { } sinceMs } youngest && sinceMs > query.SinceMs)
         {
             context.Warn($"{(shown == 0 ? "no such event is known; " : "")}node {youngest.Node} remembers all events "
-                + $"only since {Cell.Time(sinceMs).Text}, and its log output has the earlier ones");
+                + $"only since {Cell.Time(sinceMs).Text}, and its server log has the earlier ones");
         }
 
         foreach (GroupVerdict verdict in query.Group is null ? [] : data.Verdicts)

@@ -10,7 +10,7 @@ namespace KRaftSharp.Cli.Backups;
 internal static class BackupCommand
 {
     public static Command Create(ClusterOptions options) =>
-        options.AddTo(new("backup", "Save a running cluster to a folder, S3 or Azure, and look after the backup")
+        options.AddTo(new("backup", "Save a running cluster to a directory or object storage, and manage the backup")
         {
             BackupCreateCommand.Create(options), BackupListCommand.Create(options), Verify(options), Prune(options),
         });
@@ -31,7 +31,7 @@ internal static class BackupCommand
         Argument<string> url = BackupSession.UrlArgument();
         StallOption stall = new();
         Command command = new(
-            "verify", "Read every file of every restore point; name damaged and missing ones") { url, stall };
+            "verify", "Read every file of every restore point; name corrupt and missing ones") { url, stall };
         return command.Run(options, (context, cancellation) =>
             BackupSession.RunAsync(context, context.Required(url), createsFolder: false, async session =>
             {
@@ -51,8 +51,9 @@ internal static class BackupCommand
                         + "these files");
                 }
 
-                session.Note($"all is whole: {Amounts.Of(result.Points, "point")}, {Amounts.Of(result.Files, "file")}, "
-                    + $"{Amounts.Bytes(result.Bytes)} {session.Display.Speed(result.Bytes)}");
+                session.Note($"backup verified: {Amounts.Of(result.Points, "restore point")}, "
+                    + $"{Amounts.Of(result.Files, "file")}, {Amounts.Bytes(result.Bytes)} "
+                    + $"{session.Display.Speed(result.Bytes)}");
                 return 0;
             }));
     }
@@ -105,11 +106,11 @@ internal static class BackupCommand
                 $"the restore point {BackupSession.TimeOf(spared.Time).Text} stays, because no later one has a topic");
         }
 
-        string amount = $"{Amounts.Of(plan.Removed.Count, "point")} and {Amounts.Bytes(plan.Bytes)} of data";
+        string amount = $"{Amounts.Of(plan.Removed.Count, "restore point")} and {Amounts.Bytes(plan.Bytes)} of data";
         if (executes)
         {
             await plan.ApplyAsync(cancellation);
-            session.Note($"removed {amount}; the backup has {Amounts.Of(plan.Kept, "point")}");
+            session.Note($"removed {amount}; the backup has {Amounts.Of(plan.Kept, "restore point")}");
         }
         else
         {

@@ -34,7 +34,7 @@ internal sealed class BackupSession
     public ProgressDisplay Display { get; }
 
     public static Argument<string> UrlArgument() =>
-        new("url") { Description = "A folder, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX" };
+        new("url") { Description = "A directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX" };
 
     /// <summary>Shows the time of a point to the millisecond, so that it can be copied into <c>--until</c>.</summary>
     public static Cell TimeOf(long timeMs) => Cell.Of(timeMs, PointTime.TextOf(timeMs));
@@ -45,13 +45,14 @@ internal sealed class BackupSession
         BackupException refused => new(refused.Message, refused.Hint),
         ObjectStoreException failed => new(failed.Message, failed.Error switch
         {
-            ObjectStoreError.Full => "the earlier restore points are safe; 'kraftsharp backup prune' can make room",
-            ObjectStoreError.Denied => "check the rights on the folder or the bucket, and the AWS_ or AZURE_ variables",
+            ObjectStoreError.Full => "the earlier restore points are safe; 'kraftsharp backup prune' can free space",
+            ObjectStoreError.Denied =>
+                "check the permissions on the directory or the bucket, and the AWS_ or AZURE_ variables",
             ObjectStoreError.Archived => "bring the object back, and remove the lifecycle rule that archives objects",
             ObjectStoreError.Locked => "keep the restore points for longer than the store locks them",
             ObjectStoreError.Rejected => "compare the options of the URL with the region and the rules of the bucket",
             ObjectStoreError.NoStore =>
-                "check the URL; for a folder that its volume is mounted, and for S3 AWS_ENDPOINT_URL and AWS_REGION",
+                "check the URL; for a directory that its volume is mounted, and for S3 AWS_ENDPOINT_URL and AWS_REGION",
             _ => "check the URL, and for S3 the variables AWS_ENDPOINT_URL and AWS_REGION",
         }),
         _ => null,

@@ -19,7 +19,7 @@ internal static class KnownLosses
                 if ((reason.GetProperty("code").GetString(), reason.GetProperty("status").GetString())
                     is ("records-cut", _) or ("damaged-logs", "Red"))
                 {
-                    context.Warn("the cluster has lost records, which no new restore point has; keep the older points");
+                    context.Warn("the cluster has lost records, which no new restore point has; keep the older ones");
                     foreach (JsonElement detail in reason.GetProperty("details").EnumerateArray())
                     {
                         context.Warn(detail.GetString()!);

@@ -175,8 +175,9 @@ internal sealed class RestoreCommand
         PlanText.Lines(plan.Copy.With(PlanResults.Copied)).ForEach(context.Screen.PrintNote);
         string point = PointTime.TextOf(plan.Point.Time);
         session.Note(plan.UsesNext
-            ? $"records until {PointTime.TextOf(options.Until!.Value)}; topics and group offsets of the point {point}"
-            : $"records, topics and group offsets of the point {point}");
+            ? $"records until {PointTime.TextOf(options.Until!.Value)}; "
+                + $"topics and group offsets of the restore point {point}"
+            : $"records, topics and group offsets of the restore point {point}");
         if (plan.IsResumed)
         {
             session.Note("this continues a restore that was stopped");

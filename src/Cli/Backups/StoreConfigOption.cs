@@ -13,7 +13,7 @@ internal sealed class StoreConfigOption
 {
     public Option<FileInfo?> Option { get; } = new("--store-config")
     {
-        Description = "For tiered storage: a file with the brokers' rsm.config.key.prefix and encryption keys",
+        Description = "For tiered storage: a file with the brokers' rsm.config.key.prefix and encryption settings",
         HelpName = "file",
     };
 

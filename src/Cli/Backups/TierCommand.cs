@@ -17,7 +17,7 @@ internal sealed class TierCommand
     public static Command Create(ClusterOptions options) => new TierCommand().Build(options);
 
     private static void Show(ToolContext context, StrayTopic[] strays) => context.Screen.Show(
-        new Report("topic", "topic id", "state", "partitions", "segments", "bytes") { Empty = "no stray topics" }
+        new Report("topic", "topic id", "state", "partitions", "segments", "bytes") { Empty = "no orphaned objects" }
             .AddRange(strays.Select(Cell[] (stray) =>
             [
                 stray.Topic.Label, stray.Topic.Id, stray.IsKnown ? "held" : "unknown", stray.Topic.Logs.Length,
@@ -25,12 +25,12 @@ internal sealed class TierCommand
                 Cell.Bytes(stray.Topic.Logs.SelectMany(log => log.Objects).Sum(entry => entry.Size)),
             ])));
 
-    private Command Build(ClusterOptions options) => options.AddTo(new("tier", "Look after the store of tiered storage")
+    private Command Build(ClusterOptions options) => options.AddTo(new("tier", "Manage tiered storage's object store")
     {
-        new Command("strays", "Manage the remote segments that the metadata has lost")
+        new Command("strays", "Manage orphaned objects: remote segments that the metadata has lost")
         {
-            new Command("list", "List the topics with strays") { _url, _layout.Option }.Run(options, ListAsync),
-            new Command("delete", "Let the brokers delete the strays of a topic permanently; a dry run by default")
+            new Command("list", "List orphaned objects by topic") { _url, _layout.Option }.Run(options, ListAsync),
+            new Command("delete", "Permanently delete a topic's orphaned objects; a dry run by default")
             {
                 _url, _topic, _layout.Option, _execute,
             }.Run(options, DeleteAsync),
@@ -59,15 +59,16 @@ internal sealed class TierCommand
                 await strays.FindAsync(cancellation), one => name == one.Topic.Label || name == $"{one.Topic.Id}");
             if (chosen.Length == 0)
             {
-                throw new ToolException($"no stray topic matches '{name}'", "'kraftsharp tier strays list' shows them");
+                throw new ToolException(
+                    $"no topic with orphaned objects matches '{name}'", "'kraftsharp tier strays list' shows them");
             }
 
             Show(context, chosen);
             if (Array.Exists(chosen, stray => stray.IsKnown))
             {
-                session.Note("a held partition loses only what lies before its log start or beyond its retention. If "
-                    + "its topic is not tiered now, that is all of its remote segments, and the topic gets "
-                    + "remote.log.delete.on.disable=true");
+                session.Note("a partition with paused retention (held) loses only what lies before its log start "
+                    + "or beyond its retention. If its topic is not tiered now, that is all of its remote segments, "
+                    + "and the topic gets remote.log.delete.on.disable=true");
             }
 
             if (!context.Value(_execute))
@@ -82,7 +83,7 @@ internal sealed class TierCommand
                 await strays.DeleteAsync(stray, cancellation);
             }
 
-            session.Note($"the brokers delete the strays of {name} in the background");
+            session.Note($"the brokers delete the orphaned objects of {name} in the background");
         },
         cancellation);
 

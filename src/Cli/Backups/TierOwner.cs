@@ -12,8 +12,8 @@ internal sealed class TierOwner(IObjectStore store, TierContents contents, Kafka
 {
     private static readonly string[] Effects =
     [
-        "a topic that the cluster lacks stays as a stray, unless somebody has deleted it in this cluster: then all its "
-        + "objects are deleted",
+        "a topic that the cluster lacks stays as orphaned objects, unless somebody has deleted it in this cluster: "
+        + "then all its objects are deleted",
         "in the other topics, this cluster's retention runs again",
         "a segment that only the other cluster knows is deleted when the log start has passed it, or when this cluster "
         + "has uploaded its offsets in the same leader epoch. To keep such records, first run 'kraftsharp restore URL'",

@@ -17,7 +17,7 @@ internal sealed class BalanceCommand
 
     private readonly Option<string[]> _drain = new("--drain")
     {
-        Description = "Move all replicas off these brokers and keep them empty, such as 4,5",
+        Description = "Decommission these brokers, such as 4,5: move all replicas off and keep them empty",
         HelpName = "ids",
     };
 
@@ -33,7 +33,8 @@ internal sealed class BalanceCommand
     public static Command Create(ClusterOptions options)
     {
         BalanceCommand balance = new();
-        Command command = new("balance", "Even out bytes, replicas and leaders, or drain brokers; a dry run by default")
+        Command command = new(
+            "balance", "Even out bytes, replicas and leaders, or decommission brokers; a dry run by default")
         {
             balance._drain, balance._throttle, balance._execute,
         };

@@ -190,7 +190,7 @@ internal static class HealthCommand
                 ? $"last complete scan {Cell.Time(time.GetInt64()).Text}"
                 : "no complete scan yet";
             print($"node {scan.GetProperty("node")}: {completed}"
-                + Count(scan, "damaged_logs", "logs found damaged")
+                + Count(scan, "damaged_logs", "logs found corrupt")
                 + Count(scan, "repaired_logs", "logs repaired") + Count(scan, "rebuilt_indexes", "indexes rebuilt"));
         }
 

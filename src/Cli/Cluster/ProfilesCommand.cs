@@ -23,8 +23,8 @@ internal static partial class ProfilesCommand
         Argument<string> name = NameArgument<string>(options);
         Option<string?> servers = Part("--bootstrap-server", "servers", "Brokers as comma-separated host:port", "-b");
         Option<string?> config = Part("--command-config", "file", "Client properties file; only its path is stored");
-        Option<string?> admin = Part("--admin", "urls", "Admin endpoint URLs (default: from the brokers' configs)");
-        Option<string?> registry = Part("--registry", "urls", "Registry URLs (default: from the brokers' configs)");
+        Option<string?> admin = Part("--admin", "urls", "Admin endpoint URLs (default: from the brokers' settings)");
+        Option<string?> registry = Part("--registry", "urls", "Registry URLs (default: from the brokers' settings)");
         Command set = new("set", "Create a profile, or change parts of it. An empty value removes a part")
         {
             name, servers, config, admin, registry,
@@ -90,7 +90,7 @@ internal static partial class ProfilesCommand
     private static Command Delete(ClusterOptions options)
     {
         Argument<string> name = NameArgument<string>(options);
-        return Change(new("delete", "Delete a profile; its client config stays") { name }, options, (context, file) =>
+        return Change(new("delete", "Delete a profile; its properties file stays") { name }, options, (context, file) =>
         {
             string key = file.Get(context.Required(name)).Name;
             ProfileFile rest = new(

@@ -24,7 +24,7 @@ internal static class ConfigsCommand
     };
 
     public static Command Create(ClusterOptions options) =>
-        options.AddTo(new("configs", "Manage the configs of topics, brokers, groups, loggers and client metrics")
+        options.AddTo(new("configs", "Manage the settings of topics, brokers, groups, loggers and client metrics")
         {
             Describe(options), Alter(options), List(options),
         });
@@ -34,9 +34,9 @@ internal static class ConfigsCommand
         Argument<string> type = TypeArgument();
         Argument<string> name = NameArgument();
         Option<bool> all = new("--all") { Description = "Include default and inherited values" };
-        Option<bool> documentation = new("--docs") { Description = "Show the description of each key" };
-        Option<string[]> keys = new("--key", "-k") { Description = "Only this key; repeatable" };
-        Command describe = new("describe", "Show a configuration") { type, name, all, documentation, keys };
+        Option<bool> documentation = new("--docs") { Description = "Show the description of each setting" };
+        Option<string[]> keys = new("--key", "-k") { Description = "Only this setting; repeatable" };
+        Command describe = new("describe", "Show settings") { type, name, all, documentation, keys };
         return describe.Run(options, async (context, cancellation) =>
         {
             ConfigResource resource = Resource(context.Required(type), context.Required(name));
@@ -83,14 +83,14 @@ internal static class ConfigsCommand
         Option<string[]> set = new("--set", "-s") { Description = "key=value, such as retention.ms=30d; repeatable" };
         Option<string[]> delete = new("--delete", "-d")
         {
-            Description = "Reset a key to its default; repeatable",
-            HelpName = "key",
+            Description = "Reset a setting to its default; repeatable",
+            HelpName = "setting",
         };
         Option<string[]> append = new("--append") { Description = "Add to a list, key=value; repeatable" };
         Option<string[]> subtract = new("--subtract") { Description = "Remove from a list, key=value; repeatable" };
         Option<bool> dryRun = new("--dry-run") { Description = "Validate without applying changes" };
         Confirmation confirmation = new();
-        Command alter = new("alter", "Change a configuration")
+        Command alter = new("alter", "Change settings")
         {
             type, name, set, delete, append, subtract, dryRun, confirmation.Yes,
         };
@@ -134,7 +134,7 @@ internal static class ConfigsCommand
     {
         Option<string[]> types = new("--type") { Description = "Only this type; repeatable" };
         types.AcceptOnlyFromAmong([.. Types.Keys]);
-        Command list = new("list", "List the resources that have configs") { types };
+        Command list = new("list", "List the resources that have settings") { types };
         return list.Run(options, async (context, admin, cancellation) =>
         {
             Report report = new("type", "name");

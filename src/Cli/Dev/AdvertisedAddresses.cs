@@ -24,8 +24,8 @@ internal static class AdvertisedAddresses
             {
                 warnings.Add(
                     $"{Key} sends the clients of {own.Name} to {told.Host}:{told.Port}, but the node listens at "
-                    + $"{own.Host}:{own.Port}. They fail, unless something forwards that address. Correct the key in "
-                    + $"{node.Config}, or in the file of --config");
+                    + $"{own.Host}:{own.Port}. They fail, unless something forwards that address. Correct "
+                    + $"the setting in {node.Config}, or in the file of --config");
             }
         }
 

@@ -62,7 +62,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
         _plan.Validate();
         DevException.ThrowIf(
             _folder.ConfigPath.AsSpan().ContainsAny(",\\\r\n"),
-            $"log.dirs cannot name {_folder.FullPath}: choose a folder without commas and backslashes with --data");
+            $"log.dirs cannot name {_folder.FullPath}: choose a directory without commas and backslashes with --data");
         if (options.IsFresh)
         {
             await new NodeStopper(context).DownAsync();
@@ -75,7 +75,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
             DevException.ThrowIf(
                 Directory.Exists(node.LogDirectory) && !node.IsFormatted
                     && Directory.EnumerateFiles(node.LogDirectory, "*", SearchOption.AllDirectories).Any(),
-                $"{node.LogDirectory} exists and is not a node's: move it away, or choose another folder with --data");
+                $"{node.LogDirectory} exists and is not a node's: move it away, or choose another place with --data");
         }
 
         Directory.CreateDirectory(_folder.FullPath);

@@ -53,7 +53,7 @@ internal sealed class DevCommand
             OfNode("start", "Start a node again, and wait until it serves", StartAsync, _options.OfStart),
             OfNode("pause", "Pause a node (Unix only)", (context, node, _) => SetPausedAsync(context, node, true)),
             OfNode("resume", "Resume a paused node", (context, node, _) => SetPausedAsync(context, node, false)),
-            OfNode("logs", "Print the log output of a node", PrintLogAsync),
+            OfNode("logs", "Print the server log of a node", PrintLogAsync),
         };
         Array.ForEach(
             new FaultCommands((name, description, action) => OfCluster(name, description, action)).All, dev.Add);

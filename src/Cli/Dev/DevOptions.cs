@@ -10,7 +10,7 @@ internal sealed class DevOptions
     private const int DefaultTimeoutSeconds = 60;
 
     private readonly VariableOption _data =
-        new("--data", "DIR", "DATA", "Folder of the cluster (default: ./data)") { Recursive = true };
+        new("--data", "DIR", "DATA", "Directory of the cluster (default: ./data)") { Recursive = true };
 
     private readonly VariableOption _nodes = new("--nodes", "N", "NODES", "Number of nodes (default: 3)");
 
@@ -32,7 +32,7 @@ internal sealed class DevOptions
 
     private readonly VariableOption _config = new(
         "--config", "FILE", "CONFIG",
-        "Lines to add to each node's config; {id} is the node and {data} the folder. A change restarts the nodes");
+        "Settings to add to each node; {id} is the node and {data} the directory. A change restarts the nodes");
 
     private readonly VariableOption _release = new(
         "--release-version", "V", "RELEASE_VERSION", "Format new data for a release such as 4.2 (default: the latest)");

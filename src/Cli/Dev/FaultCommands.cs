@@ -61,12 +61,12 @@ internal sealed class FaultCommands(Func<string, string, Func<DevContext, ParseR
         Argument<int?> node = new("node") { Description = "The id of the node", Arity = ArgumentArity.ZeroOrOne };
         Argument<int?> peer = new("peer")
         {
-            Description = "The node from which it is cut off (default: all others)",
+            Description = "The node from which it is partitioned (default: all others)",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Option<string?> client = new("--client") { Description = "Cut off the client with this client.id instead" };
+        Option<string?> client = new("--client") { Description = "Partition the client with this client.id instead" };
         return Of(
-            "cut", "Cut a node off from other nodes, or a client from all nodes, and print the id of that fault",
+            "cut", "Make a network partition between nodes, or for a client, and print the id of that fault",
             (faults, given) => faults.Add((given.GetValue(node), given.GetValue(client)) switch
             {
                 ({ } id, null) => new FaultSpec(FaultKind.CutNode.Name) { Node = id, Peer = given.GetValue(peer) },

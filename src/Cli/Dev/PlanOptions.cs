@@ -20,7 +20,7 @@ internal sealed record PlanOptions(
         }
         catch (JsonException)
         {
-            throw new DevException($"{folder.OptionsFile} is damaged: delete it, and give the options again");
+            throw new DevException($"{folder.OptionsFile} is corrupt: delete it, and give the options again");
         }
     }
 

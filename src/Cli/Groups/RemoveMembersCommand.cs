@@ -15,7 +15,7 @@ internal static class RemoveMembersCommand
         {
             Description = "A static member's group.instance.id; repeatable",
         };
-        Option<string?> reason = new("--reason") { Description = "Reason to write to the coordinator's log output" };
+        Option<string?> reason = new("--reason") { Description = "Reason to write to the coordinator's server log" };
         Command command = new("remove-members", "Remove members from a classic group")
         {
             id, members, instances, reason,

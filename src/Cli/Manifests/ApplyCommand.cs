@@ -23,7 +23,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
     {
         Argument<string[]> paths = new("file")
         {
-            Description = "A YAML file as 'kraftsharp export' writes it, a folder of them, or - for the standard input",
+            Description = "A YAML file as 'kraftsharp export' writes it, a directory of them, or - for standard input",
             Arity = ArgumentArity.ZeroOrMore,
         };
         Option<string[]> more = new("--filename", "-f")
@@ -31,20 +31,21 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             Description = "The same as the argument, as in kubectl; repeatable",
             HelpName = "file",
         };
-        Option<bool> recursive = new("--recursive", "-R") { Description = "Also read the subfolders of a folder" };
+        Option<bool> recursive = new("--recursive", "-R") { Description = "Also read subdirectories" };
         Option<bool> execute = new("--execute")
         {
             Description = $"Apply changes (default: dry run, with exit code {Drift} if the cluster differs)",
         };
         Confirmation confirmation = new();
-        Command command = new("apply", "Make topics, configs, ACLs and quotas match a file; a dry run by default")
+        Command command = new("apply", "Make topics, settings, ACLs and quotas match a file; a dry run by default")
         {
             paths, more, recursive, execute, confirmation.Yes,
         };
         return options.AddTo(command).Run(options, async (context, cancellation) =>
         {
             string[] named = [.. context.Value(paths) ?? [], .. context.Value(more) ?? []];
-            Usage.RejectIf(named.Length == 0, "no file selected: give a file, a folder, or - for the standard input");
+            Usage.RejectIf(
+                named.Length == 0, "no file selected: give a file, a directory, or - for the standard input");
             Manifest file = ManifestReader.Parse(
                 await ManifestFiles.ReadAsync(context, named, context.Value(recursive), cancellation));
             Confirmation.Tell(context, PlanEffects.OfKeys(file));
@@ -137,7 +138,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         _copies = [.. reset.Where((await MirroredTopics.ReadAsync(context, cancellation)).Contains)];
         if (_copies.Count > 0)
         {
-            context.Warn($"keeps the unlisted configs of {Amounts.Of(_copies.Count, "topic")} that a mirror copies; "
+            context.Warn($"keeps the unlisted settings of {Amounts.Of(_copies.Count, "topic")} that a mirror copies; "
                 + $"list them before the promotion: {TextFile.Excerpt(string.Join(", ", _copies))}");
         }
 

@@ -12,7 +12,7 @@ internal static class ExportCommand
     {
         Option<string[]> only = new("--only") { Description = "Only this section; repeatable" };
         only.AcceptOnlyFromAmong(ManifestReader.Sections);
-        Command command = new("export", "Print topics, configs, ACLs and quotas as a YAML file for apply") { only };
+        Command command = new("export", "Print topics, settings, ACLs and quotas as a YAML file for apply") { only };
         return options.AddTo(command).Run(options, async (context, admin, cancellation) =>
         {
             Usage.RejectIf(context.Screen.IsJson || context.Screen.IsTsv, "export prints YAML; leave out --output");

@@ -37,12 +37,13 @@ internal static class ManifestFiles
         string[] files = [.. FilesIn(path, isRecursive)];
         Usage.RejectIf(
             files.Length == 0,
-            $"the folder {path} has no .yaml, .yml or .json file" + (isRecursive ? "" : "; -R reads its subfolders"));
+            $"the directory {path} has no .yaml, .yml or .json file"
+            + (isRecursive ? "" : "; -R reads its subdirectories"));
 
         // The ACLs and quotas of a file that is not read would be removed.
         foreach (string folder in isRecursive ? [] : Visible(Directory.GetDirectories(path)))
         {
-            context.Warn($"warning: skipped the folder {folder}; -R reads it too");
+            context.Warn($"warning: skipped the directory {folder}; -R reads it too");
         }
 
         return files;
@@ -56,7 +57,7 @@ internal static class ManifestFiles
         .. Visible(isRecursive ? Directory.GetDirectories(folder) : []).SelectMany(
             inner => new DirectoryInfo(inner).LinkTarget is null
                 ? FilesIn(inner, isRecursive)
-                : throw new ArgumentException($"{inner} is a link to a folder; name it with a -f of its own")),
+                : throw new ArgumentException($"{inner} is a link to a directory; name it with a -f of its own")),
     ];
 
     // Git, editors and Kubernetes keep their own files under such names.

@@ -16,7 +16,7 @@ internal static class MirrorAlterCommand
         };
         Option<FileInfo?> file = new("--source-config")
         {
-            Description = "Client properties that replace all credentials. The file and its stores are read only now",
+            Description = "Client properties to replace all credentials. The file and its keystores are read only now",
             HelpName = "file",
         };
         Option<string?> topics = new("--topics")

@@ -47,12 +47,12 @@ internal static class MirrorCommands
         };
         Option<FileInfo?> file = new("--source-config")
         {
-            Description = "Client properties for the source. The file and its stores are read only now",
+            Description = "Client properties for the source. The file and its keystores are read only now",
             HelpName = "file",
         };
         Option<bool> acls = new("--acls") { Description = "Copy ACLs too, except those of the cluster resource" };
         Option<bool> dryRun = DryRunOption();
-        Command command = new("create", "Log in to a source, and start to copy its topics and group offsets")
+        Command command = new("create", "Connect to a source, and start to copy its topics and group offsets")
         {
             name, source, file, topics, acls, dryRun,
         };

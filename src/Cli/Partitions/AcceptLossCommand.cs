@@ -19,7 +19,7 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
     public static Command Create(ClusterOptions options)
     {
         AcceptLossCommand accept = new(options);
-        Command command = new("accept-loss", "Give up damaged records that no replica has, so that readers skip them")
+        Command command = new("accept-loss", "Give up corrupt records that no replica has, so that readers skip them")
         {
             accept._partitions, accept._execute,
         };
@@ -51,7 +51,7 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
         if (found.Count == 0 || !context.Value(_execute))
         {
             context.Warn(found.Count == 0
-                ? "no damage is known in these partitions"
+                ? "no corruption is known in these partitions"
                 : "nothing was changed: add --execute to give up those of these offsets that no replica has");
             return 0;
         }
@@ -61,13 +61,13 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
         if (remaining is [var left, ..])
         {
             throw new ToolException(
-                $"{left.Topic}-{left.Range.PartitionIndex} is still damaged on node {left.Broker}: {left.Reason}",
-                "remove that cause, and run the command again; further damage needs a further run");
+                $"{left.Topic}-{left.Range.PartitionIndex} is still corrupt on node {left.Broker}: {left.Reason}",
+                "remove that cause, and run the command again; further corruption needs a further run");
         }
 
         context.Warn(losses.Count > 0
             ? "readers now skip them, but the offsets of a lost end are used again; stray logs keep what was left"
-            : "the damage is gone; a copy that has given way is kept as a stray log");
+            : "the corruption is gone; a copy that has given way is kept as a stray log");
         return 0;
     }
 
@@ -91,7 +91,8 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
 
             found.AddRange(result?.Ranges.Select(range => new Finding(topic, broker, range))
                 ?? throw new ToolException(
-                    $"node {broker} cannot list its damage", "it runs Apache Kafka or an older release; upgrade it"));
+                    $"node {broker} cannot list its corrupt records",
+                    "it runs Apache Kafka or an older release; upgrade it"));
             losses.AddRange(result.GivenUp.Select(lost =>
                 $"node {broker} gave up offsets {lost.FirstOffset} to {lost.EndOffset - 1} of {topic}-"
                 + $"{lost.PartitionIndex} ({Amounts.Of(lost.EndOffset - lost.FirstOffset, "offset")})"));

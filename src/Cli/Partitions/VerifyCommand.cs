@@ -28,7 +28,7 @@ internal sealed class VerifyCommand(ClusterOptions options)
     public static Command Create(ClusterOptions options)
     {
         VerifyCommand verify = new(options);
-        Command command = new("verify", "Check and compare all replicas. Exits with 1 if one is damaged or left out")
+        Command command = new("verify", "Check and compare all replicas. Exits with 1 if one is corrupt or left out")
         {
             verify._partitions, verify._throttle,
         };
@@ -73,7 +73,7 @@ internal sealed class VerifyCommand(ClusterOptions options)
         if (sizes.Length > 0)
         {
             context.Warn($"not checked: {Amounts.Bytes(sizes.Sum())} of {Amounts.Of(sizes.Length, "partition")} in "
-                + "the remote store; 'kraftsharp cluster health' names the segments that the brokers miss there");
+                + "the object store; 'kraftsharp cluster health' names the segments that the brokers miss there");
         }
 
         return sizes.Length > 0;

@@ -92,7 +92,7 @@ internal sealed class QuotasCommand
 
     private Command Remove(ClusterOptions options)
     {
-        Argument<string[]> names = ListArgument.Required("quota", "Quota keys, such as producer_byte_rate");
+        Argument<string[]> names = ListArgument.Required("quota", "Quota names, such as producer_byte_rate");
         Command remove = new("remove", "Remove quotas of an entity") { names, _user, _client, _ip };
         return remove.Run(options, (context, cancellation) => AlterAsync(
             context, EntityOf(context),

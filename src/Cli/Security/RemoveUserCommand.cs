@@ -15,7 +15,7 @@ internal static class RemoveUserCommand
         Argument<string> name = new("user") { Description = "User name, without User:" };
         Option<bool> dryRun = new("--dry-run") { Description = "Show what would end, and change nothing" };
         Command remove = new(
-            "remove", "Cut a user off: end its credentials, tokens, connections and console sessions. "
+            "remove", "Lock a user out: end its credentials, tokens, connections and console sessions. "
             + "Exits with 1 if a part remains")
         {
             name, dryRun,

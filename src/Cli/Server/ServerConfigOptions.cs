@@ -18,7 +18,7 @@ internal sealed class ServerConfigOptions
 
     private readonly Option<string[]> _overrides = new("--override")
     {
-        Description = "Set a key, overriding the file and the environment; repeatable",
+        Description = "A setting that overrides the file and the environment; repeatable",
         HelpName = "KEY=VALUE",
         DefaultValueFactory = static _ => [],
     };

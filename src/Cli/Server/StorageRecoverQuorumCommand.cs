@@ -14,7 +14,7 @@ internal static class StorageRecoverQuorumCommand
     {
         Option<DirectoryInfo?> from = new("--from")
         {
-            Description = "A copy of another node's folder __cluster_metadata-0 (default: this node's own)",
+            Description = "A copy of another node's directory __cluster_metadata-0 (default: this node's own)",
             HelpName = "DIR",
         };
         Option<bool> execute = new("--execute") { Description = "Apply the plan; without it, nothing is changed" };
@@ -52,7 +52,7 @@ internal static class StorageRecoverQuorumCommand
 
         if (plan.Damage is { } damage)
         {
-            yield return $"damage:       {damage}";
+            yield return $"corruption:   {damage}";
         }
 
         if (!config.IsController)

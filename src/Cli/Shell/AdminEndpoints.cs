@@ -20,7 +20,7 @@ internal sealed class AdminEndpoints
 
     public Option<string?> Urls { get; } = new("--admin")
     {
-        Description = "Admin endpoint URLs, comma-separated (or KRAFTSHARP_ADMIN; default: from the brokers' configs)",
+        Description = "Admin endpoint URLs, comma-separated (or KRAFTSHARP_ADMIN; default: from the brokers' settings)",
         HelpName = "urls",
     };
 
@@ -44,7 +44,7 @@ internal sealed class AdminEndpoints
             if (error == ErrorCode.ClusterAuthorizationFailed)
             {
                 throw new ToolException(
-                    "reading the admin address from the brokers' configs needs DESCRIBE_CONFIGS on the cluster",
+                    "reading the admin address from the brokers' settings needs DESCRIBE_CONFIGS on the cluster",
                     "give the address of the console with --admin URL or KRAFTSHARP_ADMIN", error);
             }
 

@@ -20,12 +20,12 @@ internal static class CommandTable
         ("Run", ["dev", "server"]),
         ("Topics and records",
             ["topics", "produce", "consume", "search", "groups", "schemas", "dead-letters", "transactions"]),
-        ("Configuration", ["configs", "apply", "export", "features"]),
+        ("Settings", ["configs", "apply", "export", "features"]),
         ("Watch", ["cluster", "events", "clients", "perf"]),
         ("Brokers and disks", ["balance", "partitions", "quorum", "storage", "dump"]),
         ("Copies", ["backup", "restore", "mirror", "tier"]),
         ("Security", ["users", "acls", "quotas", "tokens", "certificates"]),
-        ("This tool", ["profiles", "completion", "help", "version"]),
+        ("This CLI", ["profiles", "completion", "help", "version"]),
     ];
 
     /// <summary>Lines for a shell. Each belongs to the command that follows <c>kraftsharp</c>, and fits into 80

@@ -11,7 +11,7 @@ internal static class HelpCommands
         Argument<string[]> words = ListArgument.Optional("command", "A command, such as: topics create");
         Command help = new("help", "Show the usage of a command") { words };
         help.SetAction(arguments => Show(root, arguments.GetValue(words) ?? [], arguments.InvocationConfiguration));
-        Command version = new("version", "Show the version of the tool");
+        Command version = new("version", "Show the version of the CLI");
         version.SetAction(arguments => root.Parse(["--version"]).Invoke(arguments.InvocationConfiguration));
         root.Add(help);
         root.Add(version);

@@ -20,7 +20,7 @@ internal static class Hints
         if (message.Contains(OAuthTokenSource.UrlKey, StringComparison.Ordinal))
         {
             return "the broker was reached, but no token was available: check the identity provider, and the "
-                + "sasl.oauthbearer.* keys in --command-config";
+                + "sasl.oauthbearer.* settings in --command-config";
         }
 
         // A timeout names the error of the last attempt.
@@ -79,11 +79,11 @@ internal static class Hints
         ErrorCode.UnsupportedVersion => "this operation needs newer brokers or a higher metadata.version",
         ErrorCode.SecurityDisabled => "the brokers have no authorizer: set authorizer.class.name",
         ErrorCode.SaslAuthenticationFailed =>
-            "check the user, password, sasl.mechanism and ssl.* keys in --command-config; a SCRAM user needs a "
+            "check the user, password, sasl.mechanism and ssl.* settings in --command-config; a SCRAM user needs a "
             + "password for that mechanism ('kraftsharp users set')",
         ErrorCode.DelegationTokenAuthDisabled => "set the same delegation.token.secret.key on all nodes",
         ErrorCode.DelegationTokenRequestNotAllowed =>
-            "log in with --command-config, by SASL or a client certificate but not with a token",
+            "authenticate with --command-config, by SASL or a client certificate but not with a token",
         ErrorCode.DelegationTokenOwnerMismatch => "only the owner and the renewers may renew or expire a token",
         ErrorCode.DelegationTokenAuthorizationFailed =>
             "an administrator may allow it with 'kraftsharp acls add --user-principal OWNER --operation create-tokens'",
@@ -93,7 +93,7 @@ internal static class Hints
         ErrorCode.LeaderNotAvailable => "'kraftsharp topics describe TOPIC' shows which replicas are offline",
         ErrorCode.MessageTooLarge => "set max.request.size with --command-config, and max.message.bytes on the topic",
         ErrorCode.ElectionNotNeeded => "the partition already has the requested leader",
-        ErrorCode.InvalidConfig => "'kraftsharp configs describe TYPE NAME --all' shows keys and values",
+        ErrorCode.InvalidConfig => "'kraftsharp configs describe TYPE NAME --all' shows the settings and their values",
         ErrorCode.BrokerNotAvailable => "'kraftsharp cluster describe' shows the brokers",
         _ => null,
     };

@@ -43,7 +43,7 @@ internal sealed partial class MissingRights
             .OrderBy(one => (Fit(one.Right.Name, message), one.Order)).LastOrDefault().Right;
         if (right is null)
         {
-            return new($"{user ?? "this user"} lacks a right", "'kraftsharp events' shows it to an administrator");
+            return new($"{user ?? "this user"} lacks a permission", "'kraftsharp events' shows it to an administrator");
         }
 
         AclOperation operation = right.Operation == AclOperation.Describe

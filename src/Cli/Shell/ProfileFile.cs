@@ -45,7 +45,7 @@ internal sealed record ProfileFile(IReadOnlyList<Profile> Profiles, string? Defa
     public void Write(string? path)
     {
         string full = Path.GetFullPath(
-            path ?? throw new IOException($"there is no home folder; name a file in {PathVariable}"));
+            path ?? throw new IOException($"there is no home directory; name a file in {PathVariable}"));
         Directory.CreateDirectory(Path.GetDirectoryName(full)!);
         PrivateFile.Write(full, JsonSerializer.Serialize(this, ProfileJson.Default.ProfileFile) + "\n");
     }

@@ -13,16 +13,16 @@ internal static class TopicsAlterCommand
         Option<int?> partitions = new("--partitions", "-p") { Description = "New, higher number of partitions" };
         Option<string[]> configs = new("--config", "-c")
         {
-            Description = "Set a config, key=value, such as retention.ms=30d or retention.bytes=10GB; repeatable",
+            Description = "A setting, key=value, such as retention.ms=30d or retention.bytes=10GB; repeatable",
         };
         Option<string[]> deleted = new("--delete-config")
         {
-            Description = "Reset a key to its default; repeatable",
-            HelpName = "key",
+            Description = "Reset a setting to its default; repeatable",
+            HelpName = "setting",
         };
         Option<bool> dryRun = new("--dry-run", "--validate-only") { Description = "Validate without applying changes" };
         Confirmation confirmation = new();
-        Command command = new("alter", "Change a topic's configuration or number of partitions")
+        Command command = new("alter", "Change a topic's settings or number of partitions")
         {
             name, partitions, configs, deleted, dryRun, confirmation.Yes,
         };

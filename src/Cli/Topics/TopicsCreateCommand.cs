@@ -23,7 +23,7 @@ internal static class TopicsCreateCommand
         };
         Option<string[]> configs = new("--config", "-c")
         {
-            Description = "A config, key=value, such as retention.ms=30d or retention.bytes=10GB; repeatable",
+            Description = "A setting, key=value, such as retention.ms=30d or retention.bytes=10GB; repeatable",
         };
         Option<bool> ifNotExists = new("--if-not-exists") { Description = "Succeed if the topic already exists" };
         Option<bool> dryRun = new("--dry-run", "--validate-only") { Description = "Validate without creating topics" };

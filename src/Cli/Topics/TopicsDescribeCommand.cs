@@ -12,7 +12,7 @@ internal static class TopicsDescribeCommand
     public static Command Create(ClusterOptions options)
     {
         Argument<string[]> names = ListArgument.Optional("topic", "Topic names (default: all topics)");
-        Option<bool> all = new("--all-configs") { Description = "Include default and inherited configs" };
+        Option<bool> all = new("--all-configs") { Description = "Include default and inherited settings" };
         Command command = new("describe", "Show topics with their partitions and configurations") { names, all };
         names.CompleteWith(Completions.Topics(options));
         return command.Run(options, async (context, admin, cancellation) =>
@@ -22,7 +22,7 @@ internal static class TopicsDescribeCommand
                 ? await admin.Topics.ListAsync(includeInternal: false, cancellation)
                 : await TopicLookup.FindAsync(admin, wanted, cancellation);
             Dictionary<string, IReadOnlyList<ConfigEntry>> configs = context.SkipFailed(
-                "the configs of topic",
+                "the settings of topic",
                 (await admin.Configs.DescribeAsync(
                     topics.Select(topic => ConfigResource.Topic(topic.Name)), new ConfigDetail(), cancellation))
                 .ToDictionary(pair => pair.Key.Name, pair => pair.Value));

@@ -79,7 +79,8 @@ internal static class ConfluentNames
         "acks" or "max.in.flight.requests.per.connection" => "only a producer uses it",
         "client.rack" => "only a consumer uses it",
         "allow.auto.create.topics" => "the broker's auto.create.topics.enable decides whether a send creates a topic",
-        "ssl.ca.location" or "ssl.certificate.location" or "ssl.key.location" => "a store or inline PEM is set too",
+        "ssl.ca.location" or "ssl.certificate.location" or "ssl.key.location" =>
+            "a keystore, a truststore or inline PEM is set too",
         "ssl.crl.location" or "ssl.engine.location" or "plugin.library.paths" => "it is empty",
         _ => null,
     };

@@ -29,8 +29,8 @@ internal static partial class IamLogin
         Group region = BrokerName().Match(reader.Text("bootstrap.servers") ?? "").Groups[1];
         var sign = Signer?.Invoke(region.Success ? region.Value.ToLowerInvariant() : null)
             ?? throw new KafkaConfigException(
-                "Only the program kraftsharp has Amazon MSK's IAM login built in. In code, use OAUTHBEARER, and give "
-                + "SaslOptions.TokenProvider the tokens of AWS's signer library.");
+                "Only the program kraftsharp has Amazon MSK's IAM authentication built in. In code, use OAUTHBEARER, "
+                + "and give SaslOptions.TokenProvider the tokens of AWS's signer library.");
         return new SaslOptions
         {
             Mechanism = SaslMechanism.OAuthBearer,

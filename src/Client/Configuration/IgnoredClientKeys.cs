@@ -95,5 +95,5 @@ internal static class IgnoredClientKeys
     public const string OAuthPrefix = "sasl.oauthbearer.";
 
     public const string OAuthReason =
-        "it is not used by the configured login; for other OAuth flows set SaslOptions.TokenProvider";
+        "it is not used by the configured authentication; for other OAuth flows set SaslOptions.TokenProvider";
 }

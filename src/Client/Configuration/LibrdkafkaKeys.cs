@@ -63,7 +63,7 @@ internal static class LibrdkafkaKeys
         "receive.message.max.bytes" => "use ClientOptions.MaxResponseBytes",
         "api.version.request" or "socket.keepalive.enable" or "socket.nagle.disable" => "it is always on",
         "api.version.fallback.ms" or "broker.version.fallback" => "versions are always negotiated",
-        "sasl.kerberos.principal" => "without a key table, the principal is that of the ticket cache",
+        "sasl.kerberos.principal" => "without a keytab, the principal is that of the ticket cache",
         "statistics.interval.ms" => "use the meter KRaftSharp.Client",
         "api.version.request.timeout.ms" => "use socket.connection.setup.timeout.ms",
         "broker.address.family" or "broker.address.ttl" => "each connection looks up and tries all addresses of a host",
@@ -76,10 +76,11 @@ internal static class LibrdkafkaKeys
         "enable.gapless.guarantee" => "a failed send does not stop later ones; use a transaction for that",
         "enable.random.seed" or "fetch.queue.backoff.ms" or "internal.termination.signal" or "message.copy.max.bytes"
             or "queue.buffering.backpressure.threshold" or "socket.max.fails" => "it tunes a part of librdkafka",
-        "enable.sasl.oauthbearer.unsecure.jwt" or "sasl.kerberos.keytab" => "it is not used by the configured login",
+        "enable.sasl.oauthbearer.unsecure.jwt" or "sasl.kerberos.keytab" =>
+            "it is not used by the configured authentication",
         "group.protocol.type" => "it is always consumer",
         "https.ca.location" or "https.ca.pem" =>
-            "name the trust store of the token endpoint with the ssl.truststore options of sasl.jaas.config",
+            "name the truststore of the token endpoint with the ssl.truststore options of sasl.jaas.config",
         "ssl.ca.certificate.stores" or "ssl.curves.list" or "ssl.engine.id" or "ssl.providers" or "ssl.sigalgs.list" =>
             "the TLS settings of the operating system apply",
         "topic.blacklist" => "leave the topics out of the subscription",

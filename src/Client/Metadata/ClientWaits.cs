@@ -39,7 +39,7 @@ internal sealed class ClientWaits(ClientOptions options, ClientRuntime runtime)
         bool isOnlyOne = isNew && Reason is null;
         string cause = (string.IsNullOrEmpty(message) ? ErrorCodes.Message(error) : message).TrimEnd('.');
         string advice = error == ErrorCode.UnknownServerError
-            ? ". 'kraftsharp cluster health' shows the cause, such as a remote store that is away"
+            ? ". 'kraftsharp cluster health' shows the cause, such as an object store that is away"
             : "";
         entry.Reason = $"{subject}: {cause}{advice}";
         if (isNew)

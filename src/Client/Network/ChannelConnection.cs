@@ -70,7 +70,7 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
         throw new IOException(
             "the connection was closed before the first response; check that the port is a Kafka listener, and "
             + (options.UsesTls
-                ? "that the client certificate (ssl.keystore.location) is set and in the broker's trust store"
+                ? "that the client certificate (ssl.keystore.location) is set and in the broker's truststore"
                 : "set security.protocol if it requires TLS"));
     }
 

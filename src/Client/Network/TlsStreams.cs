@@ -115,7 +115,7 @@ internal static class TlsStreams
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
             && CertificateTrust.Check(certificate, chain, trusted, CertificateUsage.Server) is { } reason)
         {
-            return $"the client rejects the broker: {reason}. The trust store is the client's "
+            return $"the client rejects the broker: {reason}. The truststore is the client's "
                 + "ssl.truststore.location or ssl.ca.location";
         }
 

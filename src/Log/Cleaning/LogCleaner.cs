@@ -14,7 +14,7 @@ public sealed class LogCleaner
 
     private static readonly ConditionKind Uncleanable = new(
         "compaction-failing", "The cleaner cannot compact a log, so that log keeps growing",
-        "Run 'kraftsharp partitions verify' for the topic, and check the disk and the log.cleaner keys.")
+        "Run 'kraftsharp partitions verify' for the topic, and check the disk and the log.cleaner settings.")
     {
         PatienceMs = 0,
         ExplainedBy = ["damaged-logs"],
@@ -242,7 +242,7 @@ public sealed class LogCleaner
 
             if (cleaning.MissingBytes is { } bytes)
             {
-                Postpone(log, $"the disk lacks room for a cleaned segment of {bytes} bytes", missingBytes: bytes);
+                Postpone(log, $"the disk lacks free space for a cleaned segment of {bytes} bytes", missingBytes: bytes);
             }
         }
         catch (UncleanableLogException error)

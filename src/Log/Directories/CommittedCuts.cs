@@ -16,7 +16,7 @@ internal sealed class CommittedCuts(IStorage storage, ConditionBoard? conditions
     private const int FieldCount = 3;
 
     private static readonly ConditionKind Lost = new(
-        "records-cut", "A replica has cut committed records that its leader lacks",
+        "records-cut", "A replica has truncated committed records that its leader lacks",
         $"Readers may have seen them, and only the stray log has them now. {StrayLog.Advice}")
     {
         PatienceMs = 0,

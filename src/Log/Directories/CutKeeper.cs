@@ -54,7 +54,8 @@ internal static class CutKeeper
     }
 
     public static StorageException NoRoom(LogCut cut) => new(StorageErrorKind.Postponed, cut.Directory,
-        new IOException("the disk has no room to keep the records that must be cut; delete stray logs or other data"));
+        new IOException("the disk lacks the free space to keep the records that must be truncated; "
+            + "delete stray logs or other data"));
 
     private static void Create(IStorage storage, LogCut cut, string path, long start)
     {

@@ -69,9 +69,9 @@ internal sealed class FolderOwners(IStorage storage, IReadOnlyList<string> direc
         }
 
         string owner = open().FirstOrDefault(log => log.TopicId == found)?.TopicPartition.Topic ?? "another topic";
-        return $"{path} belongs to {owner} (topic id {found}). Move that folder out of the log directory.";
+        return $"{path} belongs to {owner} (topic id {found}). Move that directory out of the log directory.";
     }
 
     private string Describe(string folder) =>
-        $"the folder of {Path.GetFileName(folder)} (topic id {PartitionMetadata.Read(storage, folder)})";
+        $"the directory of {Path.GetFileName(folder)} (topic id {PartitionMetadata.Read(storage, folder)})";
 }

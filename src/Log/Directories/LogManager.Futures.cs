@@ -71,7 +71,9 @@ public sealed partial class LogManager
     {
         string path = SegmentFiles.Path(target.Path, log.TopicPartition.ToString());
         string? conflict = Owners.Conflict(target.Path, log.TopicPartition, log.TopicId, () => Logs)
-            ?? (_storage.DirectoryExists(path) ? $"{path} exists. Move that folder out of the log directory." : null);
+            ?? (_storage.DirectoryExists(path)
+                ? $"{path} exists. Move that directory out of the log directory."
+                : null);
         if (conflict is not null)
         {
             _options.Warn?.Invoke($"{log.TopicPartition}: the log stays in {log.Directory}, because {conflict}");

@@ -164,7 +164,7 @@ public sealed partial class LogManager : IDisposable
 
         if (PartitionMetadata.Read(_storage, log.Directory) is { IsZero: false } found && found != log.TopicId)
         {
-            SetAside(log, $"its folder now has the topic id {found} instead of {log.TopicId}");
+            SetAside(log, $"its directory now has the topic id {found} instead of {log.TopicId}");
             return true;
         }
 
@@ -216,7 +216,7 @@ public sealed partial class LogManager : IDisposable
         }
 
         string what = cut.IsOfLog
-            ? $"the records from offset {start} on are cut from the log"
+            ? $"the records from offset {start} on are truncated from the log"
             : $"{cut.Segments.Count} segment(s) from offset {start} on are not loaded,";
         _options.Warn?.Invoke($"{cut.Partition}: {what} and kept in {path}, because {cut.Reason}. "
             + $"'kraftsharp dump --deep DIR' prints them. {StrayLog.Advice}");

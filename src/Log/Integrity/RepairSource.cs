@@ -16,7 +16,7 @@ public sealed record RepairSource(
 
     public string Name => Broker switch
     {
-        Store => "the tiered store",
+        Store => "the object store",
         Original => "the source of its mirror",
         _ => $"broker {Broker}",
     };

@@ -51,7 +51,7 @@ internal sealed class RepairSwap(PartitionLog log, LogManager logs, List<Segment
     }
 
     private void KeepOld(SegmentRewrite rewrite) => log.State.OpenOptions.Cutting?.Invoke(
-        new LogCut(log.TopicPartition, log.TopicId, log.Directory, "a copy without the damage replaces their segment")
+        new LogCut(log.TopicPartition, log.TopicId, log.Directory, "an intact copy replaces their segment")
         {
             Tail = new SegmentTail(rewrite.Old.File, 0, rewrite.Old.File.Length, rewrite.Old.BaseOffset),
         });

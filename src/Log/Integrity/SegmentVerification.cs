@@ -142,7 +142,7 @@ internal sealed class SegmentVerification
         SegmentFiles.Path(_log.Directory, Segment.BaseOffset, SegmentFiles.TransactionIndex);
 
     private void ReportRebuilt(string path) =>
-        _found(FindingKind.Rebuilt, $"{path} was damaged or missing, and has been rebuilt.");
+        _found(FindingKind.Rebuilt, $"{path} was corrupt or missing, and has been rebuilt.");
 
     private Task<bool> IfUnchangedAsync(Action action) => _target.RunAsync(() =>
     {

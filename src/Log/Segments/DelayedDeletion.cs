@@ -13,7 +13,7 @@ internal sealed class DelayedDeletion(IStorage storage, TimeProvider time, Condi
 
     private static readonly ConditionKind Undeleted = new(
         "deletion-failing", "Files of deleted records stay on a disk",
-        "Check the disk, and the permissions of the files and their folder.")
+        "Check the disk, and the permissions of the files and their directory.")
     {
         PatienceMs = RetryMs,
         ExplainedBy = ["offline-dirs"],

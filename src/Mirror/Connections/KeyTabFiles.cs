@@ -16,7 +16,7 @@ internal static class KeyTabFiles
     {
         if (!OperatingSystem.IsLinux())
         {
-            throw new SecurityConfigException("a node can use a key table only on Linux");
+            throw new SecurityConfigException("a node can use a keytab only on Linux");
         }
 
         string hash = Convert.ToHexString(SHA256.HashData(keyTab));
@@ -41,7 +41,7 @@ internal static class KeyTabFiles
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new SecurityConfigException($"a key table needs a writable TMPDIR: {error.Message}", error);
+            throw new SecurityConfigException($"a keytab needs a writable TMPDIR: {error.Message}", error);
         }
     }
 }

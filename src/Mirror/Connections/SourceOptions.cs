@@ -76,7 +76,7 @@ internal sealed class SourceOptions : IDisposable
 
     private static Dictionary<string, string> WithoutProviders(SourceLogin login) =>
         login.Properties.Keys.FirstOrDefault(ConfigVariables.IsProviderKey) is { } key
-            ? throw new KafkaConfigException($"Remove {key}: a node uses only the providers of its own static config")
+            ? throw new KafkaConfigException($"Remove {key}: a node uses only the providers of its own static settings")
             : login.Properties.Where(one => one.Value is not null).ToDictionary();
 
     private static string[] SecretsOf(Dictionary<string, string> values, string[] provided) =>

@@ -39,7 +39,7 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
     {
         try
         {
-            return await CallAsync("log in to the source", _admin.Topics.MetadataAsync(null, true, cancellation));
+            return await CallAsync("authenticate to the source", _admin.Topics.MetadataAsync(null, true, cancellation));
         }
         catch (MirrorException error) when (error.Error == ErrorCode.UnsupportedVersion)
         {
@@ -76,7 +76,7 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
                 if (result.Error is ErrorCode.NetworkException or ErrorCode.RequestTimedOut
                     or ErrorCode.SaslAuthenticationFailed)
                 {
-                    throw ErrorOf("read the source's configs", result.Error, result.Text);
+                    throw ErrorOf("read the source's settings", result.Error, result.Text);
                 }
 
                 configs[topic.Name] = result.IsOk
@@ -132,7 +132,7 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
 
     /// <inheritdoc cref="GroupReads.DescribeAsync"/>
     public Task<List<OriginalGroup>> GroupsAsync(IEnumerable<GroupListing> groups, CancellationToken cancellation) =>
-        CallAsync("read the configs of the source's groups", GroupReads.DescribeAsync(_admin, groups, cancellation));
+        CallAsync("read the settings of the source's groups", GroupReads.DescribeAsync(_admin, groups, cancellation));
 
     public Task<SchemaIds> SchemasAsync(CancellationToken cancellation) =>
         CallAsync("read the topic _schemas", SchemaReads.ReadAsync(_admin, cancellation));

@@ -55,7 +55,8 @@ internal static class TopicStatusRules
 
         if (reports.FirstOrDefault(static report => report.SilentMs >= UnreachableMs) is { } silent)
         {
-            return (MirrorState.Unreachable, silent.Reason ?? $"The source is silent for {silent.SilentMs / 1000} s.");
+            return (MirrorState.Unreachable,
+                silent.Reason ?? $"The source is unresponsive for {silent.SilentMs / 1000} s.");
         }
 
         string? reason = reports.FirstOrDefault(static report => report.Reason is not null)?.Reason;

@@ -103,7 +103,7 @@ internal static class SourceChecks
             + $"around offset {read.NextOffset}, at which the copy ends."),
         ReadEnd.NewEpoch => new($"The source has a newer leader epoch of {partition.Name} than its metadata shows."),
         ReadEnd.Disputed => new(
-            $"The batch at offset {read.DamagedOffset} of {partition.Name} is damaged at the source: its offsets lie "
+            $"The batch at offset {read.DamagedOffset} of {partition.Name} is corrupt at the source: its offsets lie "
             + "beyond the end of the log, or other batches contradict them.",
             NeedsOperator: partition.Failures >= PassingDisputes),
         _ => Damaged(partition, read.DamagedOffset),
@@ -165,7 +165,7 @@ internal static class SourceChecks
     }
 
     private static SourceError Damaged(MirroredPartition partition, long offset) =>
-        new($"The batch at offset {offset} of {partition.Name} is damaged at the source.", NeedsOperator: true);
+        new($"The batch at offset {offset} of {partition.Name} is corrupt at the source.", NeedsOperator: true);
 
     private static long? LastMarkOf(MirroredPartition partition)
     {

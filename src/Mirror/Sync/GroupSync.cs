@@ -134,7 +134,7 @@ internal sealed class GroupSync(SyncRound round)
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Set, followed.Notes);
         foreach ((string id, string error) in await round.Local.AlterConfigsAsync(changed))
         {
-            Fail(ErrorCode.InvalidConfig, $"Cannot set the configs of group {id} here: {error.TrimEnd('.')}");
+            Fail(ErrorCode.InvalidConfig, $"Cannot apply the settings of group {id} here: {error.TrimEnd('.')}");
         }
     }
 

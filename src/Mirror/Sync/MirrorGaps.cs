@@ -10,7 +10,8 @@ namespace KRaftSharp.Mirror.Sync;
 /// <summary>The items of a plan that a mirror knows without its source.</summary>
 internal static class MirrorGaps
 {
-    public const string CheckChoice = "Check --topics, and the rights of the user: a source hides forbidden topics";
+    public const string CheckChoice =
+        "Check --topics, and the permissions of the user: a source hides forbidden topics";
     public const string UnmatchedChoice = "A part of the chosen topics matches nothing.";
 
     private const int MaxStoredItems = 2000;
@@ -37,7 +38,7 @@ internal static class MirrorGaps
             gaps.AddRange(new MirrorFindings(image, mirror).HolesOf(name, state));
             if (configs.TryGetValue(name, out string? note))
             {
-                gaps.Add(PlanItem.LeftOut(PlanKinds.Topic, name, note, "Compare the configs of both topics"));
+                gaps.Add(PlanItem.LeftOut(PlanKinds.Topic, name, note, "Compare the settings of both topics"));
             }
         }
 

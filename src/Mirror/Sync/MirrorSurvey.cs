@@ -67,7 +67,7 @@ internal sealed class MirrorSurvey(SyncRound round)
             ? await TryAsync("the sizes of the source's topics", round.Source.SizesAsync(chosen, round.Cancellation))
             : null;
         _gaps.AddRange(configs.Where(one => !one.Value.IsOk)
-            .Select(one => PlanItem.Unread($"the configs of topic {one.Key}", one.Value.Text)));
+            .Select(one => PlanItem.Unread($"the settings of topic {one.Key}", one.Value.Text)));
         return
         [
             .. chosen.Where(topic => StartingConfigs(configs[topic.Name!]) is not null)

@@ -25,7 +25,7 @@ internal sealed partial class MirrorSync(
 
     private static readonly ConditionKind Failing = new(
         "mirror-sync-failing", "A mirror cannot finish its rounds",
-        "Read the log output of that node. 'kraftsharp mirror status NAME' may be out of date.")
+        "Read the server log of that node. 'kraftsharp mirror status NAME' may be out of date.")
     {
         ExplainedBy = ["mirror-incomplete", "mirror-unreachable", "no-controller"],
     };

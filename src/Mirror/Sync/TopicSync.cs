@@ -96,7 +96,7 @@ internal sealed class TopicSync(SyncRound round)
                 configs[name] = _here.ConfigsOf(MirrorSurvey.OriginalOf(byName[name].First(), entries));
                 if (configs[name].Skipped is [_, ..] skipped)
                 {
-                    _configNotes[name] = $"Skipped unknown or invalid configs: {string.Join(", ", skipped)}";
+                    _configNotes[name] = $"Skipped unknown or invalid settings: {string.Join(", ", skipped)}";
                 }
             }
             else if (result.Error != ErrorCode.UnknownTopicOrPartition)
@@ -106,7 +106,7 @@ internal sealed class TopicSync(SyncRound round)
                     result.Error == ErrorCode.TopicAuthorizationFailed
                         ? "The user is not authorized: it needs READ and DESCRIBE_CONFIGS on this topic of the source "
                             + "(TOPIC_AUTHORIZATION_FAILED)"
-                        : $"Cannot read the source's configs: {result.Text}";
+                        : $"Cannot read the source's settings: {result.Text}";
             }
         }
 
@@ -173,7 +173,7 @@ internal sealed class TopicSync(SyncRound round)
         foreach ((string name, string error) in await round.Local.AlterConfigsAsync(
             (await round.ConfirmAsync(changed)).Select(name => (ConfigResource.Topic(name), changes[name]))))
         {
-            _configNotes[name] = $"Cannot copy the configs: {error}";
+            _configNotes[name] = $"Cannot copy the settings: {error}";
         }
     }
 }

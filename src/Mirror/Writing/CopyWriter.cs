@@ -148,7 +148,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
             return null;
         }
 
-        string cause = result.ErrorMessage ?? $"The first batch from offset {log.LogEndOffset} on is damaged";
+        string cause = result.ErrorMessage ?? $"The first batch from offset {log.LogEndOffset} on is corrupt";
         return new CopyResult(ErrorCode.CorruptMessage, $"{cause} in {log.TopicPartition}.", log.LogEndOffset);
     }
 
@@ -182,7 +182,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
             _ when state.IsUnderMinIsr && (!append.Batches.IsEmpty || append.LogStartOffset > end) =>
                 (ErrorCode.NotEnoughReplicas, "has fewer in-sync replicas here than min.insync.replicas"),
             _ when !append.Batches.IsEmpty && !partition.Space.Admit(SpaceUse.NewData, append.Batches.Length) =>
-                (ErrorCode.KafkaStorageError, "waits for room, because the disk of its leader is full"),
+                (ErrorCode.KafkaStorageError, "waits for free space, because the disk of its leader is full"),
             _ => (ErrorCode.None, (string?)null),
         };
         return cause is null ? null : new CopyResult(error, $"Partition {partition.TopicPartition} {cause}.", end);

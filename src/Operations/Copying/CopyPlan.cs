@@ -60,7 +60,7 @@ internal sealed class CopyPlan
             string size = topic.Sizes.Count > 0 ? $", at least {Amounts.Bytes(topic.Sizes.Sum())}," : "";
             _items.Add(PlanItem.LeftOut(
                 PlanKinds.Topic, name,
-                $"it is tiered, but this cluster has no store, so its whole history{size} stays on the disks",
+                $"it is tiered, but this cluster has no object store, so its whole history{size} stays on the disks",
                 "Set up tiered storage, and give the topic remote.storage.enable=true and a local retention"));
         }
 
@@ -68,7 +68,7 @@ internal sealed class CopyPlan
         {
             _items.Add(PlanItem.LeftOut(
                 PlanKinds.Topic, name, $"{Amounts.Of(replicas, "replica")} here, and {topic.Replicas} in the original",
-                "With enough brokers and room, use 'kraftsharp partitions reassign --replication-factor "
+                "With enough brokers and free space, use 'kraftsharp partitions reassign --replication-factor "
                 + $"{topic.Replicas}'"));
         }
     }
@@ -90,7 +90,7 @@ internal sealed class CopyPlan
         if (group.Configs is null)
         {
             _items.Add(PlanItem.LeftOut(
-                PlanKinds.Group, group.Id, "its configs, such as streams.num.standby.replicas, were not read",
+                PlanKinds.Group, group.Id, "its settings, such as streams.num.standby.replicas, were not read",
                 "Give the user DESCRIBE_CONFIGS on the group, or set them with 'kraftsharp configs alter group'"));
         }
 
@@ -112,7 +112,7 @@ internal sealed class CopyPlan
 
         _items.AddRange(configs.Inherited.Where(set.ContainsKey).Select(key => new PlanItem(
             kind, resource.Name, PlanResults.Copied,
-            $"{key}={set[key]} is a default of the original's cluster, and becomes a config of the topic here",
+            $"{key}={set[key]} is a default of the original's cluster, and becomes a setting of the topic here",
             "If you use 'kraftsharp apply', its file must now list it")));
         _items.AddRange(
             from one in configs.Values.Except(set).Concat(configs.Differing)
@@ -122,7 +122,7 @@ internal sealed class CopyPlan
                 kind, resource.Name, $"{one.Key} is '{ours}' here, and '{one.Value}' in the original",
                 $"To keep that: kraftsharp configs alter {kind} NAME --set {one.Key}={one.Value}"));
         _items.AddRange(configs.Skipped.Select(config => PlanItem.LeftOut(
-            kind, resource.Name, $"the config {config} is unknown or invalid here",
+            kind, resource.Name, $"the setting {config} is unknown or invalid here",
             "Check that your applications work without it")));
     }
 
@@ -161,7 +161,8 @@ internal sealed class CopyPlan
         else if (acls.Wanted.Except(_here.Acls).Count() is > 0 and var count)
         {
             _items.Add(PlanItem.LeftOut(
-                PlanKinds.Cluster, "", $"it lacks {Amounts.Of(count, "ACL")} of the original, so other rights apply",
+                PlanKinds.Cluster, "",
+                $"it lacks {Amounts.Of(count, "ACL")} of the original, so other permissions apply",
                 "Copy them with --acls, or add your own"));
         }
     }

@@ -44,7 +44,7 @@ internal static class DiskRoom
         (double largest, int replicas) = logs.Max();
         if (here.Room.Count(one => one >= largest) < Math.Min(replicas, here.Room.Count))
         {
-            detail += $"; too few disks have room for a partition of {Amounts.Bytes(largest)}";
+            detail += $"; too few disks have free space for a partition of {Amounts.Bytes(largest)}";
         }
         else if (needed <= room)
         {

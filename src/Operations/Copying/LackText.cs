@@ -22,7 +22,7 @@ internal static class LackText
                 $"{mirror} has lost {Amounts.Of(lack.End, "offset")}: the source deleted them too early",
             LackKind.Tombstones =>
                 $"{mirror} was away during a compaction, so tombstones may be missing, and deleted keys still be there",
-            LackKind.GivenUp => $"{place}{OffsetsOf(lack)} were damaged, and are given up",
+            LackKind.GivenUp => $"{place}{OffsetsOf(lack)} were corrupt, and are given up",
             LackKind.Differs => $"{place}records among {OffsetsOf(lack)} differ from those in the source of {mirror}",
             LackKind.Unfinished => lack.IsInherited
                 ? "it was copied during an unfinished restore, so it can lack any part of its records"
@@ -30,7 +30,7 @@ internal static class LackText
             LackKind.Behind => $"{mirror} was behind, so it can lack records{Since(lack)}, and parts of transactions",
             LackKind.SlowRead => "a copy of it took longer than its delete.retention.ms, so it can have deleted keys",
             LackKind.Keys => "it was compacted faster than it could be read, so keys can be missing",
-            LackKind.Configs => "its configs are not saved, so it is restored without retention and compaction",
+            LackKind.Configs => "its settings are not saved, so it is restored without retention and compaction",
             LackKind.Unsaved =>
                 $"it is not in this restore point; its last one is from {PointTime.TextOf(lack.TimeMs)}",
             _ => "it lacks records for a cause that only a newer release knows",
@@ -47,9 +47,9 @@ internal static class LackText
             : $"Read them on both sides. If the source is right, {CopyAgain}",
         LackKind.Unfinished => "Let 'kraftsharp restore' finish, or repeat it, before you use or copy the topic",
         LackKind.Behind => "Choose a restore point at which the mirror was current",
-        LackKind.SlowRead => "Raise that config, and begin a new backup",
+        LackKind.SlowRead => "Raise that setting, and begin a new backup",
         LackKind.Keys => "Choose another restore point, and give the topic a min.compaction.lag.ms",
-        LackKind.Configs => "Set its configs after the restore",
+        LackKind.Configs => "Set its settings after the restore",
         LackKind.Unsaved => $"Restore it by itself, with --topics and --until {PointTime.TextOf(lack.TimeMs)}, and "
             + "name the others with --topics. Give each backup job its own URL",
         _ => "Upgrade this program",

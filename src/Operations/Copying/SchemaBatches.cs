@@ -10,7 +10,7 @@ internal static class SchemaBatches
 
     private const int MaxDecompressedBytes = 64 * 1024 * 1024;
 
-    public static IOException Damaged() => new("its log is damaged on the leader");
+    public static IOException Damaged() => new("its log is corrupt on the leader");
 
     /// <summary>Returns the records from an offset on, and moves the offset past them.</summary>
     public static List<SchemaRecord> RecordsOf(ReadOnlySpan<byte> bytes, ref long offset)

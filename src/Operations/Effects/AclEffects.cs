@@ -41,7 +41,7 @@ internal sealed class AclEffects(IReadOnlyCollection<AclBinding> stored, NodeFac
         if (removed.Count > 0 && after.Length == 0)
         {
             yield return Effect.Loss($"This removes every ACL of the cluster, {removed.Count} in all. Afterwards, "
-                + (node.AllowsWithoutAcl ? "every user has all rights." : "only super users have rights."));
+                + (node.AllowsWithoutAcl ? "every user has all permissions." : "only super users have permissions."));
         }
 
         AclBinding[] denials = [.. after.Where(acl => acl.Permission == AclPermission.Deny)];

@@ -46,14 +46,14 @@ internal static class ConfigEffects
         {
             string question = Question(resource.Type, key, []);
             return IsOwn(key)
-                ? Effect.Mistake($"The key '{key}' is not known.{question}")
-                : Effect.Notice($"The key '{key}' has no effect: it is not known to brokers.{question}");
+                ? Effect.Mistake($"The setting '{key}' is not known.{question}")
+                : Effect.Notice($"The setting '{key}' has no effect: it is not known to brokers.{question}");
         }
 
         string? reason = OwnConfigs.All.TryGet(key, out _) && BrokerConfigs.FindDynamic(key) is null
             ? "a node reads it only from its config file"
             : node.IgnoredKeys?.GetValueOrDefault(key);
-        return reason is null ? null : Effect.Notice($"The key '{key}' has no effect: {reason}.");
+        return reason is null ? null : Effect.Notice($"The setting '{key}' has no effect: {reason}.");
     }
 
     /// <summary>True if two texts are the same value of a key.</summary>
@@ -76,7 +76,7 @@ internal static class ConfigEffects
         bool isKnown = IsKnown(resource.Type, key) || current.Any(entry => entry.Name == key);
         if (!isKnown && (resource.Type != ConfigResourceType.Broker || IsOwn(key)))
         {
-            return Effect.Mistake($"The key '{key}' is not known.{Question(resource.Type, key, set)}");
+            return Effect.Mistake($"The setting '{key}' is not known.{Question(resource.Type, key, set)}");
         }
 
         string more = current.FirstOrDefault(entry => entry.Name == key)?.Source switch

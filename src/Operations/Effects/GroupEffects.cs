@@ -39,7 +39,7 @@ internal static class GroupEffects
     public static IEnumerable<Effect> OfConfigs(string group, IReadOnlyCollection<string> groups) =>
         groups.Contains(group)
             ? []
-            : [Effect.Notice($"{Unknown(group, groups)} The configs apply when a group of this name starts.")];
+            : [Effect.Notice($"{Unknown(group, groups)} The settings apply when a group of this name starts.")];
 
     private static string Unknown(string group, IEnumerable<string> groups) =>
         $"There is no group '{group}'.{SimilarNames.Question(group, groups)}";

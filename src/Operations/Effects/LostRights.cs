@@ -43,7 +43,7 @@ internal sealed class LostRights(
             acl.Principal, acl.Host, (Acls.AclOperation)acl.Operation, (Acls.AclPermission)acl.Permission)));
 
     private static string ListOf(AclRight[] rights) => string.Join(", ", rights.Take(MaxListed))
-        + (rights.Length > MaxListed ? $" and {Amounts.Of(rights.Length - MaxListed, "more right")}" : "");
+        + (rights.Length > MaxListed ? $" and {Amounts.Of(rights.Length - MaxListed, "more permission")}" : "");
 
     private IEnumerable<Effect> OfCaller(IEnumerable<AclBinding> changed, IEnumerable<AclRight> needed)
     {
@@ -81,14 +81,14 @@ internal sealed class LostRights(
             from user in onCluster.Length > 0 ? users.Distinct() : []
             where !IsSuper(user) && Loses(_anywhere.Value, user, IPAddress.None, right)
             select node.NodeUsers is not null
-                ? Effect.Harm($"This stops the cluster: the nodes log in as {user}, who loses {right}.")
+                ? Effect.Harm($"This stops the cluster: the nodes authenticate as {user}, who loses {right}.")
 
                 // Only a node has a use for this operation by itself.
                 : new Effect(
                     onCluster.Any(acl => acl.Principal == user && acl.Operation == right.Operation)
                         ? EffectKind.Harm
                         : EffectKind.Loss,
-                    $"{user} loses {right}. If the nodes log in as this user, the cluster stops.");
+                    $"{user} loses {right}. If the nodes authenticate as this user, the cluster stops.");
     }
 
     private bool IsSuper(string principal) => node.SuperUsers?.Contains(principal) == true;

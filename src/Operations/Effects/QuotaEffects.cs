@@ -84,7 +84,7 @@ internal sealed class QuotaEffects(NodeFacts node, string defaultName)
             $"unlike an ACL, a quota takes the user without '{UserPrefix}'. Use the user '{name[UserPrefix.Length..]}'",
         _ when type != QuotaEntity.User || name == Anonymous => null,
         _ when AclWarnings.IsSpacedSubject(name) => "the subject of a certificate has no spaces around its commas",
-        _ when node.LacksLogins => $"no listener asks for a login, so every client is the user '{Anonymous}'",
+        _ when node.LacksLogins => $"no listener asks for credentials, so every client is the user '{Anonymous}'",
         _ => null,
     };
 }

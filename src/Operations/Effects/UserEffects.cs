@@ -7,11 +7,11 @@ internal static class UserEffects
     public static IEnumerable<Effect> OfDeletion(string user, bool keepsOne, NodeFacts node)
     {
         EffectKind kind = keepsOne ? EffectKind.Loss : EffectKind.Harm;
-        const string Result = "Logins with the deleted password fail.";
+        const string Result = "Authentication with the deleted password fails.";
         return $"User:{user}" switch
         {
             var principal when node.NodeUsers?.Contains(principal) == true =>
-                [new(kind, $"The nodes log in as {principal}. {Result}")],
+                [new(kind, $"The nodes authenticate as {principal}. {Result}")],
             var principal when principal == node.Caller => [new(kind, $"{principal} is your own user. {Result}")],
             _ => [],
         };

@@ -37,7 +37,7 @@ public sealed class SetupProgress(TimeProvider time)
         SetupStep.Connect => "the TCP connect",
         SetupStep.Tls => "the TLS handshake",
         SetupStep.Versions => "the first request (ApiVersions)",
-        _ => "the SASL login",
+        _ => "the SASL authentication",
     };
 
     public void Enter(SetupStep step)

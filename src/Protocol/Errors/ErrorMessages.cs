@@ -7,9 +7,9 @@ public static partial class ErrorCodes
     public static string Message(ErrorCode code) => code switch
     {
         ErrorCode.None => "",
-        ErrorCode.UnknownServerError => "The server had an unexpected error. See its log output.",
+        ErrorCode.UnknownServerError => "The server had an unexpected error. See its server log.",
         ErrorCode.OffsetOutOfRange => "The offset is outside the range that the log holds.",
-        ErrorCode.CorruptMessage => "The record batch does not match its checksum, or is otherwise damaged.",
+        ErrorCode.CorruptMessage => "The record batch does not match its checksum, or is otherwise corrupt.",
         ErrorCode.UnknownTopicOrPartition => "This server does not host the topic or partition.",
         ErrorCode.LeaderNotAvailable => "The partition has no leader at the moment.",
         ErrorCode.NotLeaderOrFollower => "This server is not the leader or a replica of the partition.",

@@ -76,7 +76,7 @@ internal static class CertificatePaths
         int room = Math.Max(-1, Names(next, next) ? issuer.Room : issuer.Room - 1);
         string? tooLong = room < 0
             ? $"the path length of {issuer.Certificate.Subject} does not allow the CA {next.Subject} below it; "
-                + "add that CA to the trust store"
+                + "add that CA to the truststore"
             : null;
         return new Authority(
             next, RoomOf(next, room), issuer.Error ?? CheckAuthority(next) ?? CheckIssued(next) ?? tooLong);
@@ -118,9 +118,9 @@ internal static class CertificatePaths
         string issuer = sent.Prepend(leaf).FirstOrDefault(one => trusted.Any(anchor => Names(one, anchor)))?.Issuer
             ?? "";
         return issuer.Length > 0
-            ? $"the certificate of {leaf.Subject} is not trusted: the trust store has {issuer}, but the signatures do "
+            ? $"the certificate of {leaf.Subject} is not trusted: the truststore has {issuer}, but the signatures do "
                 + "not lead to its key; add the CA of that name that has signed the chain"
-            : $"the certificate of {leaf.Subject} is not trusted; add its issuer {leaf.Issuer} to the trust store";
+            : $"the certificate of {leaf.Subject} is not trusted; add its issuer {leaf.Issuer} to the truststore";
     }
 
     private static X509BasicConstraintsExtension? ConstraintsOf(X509Certificate2 certificate) =>

@@ -68,7 +68,7 @@ public static class CertificateTrust
         if ((errors & NoRoot) != 0)
         {
             return $"the certificate of {certificate.Subject} is not from a CA of the system; add its issuer "
-                + $"{certificate.Issuer} to a trust store";
+                + $"{certificate.Issuer} to a truststore";
         }
 
         X509Certificate2 faulty =

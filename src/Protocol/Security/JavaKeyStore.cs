@@ -12,7 +12,7 @@ internal static class JavaKeyStore
     public const int MaxIterations = 5_000_000;
     public const string WrongKeyPassword = "the key password (ssl.key.password) is wrong";
 
-    private const string Conversion = "convert the store with keytool -importkeystore -deststoretype PKCS12";
+    private const string Conversion = "convert the file with keytool -importkeystore -deststoretype PKCS12";
     private const int DigestBytes = 20;
     private const int KeyTag = 1;
     private const int CertificateTag = 2;
@@ -26,7 +26,7 @@ internal static class JavaKeyStore
         ReadOnlySpan<byte> rest = Take(ref store, store.Length - DigestBytes);
         if (password is not null && !store.SequenceEqual(Digest(password, [.. "Mighty Aphrodite"u8, .. rest])))
         {
-            throw new CryptographicException("the store password is wrong, or the file is damaged");
+            throw new CryptographicException("the store password is wrong, or the file is corrupt");
         }
 
         Take(ref rest, sizeof(int));

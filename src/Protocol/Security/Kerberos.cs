@@ -105,7 +105,7 @@ public static partial class Kerberos
         if (status is not (NegotiateAuthenticationStatusCode.Completed
             or NegotiateAuthenticationStatusCode.ContinueNeeded))
         {
-            throw new SaslException($"Kerberos reports {status}; check the ticket (kinit) or key table, the service "
+            throw new SaslException($"Kerberos reports {status}; check the ticket (kinit) or keytab, the service "
                 + "name and the clocks. KRB5_TRACE=/dev/stderr shows details");
         }
     }

@@ -24,8 +24,8 @@ internal sealed class KerberosIdentity
     {
         if (Interlocked.CompareExchange(ref _current, identity, null) is { } first && first != identity)
         {
-            throw new SecurityConfigException($"this process logs in with Kerberos as {first}, and cannot also be "
-                + $"{identity}; give all its clients one principal, or use a second process");
+            throw new SecurityConfigException($"this process authenticates with Kerberos as {first}, and cannot "
+                + $"also be {identity}; give all its clients one principal, or use a second process");
         }
     }
 }

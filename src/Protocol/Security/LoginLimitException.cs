@@ -4,7 +4,7 @@ namespace KRaftSharp.Protocol.Security;
 /// retry can succeed.</summary>
 /// <param name="refusal">The broker's text.</param>
 public sealed class LoginLimitException(string refusal)
-    : IOException($"the broker is at its limit of logins per second ({refusal})")
+    : IOException($"the broker is at its limit of authentications per second ({refusal})")
 {
     /// <summary>The least wait before the next login.</summary>
     public static readonly TimeSpan Wait = TimeSpan.FromSeconds(1);

@@ -12,7 +12,7 @@ internal static class BrokerConfigTable
         new("advertised.listeners", ConfigType.List, null, new ConfigValidator.UniqueList(false, true),
             "Addresses that clients use to connect. Defaults to the value of listeners."),
         new("alter.config.policy.class.name", ConfigType.Class, null, null,
-            "A class that checks changes of configs."),
+            "A class that checks changes of settings."),
         new("alter.log.dirs.replication.quota.window.num", ConfigType.Int, "11", new ConfigValidator.Range(1, null),
             "Number of samples kept for the quota of moves between log directories."),
         new("alter.log.dirs.replication.quota.window.size.seconds", ConfigType.Int, "1",
@@ -51,7 +51,7 @@ internal static class BrokerConfigTable
             "Compression level when compression.type is zstd.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("config.providers", ConfigType.List, "", null,
-            "Names of providers that resolve references in configs.")
+            "Names of providers that resolve references in settings.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("connection.failed.authentication.delay.ms", ConfigType.Int, "100", new ConfigValidator.Range(0, null),
             "Delay before a connection is closed after failed authentication."),
@@ -877,13 +877,13 @@ internal static class BrokerConfigTable
             "The private key in PEM format.")
         { UpdateMode = UpdateMode.PerBroker },
         new("ssl.keystore.location", ConfigType.String, null, null,
-            "File of the key store.")
+            "File of the keystore.")
         { UpdateMode = UpdateMode.PerBroker },
         new("ssl.keystore.password", ConfigType.Password, null, null,
-            "Password of the key store.")
+            "Password of the keystore.")
         { UpdateMode = UpdateMode.PerBroker },
         new("ssl.keystore.type", ConfigType.String, "JKS", null,
-            "Format of the key store.")
+            "Format of the keystore.")
         { UpdateMode = UpdateMode.PerBroker },
         new("ssl.principal.mapping.rules", ConfigType.String, "DEFAULT", null,
             "Rules that map distinguished names to user names."),
@@ -903,13 +903,13 @@ internal static class BrokerConfigTable
             "The trusted certificates in PEM format.")
         { UpdateMode = UpdateMode.PerBroker },
         new("ssl.truststore.location", ConfigType.String, null, null,
-            "File of the trust store.")
+            "File of the truststore.")
         { UpdateMode = UpdateMode.PerBroker },
         new("ssl.truststore.password", ConfigType.Password, null, null,
-            "Password of the trust store.")
+            "Password of the truststore.")
         { UpdateMode = UpdateMode.PerBroker },
         new("ssl.truststore.type", ConfigType.String, "JKS", null,
-            "Format of the trust store.")
+            "Format of the truststore.")
         { UpdateMode = UpdateMode.PerBroker },
         new("telemetry.max.bytes", ConfigType.Int, "1048576", new ConfigValidator.Range(1, null),
             "Maximum size of one metrics push from a client."),

@@ -24,9 +24,9 @@ internal static class StaticVoterChange
         return stored.Count - deciding < stored.Majority
             ? null
             : $"{Key} has changed from {Ids(stored)} to {Ids(configured)}. These voters could elect a leader that "
-                + "lacks committed metadata, or begin a second history beside the former ones. Restore the key, and "
-                + "remove one voter at a time, with a restart of all controllers for each. If the others are lost for "
-                + "good, run 'kraftsharp storage recover-quorum' instead.";
+                + "lacks committed metadata, or begin a second history beside the former ones. Restore the setting, "
+                + "and remove one voter at a time, with a restart of all controllers for each. If the others are "
+                + "lost for good, run 'kraftsharp storage recover-quorum' instead.";
     }
 
     public static string Ids(VoterSet voters) => string.Join(", ", voters.All.Select(static voter => voter.Id));

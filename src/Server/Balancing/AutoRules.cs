@@ -27,7 +27,7 @@ internal static class AutoRules
         if (awaited.Length > 0)
         {
             string until = options.HealAfterMs < 0
-                ? "healing is off"
+                ? "re-replication is off"
                 : $"it counts as dead only after {Amounts.DurationInWords(options.HealAfterMs)}";
             return permit with { Rest = new(Rest.Fenced, $"broker {awaited[0]} is fenced, and {until}") };
         }
@@ -35,8 +35,9 @@ internal static class AutoRules
         return LossOf(members, fenced.Length) is { } loss
             ? permit with
             {
-                Rest = new(Rest.TooManyDead, $"{loss}, and healing would fill up the others: start the dead ones, "
-                    + $"or replace their replicas with 'kraftsharp balance --drain {string.Join(',', fenced)}'"),
+                Rest = new(Rest.TooManyDead, $"{loss}, and re-replication would fill up the others: start the dead "
+                    + "ones, or replace their replicas with "
+                    + $"'kraftsharp balance --drain {string.Join(',', fenced)}'"),
             }
             : permit with { Dead = fenced };
     }

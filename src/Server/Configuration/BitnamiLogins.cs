@@ -104,7 +104,7 @@ internal sealed class BitnamiLogins(GivenKeys given, BitnamiVariables variables,
         if (_clients.Count == 0 && usesPasswords && !hasOwnEntries)
         {
             const string Missing = "No user for clients is given, and the public default of bitnami/kafka is not "
-                + "used. Set KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS, or a sasl.jaas.config key.";
+                + "used. Set KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS, or a sasl.jaas.config setting.";
             warnings.Add(
                 variables["inter.broker.password"] is null ? throw new NodeConfigException(Missing) : Missing);
         }
@@ -178,7 +178,7 @@ internal sealed class BitnamiLogins(GivenKeys given, BitnamiVariables variables,
 
         Login login = new(name, password ?? throw new NodeConfigException(
             $"{BitnamiVariables.NameOf($"{role}.password")} is not set, and the public default of bitnami/kafka is "
-            + "not used. Set it to the same value on all nodes, or set the listener's sasl.jaas.config key."));
+            + "not used. Set it to the same value on all nodes, or set the listener's sasl.jaas.config setting."));
         if (ScramAlgorithm.Find(mechanism) is { } algorithm)
         {
             ScramUsers[(algorithm, name)] = login.Password;

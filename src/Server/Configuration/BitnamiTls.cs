@@ -98,5 +98,5 @@ internal sealed class BitnamiTls(GivenKeys given, BitnamiVariables variables, IC
     private string Find(string name) =>
         variables.CertificateFolders.Select(folder => $"{folder}/{name}").FirstOrDefault(sources.IsFile)
         ?? throw new NodeConfigException($"A listener uses TLS, but {name} is missing. Mount it in "
-            + $"{string.Join(" or ", variables.CertificateFolders)}, or name the store with KAFKA_CFG_SSL_ variables.");
+            + $"{string.Join(" or ", variables.CertificateFolders)}, or name the file with KAFKA_CFG_SSL_ variables.");
 }

@@ -19,8 +19,9 @@ internal static class SingleNodeRules
             ?? given.Properties.Keys.FirstOrDefault(key => given[key] is not null && MeansLogin(given, key));
         if (sign is not null)
         {
-            throw new NodeConfigException($"{sign} is meant for a node with TLS or a login, but the default listener "
-                + "is open. Remove it, or name a SASL or SSL listener in KAFKA_LISTENERS or KAFKA_CFG_LISTENERS.");
+            throw new NodeConfigException($"{sign} is meant for a node with TLS or authentication, but the default "
+                + "listener is open. Remove it, or name a SASL or SSL listener in KAFKA_LISTENERS or "
+                + "KAFKA_CFG_LISTENERS.");
         }
     }
 

@@ -53,7 +53,7 @@ internal sealed record FaultSpec(
         { Partition: < 0 } => $"the partition must be 0 or more, not {Partition}",
         { Topic: "" } or { Group: "" } => "the name of a topic or a group cannot be empty",
         { Node: null } when kind == FaultKind.CutNode => $"{Kind} needs a node",
-        { Node: not null } when Node == Peer => "a node cannot be cut off from itself",
+        { Node: not null } when Node == Peer => "a node cannot be partitioned from itself",
         _ => null,
     };
 

@@ -20,8 +20,8 @@ internal sealed class DynamicLimits(
     private const string CreationRate = "max.connection.creation.rate";
 
     private static readonly ConditionKind NotResolved = new(
-        "config-not-applied", "A node cannot apply a dynamic config",
-        "Correct the name, or set the key again. Until then the limit applies only to the host's earlier addresses.")
+        "config-not-applied", "A node cannot apply a dynamic setting",
+        "Correct the name, or set the limit again. Until then it applies only to the host's earlier addresses.")
     {
         PatienceMs = 0,
     };

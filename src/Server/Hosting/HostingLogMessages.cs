@@ -21,7 +21,7 @@ internal static partial class HostingLogMessages
     public static partial void NotificationFailed(ILogger logger, string address, string cause);
 
     [LoggerMessage(4288, LogLevel.Information,
-        "ended the logins of {Principal}, which {Caller} has removed; closed connections: {Connections}")]
+        "ended the sessions of {Principal}, which {Caller} has removed; closed connections: {Connections}")]
     public static partial void LoginsEnded(ILogger logger, string principal, string caller, int connections);
 
     [LoggerMessage(4280, LogLevel.Warning, "node {Node} has not joined the cluster yet: {Cause}")]

@@ -22,7 +22,7 @@ internal sealed class LimitedSources : IConfigSources
         _bytes += length;
         if (_bytes > MaxBytes)
         {
-            throw new IOException($"dynamic configs may read at most {MaxBytes} bytes");
+            throw new IOException($"dynamic settings may read at most {MaxBytes} bytes");
         }
 
         return length == 0 ? "" : ProcessSources.Instance.ReadText(path);

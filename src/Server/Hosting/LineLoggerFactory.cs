@@ -52,7 +52,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
                     output.WriteLine();
                     output.WriteLine(Format(new LogLine(
                         time.GetLocalNow(), LogLevel.Warning, ServerRun.LoggerName, 0,
-                        $"{_lostLines} log messages were lost: the log output could not be written")));
+                        $"{_lostLines} log messages were lost: the server log could not be written")));
                 }
 
                 output.WriteLine(line);

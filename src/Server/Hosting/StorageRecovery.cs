@@ -98,7 +98,7 @@ public static class StorageRecovery
 
         if (!storage.FileExists($"{from}/quorum-state"))
         {
-            throw new NodeConfigException($"{from} is no metadata log. --from takes a folder __cluster_metadata-0.");
+            throw new NodeConfigException($"{from} is no metadata log. --from takes a directory __cluster_metadata-0.");
         }
 
         // The log does not name its cluster. Only the directory around it does, if that was copied too.

@@ -21,7 +21,7 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
 
     private static readonly ConditionKind Failing = new(
         "schema-topic-failing", "The schema registry cannot use its topic",
-        "Check the replicas and the configs of _schemas.")
+        "Check the replicas and the settings of _schemas.")
     {
         PatienceMs = 15_000, // A request keeps trying for 20 seconds.
         LapseMs = ConditionKind.DemandMs,

@@ -13,7 +13,8 @@ internal static class ClientApis
     {
         string? reason = api switch
         {
-            ApiKey.SaslHandshake or ApiKey.SaslAuthenticate => "a login comes before all faults; use a wrong password",
+            ApiKey.SaslHandshake or ApiKey.SaslAuthenticate =>
+                "authentication comes before all faults; use a wrong password",
             ApiKey.InitializeShareGroupState or ApiKey.ReadShareGroupState or ApiKey.WriteShareGroupState
                 or ApiKey.DeleteShareGroupState or ApiKey.ReadShareGroupStateSummary => OnlyNodes,
             _ => ApiTable.Get(api)?.Listeners.HasFlag(ApiListeners.Broker) == true ? null : OnlyNodes,

@@ -28,7 +28,7 @@ internal sealed class CatalogTopic(CatalogServices services)
     /// <remarks>With another number of partitions, nodes would look for a segment in different places.</remarks>
     public string Error => _lookups.Topic(Name) is { Image.Partitions.Count: var count }
         ? $"cannot use {Name}: it has {count} partitions, but {Options.KeyOf(CatalogConfigs.Partitions)} is "
-            + $"{Options.Partitions}. Set that key to {count}"
+            + $"{Options.Partitions}. Set that setting to {count}"
         : $"cannot use {Name}: {_creationError}";
 
     private CatalogOptions Options => services.Options;

@@ -45,7 +45,7 @@ internal sealed class SnapshotFile(CatalogServices services, CatalogState state)
                 }
 
                 CatalogLogMessages.SnapshotIgnored(
-                    services.Logger, _path, snapshot is null ? "it is damaged" : "it was made from another topic");
+                    services.Logger, _path, snapshot is null ? "it is corrupt" : "it was made from another topic");
             }
             catch (StorageException error)
             {

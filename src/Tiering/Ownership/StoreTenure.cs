@@ -21,7 +21,7 @@ internal sealed class StoreTenure(TenureServices services)
         + "run 'kraftsharp tier take-over URL'.";
 
     private static readonly ConditionKind Foreign = new(
-        "remote-store-foreign", "Another cluster with the same id owns the remote store", Remedy)
+        "remote-store-foreign", "Another cluster with the same id owns the object store", Remedy)
     {
         PatienceMs = 0,
     };

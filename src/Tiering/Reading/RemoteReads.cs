@@ -23,7 +23,7 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
     private const int MinFetchBytes = 1024 * 1024;
 
     private static readonly ConditionKind Unreadable = new(
-        "remote-object-unreadable", "An object in the remote store is missing or damaged",
+        "remote-object-unreadable", "An object in the object store is missing or corrupt",
         "Consumers wait there. Restore the object, or move them past its offsets.")
     {
         PatienceMs = 0,

@@ -43,7 +43,7 @@ internal sealed class NodeStore : IDisposable
         }
         catch (FormatException error)
         {
-            throw new NodeConfigException($"The store of tiered storage cannot be opened: {error.Message}.");
+            throw new NodeConfigException($"The object store of tiered storage cannot be opened: {error.Message}.");
         }
     }
 
@@ -79,9 +79,9 @@ internal sealed class NodeStore : IDisposable
         catch (Exception error) when (error is ObjectStoreException or TimeoutException)
         {
             string cause = error is TimeoutException ? $"{Store.Name} does not respond" : error.Message;
-            throw new NodeConfigException($"The store of tiered storage has failed its trial. {cause}. Check its URL, "
-                + "its credentials, and the rights to write, read, list and delete. Once a store has passed, this node "
-                + "also starts while it is down.");
+            throw new NodeConfigException("The object store of tiered storage has failed its connection test. "
+                + $"{cause}. Check its URL, its credentials, and the permissions to write, read, list and delete. "
+                + "Once a store has passed, this node also starts while it is down.");
         }
 
         if (_provenPlace is not null)

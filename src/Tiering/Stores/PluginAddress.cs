@@ -60,7 +60,7 @@ internal static class PluginAddress
         {
             return file is null
                 ? new StoreLogin { KeyId = keys.Required(Id), Secret = keys.Required(Secret), SessionToken = token }
-                : throw keys.Error(KeyFile, "and the keys in this config are two sets of credentials; set only one");
+                : throw keys.Error(KeyFile, "and the keys in these settings are two sets of credentials; set only one");
         }
 
         return new StoreLogin { KeyFile = file };

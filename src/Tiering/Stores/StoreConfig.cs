@@ -40,7 +40,7 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
             warnings.Add(ofUrl is not null || !needsStore
                 ? NoEffect(ClassKey, "Java plugins cannot be loaded; only objects in Aiven's layout are read")
                 : throw new NodeConfigException($"{ClassKey}={plugin}: Java plugins cannot be loaded, and only the "
-                    + $"keys and objects of {AivenClass} are understood. Keep this node on Apache Kafka, or set "
+                    + $"settings and objects of {AivenClass} are understood. Keep this node on Apache Kafka, or set "
                     + $"{UrlKey} if the store is empty or has that layout."));
         }
 
@@ -54,8 +54,8 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
         StoreAddress? address = (ofUrl ?? ofPlugin) is { } place ? PluginAddress.Complete(place, keys) : null;
         if (address is null && needsStore)
         {
-            throw new NodeConfigException($"{TieringKeys.Enable}=true needs a store: set {UrlKey} to "
-                + "file:///FOLDER, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX.");
+            throw new NodeConfigException($"{TieringKeys.Enable}=true needs an object store: set {UrlKey} to "
+                + "file:///DIRECTORY, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX.");
         }
 
         CheckFolder(config, address);
@@ -95,7 +95,7 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
                 $"{StoreUrl.FolderAt(directory).Root}/", StringComparison.Ordinal)) is { } holder)
         {
             throw new NodeConfigException(
-                $"The store {address} is inside the log directory {holder}. Choose a folder that all brokers share.");
+                $"The store {address} is inside the log directory {holder}. Choose one that all brokers share.");
         }
     }
 
@@ -105,10 +105,10 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
         ["encryption", ..] => "encryption is off, or the pair is not listed",
         ["storage", "proxy", ..] => "set HTTPS_PROXY in the environment",
         ["storage", "aws", "credentials", "provider", ..] =>
-            "the credentials are the first of: config, variables, web identity, profile, role of the container or "
+            "the credentials are the first of: settings, variables, web identity, profile, role of the container or "
             + "machine",
         ["upload", "rate", ..] => "use remote.log.manager.copy.max.bytes.per.second",
-        _ => "the key is unknown, or does not apply to this store and its credentials",
+        _ => "the setting is unknown, or does not apply to this store and its credentials",
     };
 
     private static string NoEffect(string key, string reason) => $"configuration {key} has no effect: {reason}";

@@ -20,7 +20,7 @@ public sealed class StoreFactory(Func<StoreAddress, IObjectStore>? openCloud = n
         if (address.Kind != StoreKind.Folder)
         {
             return openCloud?.Invoke(address) ?? throw new FormatException(
-                $"only the program kraftsharp has the driver for {address}; use a folder or the store in memory");
+                $"only the program kraftsharp has the driver for {address}; use a directory or the store in memory");
         }
 
         SemaphoreSlim threads = new(MaxFolderThreads);

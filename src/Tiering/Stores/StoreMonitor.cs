@@ -16,7 +16,7 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
 
     // The node's state of the store gives a finding with a forecast, which the health prefers.
     private static readonly ConditionKind Faulty = new(
-        "remote-store-failing", "The remote store has a fault", "Check the store. Uploads resume when it works again.")
+        "remote-store-failing", "The object store has a fault", "Check the store. Uploads resume when it works again.")
     {
         PatienceMs = 0,
         ExplainedBy = TierConditions.StoreFaults,

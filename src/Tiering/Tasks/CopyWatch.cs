@@ -20,7 +20,7 @@ internal sealed class CopyWatch(
     Partition partition, TierServices services, CopyProbe probe, CancellationToken cancellation)
 {
     private static readonly ConditionKind Lacking = new(
-        "remote-copies-missing", "The remote store lacks segments that were uploaded",
+        "remote-copies-missing", "The object store lacks segments that were uploaded",
         "Find what has removed or changed them, such as a lifecycle rule. A replica that has the records keeps them, "
         + "and uploads them again. If none has, put the objects back, or give the offsets up with "
         + "'kraftsharp topics delete-records'.")

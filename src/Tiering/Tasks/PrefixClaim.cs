@@ -103,15 +103,15 @@ internal sealed class PrefixClaim(TierServices services)
             if (_hasForeignTopics)
             {
                 return $"{Place} has only segments of topics that this cluster does not know. Give each cluster a "
-                    + $"folder or prefix of its own. If no other uses it, write {services.ClusterId} into the object "
-                    + $"{_key}, and delete {_catalogKey}.";
+                    + $"directory or prefix of its own. If no other uses it, write {services.ClusterId} into the "
+                    + $"object {_key}, and delete {_catalogKey}.";
             }
         }
 
         if ((stored ?? own) != own && stored != _provenCatalog && !await HasTopicAsync(IsOwn))
         {
-            return $"{Place} belongs to another cluster with the id {services.ClusterId}. Give each cluster a folder "
-                + $"or prefix of its own. If no other uses it, delete the object {_catalogKey}.";
+            return $"{Place} belongs to another cluster with the id {services.ClusterId}. Give each cluster "
+                + $"a directory or prefix of its own. If no other uses it, delete the object {_catalogKey}.";
         }
 
         owner ??= await ClaimAsync();
@@ -137,7 +137,7 @@ internal sealed class PrefixClaim(TierServices services)
 
     private string ClaimedBy(string owner) =>
         $"{Place} belongs to the cluster {owner}, and this is the cluster {services.ClusterId}. Give each cluster a "
-        + "folder or prefix of its own. If that cluster is lost, keep its objects: 'kraftsharp restore URL' brings "
+        + "directory or prefix of its own. If that cluster is lost, keep its objects: 'kraftsharp restore URL' brings "
         + "its tiered topics into this one.";
 
     private async Task<bool> HasOnlyForeignTopicsAsync()

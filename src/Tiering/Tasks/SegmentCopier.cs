@@ -135,7 +135,7 @@ internal sealed class SegmentCopier(TierServices services, StoreGate gate, Segme
         {
             // The copy would replace the segments of all replicas, and nothing could repair it.
             throw new ObjectStoreException(
-                ObjectStoreError.Damaged, $"Segment {source.BaseOffset} of {segment.Partition} is damaged at position "
+                ObjectStoreError.Damaged, $"Segment {source.BaseOffset} of {segment.Partition} is corrupt at position "
                 + $"{position} on broker {services.BrokerId}. It is copied after its repair. {DamagedRange.Advice}");
         }
 

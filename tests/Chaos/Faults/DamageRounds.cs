@@ -62,7 +62,7 @@ internal sealed class DamageRounds(ChaosCluster cluster, ChaosOptions options, s
     public IEnumerable<string> FalseAlarms() =>
         from node in cluster.Nodes
         from line in File.ReadLines(node.LogFile)
-        where line.Contains("is damaged at offsets", StringComparison.Ordinal)
+        where line.Contains("is corrupt at offsets", StringComparison.Ordinal)
             || line.Contains("has been rebuilt", StringComparison.Ordinal)
             || line.Contains("may differ from", StringComparison.Ordinal)
         where !_damagedFolders.Any(folder => line.Contains(folder + "/", StringComparison.Ordinal)

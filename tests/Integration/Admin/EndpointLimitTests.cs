@@ -30,7 +30,7 @@ public sealed class EndpointLimitTests(SecureFixture node) : IClassFixture<Secur
             ? node.ExpectAsync(204, admin, "DELETE /v1/users/basic")
             : node.ExpectAsync(204, user, "DELETE /v1/session"));
 
-        Assert.Contains("login has ended", await lines.ReadToEndAsync().WaitAsync(Wait.Timeout));
+        Assert.Contains("session has ended", await lines.ReadToEndAsync().WaitAsync(Wait.Timeout));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class EndpointLimitTests(SecureFixture node) : IClassFixture<Secur
         await node.ExpectAsync(204, admin, "DELETE /v1/users/streamer");
         await lines.BaseStream.WriteAsync(record);
 
-        Assert.Contains("login has ended", await lines.ReadToEndAsync().WaitAsync(Wait.Timeout));
+        Assert.Contains("session has ended", await lines.ReadToEndAsync().WaitAsync(Wait.Timeout));
     }
 
     [Fact]

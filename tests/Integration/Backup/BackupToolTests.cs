@@ -203,7 +203,7 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         Assert.True(broken.Code == 1 && broken.Error.Contains("lost: topic again"), broken.Error);
         Succeeded(await clusters.RestoreAsync("again", "--until", $"{times[1]}"));
         Assert.Equal(old, await ReadAsync(Target, "again"));
-        Assert.Contains("3 points", Succeeded(await RunAsync(Source, "backup", "verify", folder)).Output);
+        Assert.Contains("3 restore points", Succeeded(await RunAsync(Source, "backup", "verify", folder)).Output);
         ToolRun foreign = await RunAsync(Target, "backup", "create", folder, "--every", "1h");
         Assert.True(foreign.Code == 1 && foreign.Error.Contains(Source.ClusterId), foreign.Error);
     }

@@ -139,7 +139,7 @@ public sealed class HostedSourceTests : IAsyncLifetime
         await _tool.HasAsync("m", "orders", 1);
 
         Assert.All(absent[..4].Append(ApiKey.DescribeAcls), api => Assert.Contains($"refuses {api}", warnings));
-        Assert.Contains("its configs are not saved", plan);
+        Assert.Contains("its settings are not saved", plan);
         Assert.Single(await _ours.ReadAllAsync("saved"));
         Assert.Contains("ListGroups", await RunAsync(_ours, "mirror promote m", 1));
         await _tool.DoAsync("promote m --accept-loss");

@@ -90,7 +90,7 @@ public sealed class UserRemovalTests : IAsyncLifetime
         await _cluster.Nodes[2].StartAsync();
 
         Assert.True(first.Code == 1 && first.Error.Contains("Broker 3 was not reached"), first.Error);
-        Assert.StartsWith("User eve is not fully cut off. Ended 1 SCRAM credential,", first.Output);
+        Assert.StartsWith("User eve is not fully locked out. Ended 1 SCRAM credential,", first.Output);
         ToolRun second = await SecureClusterTests.RunAsync(_cluster, "users remove eve");
         Assert.True(second.Code == 0, second.Error);
     }
@@ -128,7 +128,7 @@ public sealed class UserRemovalTests : IAsyncLifetime
 
         using HttpResponseMessage response = await browser.PutAsync("/v1/users/eve", body);
 
-        Assert.Contains("The login has ended", await response.Content.ReadAsStringAsync());
+        Assert.Contains("The session has ended", await response.Content.ReadAsStringAsync());
     }
 
     private static async Task<HttpClient> LogInAsync(TestNode node, SaslOptions user)

@@ -83,7 +83,7 @@ public sealed class StoreDrillTests : IAsyncLifetime
 
         ToolRun run = await _lost.ToolAsync("partitions verify orders");
 
-        Assert.Contains("of 3 partitions in the remote store", run.Error);
+        Assert.Contains("of 3 partitions in the object store", run.Error);
         Assert.DoesNotContain("all records", run.Error);
     }
 

@@ -23,10 +23,10 @@ public sealed class VerifyTests
         file.Write([0x7f], file.Length - 3);
         ToolRun damaged = await RunAsync("partitions verify orders:0 --throttle 10MB");
         Assert.Equal(1, damaged.Code);
-        Assert.Matches(@"^orders\t0\t2\tdamaged\t.*0\.log is damaged at offsets 0 to 0\.\n$", damaged.Output);
+        Assert.Matches(@"^orders\t0\t2\tdamaged\t.*0\.log is corrupt at offsets 0 to 0\.\n$", damaged.Output);
         await Wait.UntilAsync(async () => (await RunAsync("cluster health")) is { Code: 0 } health
             && health.Output.TrimEnd() == "health: Green"
-            && health.Error.Contains("logs found damaged: 1; logs repaired: 1", StringComparison.Ordinal));
+            && health.Error.Contains("logs found corrupt: 1; logs repaired: 1", StringComparison.Ordinal));
         await Wait.UntilAsync(async () => (await RunAsync("partitions verify")).Code == 0);
 
         await cluster.Nodes[2].StopAsync();

@@ -93,7 +93,7 @@ internal sealed class ShopRun(ShopNodes nodes, KafkaTestCluster registry, HttpCl
 
     private async Task LoseStoreAndRegistryAsync()
     {
-        await UntilHealthSaysAsync("remote store");
+        await UntilHealthSaysAsync("object store");
         await registry.Nodes[0].StopAsync();
         nodes.ReturnStore();
         await UntilHealthSaysAsync("schema registry");

@@ -277,7 +277,7 @@ public sealed class BackupRunsTests
 
         KafkaException error = Assert.Throws<KafkaException>(() => world.Run(() => CreateAsync(world)));
 
-        Assert.Contains($"damaged batch at offset {added[index].BaseOffset}", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"corrupt batch at offset {added[index].BaseOffset}", error.Message, StringComparison.Ordinal);
         Assert.Empty(world.Run(() => world.Archive.ListPointsAsync(default)).Numbers);
     }
 

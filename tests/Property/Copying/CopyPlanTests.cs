@@ -92,7 +92,7 @@ public sealed class CopyPlanTests
             >= long.Parse(configs[0].Value!, null));
         Assert.Equal(
             (tiered.Value == "true" && here.Defaults.HasStore, tiered.Value == "true" && !here.Defaults.HasStore),
-            (set.ContainsKey(tiered.Name), named.Contains("no store")));
+            (set.ContainsKey(tiered.Name), named.Contains("no object store")));
         Assert.Contains("vendor.key", named);
         Assert.Equal(topic.Replicas > 2, named.Contains("2 replicas here"));
         Assert.Equal(

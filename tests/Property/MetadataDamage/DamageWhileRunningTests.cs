@@ -95,7 +95,7 @@ public sealed class DamageWhileRunningTests
 
         Fetch(0);
 
-        Assert.Contains("0.log is damaged at offset 0", Assert.Single(_faults).Message);
+        Assert.Contains("0.log is corrupt at offset 0", Assert.Single(_faults).Message);
     }
 
     [Fact]

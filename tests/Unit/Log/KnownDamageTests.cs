@@ -26,7 +26,7 @@ public sealed class KnownDamageTests : IDisposable
 
         Assert.Equal([20], LogFixture.Offsets(_node.Log, 20));
         Assert.Equal([ErrorCode.CorruptMessage, ErrorCode.CorruptMessage, ErrorCode.None], ErrorsAt(30, 35, 40));
-        Assert.StartsWith($"{Middle} is damaged at offsets 30 to 39.", Assert.Single(_node.Warnings));
+        Assert.StartsWith($"{Middle} is corrupt at offsets 30 to 39.", Assert.Single(_node.Warnings));
         await _node.RestartAsync(isClean: true);
         Assert.Single(_node.Log.Damage);
         _node.Log.AdvanceLogStartOffset(40);

@@ -59,7 +59,7 @@ internal static class ConfigAccess
         alteration.Resource.Type == ConfigResourceType.Broker
         && alteration.Changes.Any(change => BalanceConfigs.IsOwnKey(change.Name))
         && access.Cluster(AclOperation.Alter) is { } denial
-            ? new Denial(denial.Error, $"The keys {BalanceConfigs.Prefix}* also need ALTER on the cluster.")
+            ? new Denial(denial.Error, $"The settings {BalanceConfigs.Prefix}* also need ALTER on the cluster.")
             : null;
 
     private static Denial? Check(RequestAccess access, AclOperation operation, ConfigResource resource) =>

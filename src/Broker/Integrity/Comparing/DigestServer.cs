@@ -78,7 +78,7 @@ internal sealed class DigestServer(ReplicaManager replicas, ThreadSwitch otherTh
         PartitionLog log = partition.Log;
         if (log.IsOffline || log.Damage.Any(static range => range.IsOfSegment))
         {
-            return Refuse("its log is damaged");
+            return Refuse("its log is corrupt");
         }
 
         LogSnapshot? snapshot = await new CleanerTarget(log, partition.Inspect).RunAsync(

@@ -56,7 +56,7 @@ internal sealed class ConnectionLogin : IDisposable
     {
         _place = _logins.Pending.Add(_connection.ClientHost, Displace);
         _timeout = _logins.Services.Time.CreateTimer(
-            _ => Abort($"no login within kraftsharp.authentication.timeout.ms ({Limits.TimeoutMs} ms)"),
+            _ => Abort($"no authentication within kraftsharp.authentication.timeout.ms ({Limits.TimeoutMs} ms)"),
             null, TimeSpan.FromMilliseconds(Limits.TimeoutMs), Timeout.InfiniteTimeSpan);
         if (_tls is null)
         {
@@ -101,7 +101,7 @@ internal sealed class ConnectionLogin : IDisposable
             || receivedBytes > (2L * Limits.MaxFrameBytes) + ListenerLogins.OrdinaryBytes)
         {
             Abort($"the input exceeds sasl.server.max.receive.size ({Limits.MaxFrameBytes} bytes)");
-            throw new IOException("too many bytes before the login");
+            throw new IOException("too many bytes before authentication");
         }
 
         int weight = _logins.WeightOf(Math.Max(frameBytes, receivedBytes));
@@ -179,7 +179,8 @@ internal sealed class ConnectionLogin : IDisposable
         _tls?.Transport.AfterReceive = null;
     }
 
-    private void Displace() => Abort("too many connections wait for a login (kraftsharp.authentication.max.pending)");
+    private void Displace() =>
+        Abort("too many connections wait for authentication (kraftsharp.authentication.max.pending)");
 
     private void Abort(string reason)
     {

@@ -14,7 +14,7 @@ internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Fun
         "Check the network to that address, the credentials for it, and that broker's advertised.listeners.");
 
     private static readonly ConditionKind OfPartition = new(
-        "replication-failing", Title, "Read the log output of the leader, and check the disks of both brokers.");
+        "replication-failing", Title, "Read the server log of the leader, and check the disks of both brokers.");
 
     private readonly string _leader = $"broker {leaderId}";
 

@@ -23,7 +23,7 @@ internal sealed class ReplicaSpace(DirectorySpace? directory, string topic, int 
 
     /// <summary>The reason for a refusal. It names no path, because any producer can read it.</summary>
     public string Reason =>
-        $"The disk of broker {brokerId} is full. Writes resume when it has room: delete a topic, "
+        $"The disk of broker {brokerId} is full. Writes resume when it has free space: delete a topic, "
         + "lower a retention, or enlarge the disk.";
 
     public bool HasRoom(SpaceUse use, long bytes = 0) =>

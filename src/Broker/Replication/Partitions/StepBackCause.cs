@@ -15,7 +15,7 @@ internal sealed record StepBackCause(string Reason, FetchRule Fetches, MinIsrRul
 
     /// <summary>An in-sync replica has sent records that this one cannot read.</summary>
     public static readonly StepBackCause Damaged =
-        new("its log is damaged", FetchRule.IfNeeded, MinIsrRule.AsFollower, BlocksWrites: false);
+        new("its log is corrupt", FetchRule.IfNeeded, MinIsrRule.AsFollower, BlocksWrites: false);
 
     /// <summary>It is about to give up its copy.</summary>
     public static readonly StepBackCause Renewing =
@@ -23,7 +23,7 @@ internal sealed record StepBackCause(string Reason, FetchRule Fetches, MinIsrRul
 
     /// <summary>No follower can copy the end of the log. Under another leader it is truncated.</summary>
     public static readonly StepBackCause UnreadableEnd =
-        new("its log is damaged", FetchRule.Always, MinIsrRule.AsFollower, BlocksWrites: false);
+        new("its log is corrupt", FetchRule.Always, MinIsrRule.AsFollower, BlocksWrites: false);
 
     /// <summary>It still serves reads and counts towards min.insync.replicas.</summary>
     public static readonly StepBackCause Full =

@@ -149,7 +149,8 @@ internal sealed partial class SaslMechanisms(
             string service = config.GetString("sasl.kerberos.service.name") ?? Required(entry, "serviceName");
             string principal = entry.Options.GetValueOrDefault("principal", "*");
             config.Require((_clientPrincipal ??= principal) == principal, JaasEntries.Key,
-                $"a node logs in to brokers and controllers as one principal, not {_clientPrincipal} and {principal}");
+                "a node authenticates to brokers and controllers as one principal, "
+                + $"not {_clientPrincipal} and {principal}");
             if (JaasEntries.KeyTabOf(entry) is null && entry.Options.TryGetValue("ticketCache", out string? cache))
             {
                 Kerberos.UseTicketCache(cache);
@@ -177,7 +178,7 @@ internal sealed partial class SaslMechanisms(
         }
 
         config.Require(config.GetString(Url) is not null, LoginClass,
-            $"this handler needs a token endpoint. Set {Url}, or remove the key to send unsigned tokens in a test");
+            $"this handler needs a token endpoint. Set {Url}, or remove the setting to send unsigned tokens in a test");
         return new OAuthTokenSource(config.GetString, ForProvider(config, entry, Url).Options, time).GetAsync;
     }
 
@@ -214,10 +215,10 @@ internal sealed partial class SaslMechanisms(
     }
 
     private static string Required(JaasEntry entry, string option) => entry.Options.GetValueOrDefault(option)
-        ?? throw new SecurityConfigException($"the JAAS entry needs the option {option} to log in to other nodes");
+        ?? throw new SecurityConfigException($"the JAAS entry needs the option {option} to connect to other nodes");
 
     [LoggerMessage(4764, LogLevel.Warning,
-        "INSECURE: listener {Listener} accepts unsigned OAUTHBEARER tokens, so any client can log in as any user. "
-        + "Set sasl.oauthbearer.jwks.endpoint.url")]
+        "INSECURE: listener {Listener} accepts unsigned OAUTHBEARER tokens, so any client can authenticate as "
+        + "any user. Set sasl.oauthbearer.jwks.endpoint.url")]
     private static partial void LogUnsigned(ILogger logger, string listener);
 }

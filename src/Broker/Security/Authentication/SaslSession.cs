@@ -56,7 +56,7 @@ internal sealed class SaslSession(
 
         if (++_frames > MaxFramesPerLogin)
         {
-            return new LoginStep(null, $"no login after {MaxFramesPerLogin} messages");
+            return new LoginStep(null, $"no authentication after {MaxFramesPerLogin} messages");
         }
 
         if (_server is not null && _hasRawTokens)
@@ -76,7 +76,7 @@ internal sealed class SaslSession(
 
         return (_server, request.Body) switch
         {
-            (_, null) => new LoginStep(null, "the request is malformed, or too large before a login"),
+            (_, null) => new LoginStep(null, "the request is malformed, or too large before authentication"),
             (null, ApiVersionsRequest) when !_hasVersions => await VersionsAsync(request),
             (null, SaslHandshakeRequest handshake) => Handshake(request, handshake.Mechanism),
             (null, _) => new LoginStep(null, $"Unexpected Kafka request of type {key} during SASL handshake; "
@@ -157,7 +157,7 @@ internal sealed class SaslSession(
         // A removal of the user that looked at the connections before the principal was set has missed this one.
         if (result.IsRevoked?.Invoke() == true)
         {
-            return new LoginStep(null, "the credential was removed during the login");
+            return new LoginStep(null, "the credential was removed during authentication");
         }
 
         return new LoginStep(

@@ -6,7 +6,7 @@ namespace KRaftSharp.Broker.Security.Tls;
 /// <summary>Reports the certificates in use that have expired, or will within the warning time.</summary>
 internal sealed class CertificateExpiry(long warningMs, TimeProvider time, ConditionBoard conditions)
 {
-    private const string Remedy = "Replace its store; no restart is needed.";
+    private const string Remedy = "Replace its keystore; no restart is needed.";
 
     private static readonly ConditionKind Expiring = new(
         "certificate-expiring", "A certificate in use expires soon",

@@ -172,7 +172,7 @@ internal sealed class ListenerTls : IRenewedTls
 
         if (stores is not { Identity: { } server, ClientIdentity: { } client })
         {
-            return "it has no key store; set ssl.keystore.location, or ssl.keystore.key and "
+            return "it has no keystore; set ssl.keystore.location, or ssl.keystore.key and "
                 + "ssl.keystore.certificate.chain";
         }
 
@@ -190,9 +190,9 @@ internal sealed class ListenerTls : IRenewedTls
     private string? CheckChange(TlsStores? previous, TlsStores next) =>
         (previous?.Identity?.Certificate, next.Identity?.Certificate) switch
         {
-            _ when previous is { Trusted: not null } && next.Trusted is null => "the trust store cannot be removed",
+            _ when previous is { Trusted: not null } && next.Trusted is null => "the truststore cannot be removed",
             (null, _) => null,
-            (_, null) => "the key store cannot be removed",
+            (_, null) => "the keystore cannot be removed",
             var (old, fresh) when !_allowsOtherSubject && old.Subject != fresh.Subject =>
                 $"the subject changes from {old.Subject} to {fresh.Subject}, and ssl.allow.dn.changes is false",
             var (old, fresh) when !_allowsFewerNames

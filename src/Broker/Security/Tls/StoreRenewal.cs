@@ -14,8 +14,8 @@ internal sealed partial class StoreRenewal(
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private static readonly ConditionKind Refused = new(
-        "tls-renewal-refused", "A listener refuses its new certificate or trust store",
-        "Correct the file or the config. The listener takes it within seconds, without a restart.")
+        "tls-renewal-refused", "A listener refuses its new certificate or truststore",
+        "Correct the file or the setting. The listener takes it within seconds, without a restart.")
     {
         PatienceMs = ConditionKind.RefusalMs, // A key and its certificate are replaced one after the other.
     };
@@ -112,11 +112,11 @@ internal sealed partial class StoreRenewal(
         {
             conditions.Raise(
                 Refused, listener.Name,
-                new($"Listener {listener.Name} keeps its previous TLS stores. {error.Message}"));
+                new($"Listener {listener.Name} keeps its previous keystore and truststore. {error.Message}"));
         }
     }
 
     [LoggerMessage(4761, LogLevel.Information,
-        "listener {Listener} reloaded its TLS stores; the certificate expires at {Expiry:u}")]
+        "listener {Listener} reloaded its keystore and truststore; the certificate expires at {Expiry:u}")]
     private static partial void LogReloaded(ILogger logger, string listener, DateTime? expiry);
 }

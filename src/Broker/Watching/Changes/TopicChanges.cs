@@ -13,7 +13,7 @@ internal static class TopicChanges
     private static readonly ChangeVerb Reassign = new("began to reassign", "reassign");
     private static readonly ChangeVerb Cancel = new("cancelled the reassignment of", "cancel the reassignment of");
     private static readonly ChangeVerb Move = new("began to move", "move");
-    private static readonly ChangeVerb GiveUp = new("was told to give up the damaged records of", "give up records of");
+    private static readonly ChangeVerb GiveUp = new("was told to give up the corrupt records of", "give up records of");
 
     /// <summary>Returns null for any other request.</summary>
     public static IEnumerable<Change>? Of(IApiMessage request, TopicsImage topics) => request switch

@@ -14,7 +14,7 @@ internal sealed class ServingFailures(
 {
     private static readonly ConditionKind Failing = new(
         "requests-failing", "Clients get only errors from a partition or a coordinator",
-        "Read the log output of that node. 'kraftsharp clients' shows who is affected.")
+        "Read the server log of that node. 'kraftsharp clients' shows who is affected.")
     {
         IsRed = true,
         LapseMs = TimeoutLapseMs,

@@ -16,7 +16,7 @@ internal sealed class DelegationTokensTool : KafkaCommand
     public override string Syntax => $"""
         This tool helps to create, renew, expire, or describe delegation tokens.
         --bootstrap-server SERVERS  Comma-separated brokers as host:port; needed for each action
-        --command-config FILE  Client properties with a login; needed for each action
+        --command-config FILE  Client properties with credentials; needed for each action
         --create  Create a token
         --renew  Extend the expiry time of a token
         --expire  Expire a token

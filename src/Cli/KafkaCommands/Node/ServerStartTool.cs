@@ -11,7 +11,7 @@ internal sealed class ServerStartTool : KafkaCommand
     public override string Syntax => """
         USAGE: kafka-server-start [-daemon] server.properties [--override property=value]*
         --override KEY=VALUE  Override a key of the file; repeatable
-        -daemon  Run in the background, with the log output in $LOG_DIR/kafkaServer.out (default: logs)
+        -daemon  Run in the background, with the server log in $LOG_DIR/kafkaServer.out (default: logs)
         """;
 
     protected override async Task RunAsync()

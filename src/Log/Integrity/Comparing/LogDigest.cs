@@ -43,7 +43,7 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
         _part += _next is null ? 1 : 0;
         if (part.Segment.Version != part.Version)
         {
-            Failure = "its log was cut meanwhile";
+            Failure = "its log was truncated meanwhile";
         }
 
         return Math.Clamp((_next?.Position ?? part.SizeBytes) - start.Position, 0, 2 * SliceBytes);
@@ -94,7 +94,7 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
             snapshot.Log.State.Damage.NoteUnreadable(part.Segment, part.Version, at);
         }
 
-        Failure = scanner.IsTorn ? "its log is damaged" : null;
+        Failure = scanner.IsTorn ? "its log is corrupt" : null;
         return null;
     }
 

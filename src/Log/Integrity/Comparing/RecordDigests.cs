@@ -40,5 +40,5 @@ internal static class RecordDigests
     }
 
     private static InvalidDataException Damaged(RecordBatchView batch) =>
-        new($"The batch at offset {batch.BaseOffset} is damaged.");
+        new($"The batch at offset {batch.BaseOffset} is corrupt.");
 }

@@ -155,7 +155,7 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
                     {
                         throw StoreErrors.Of(
                             ObjectStoreError.NoStore, this, action, key,
-                            "the folder had objects and is empty now; if that is intended, restart the node");
+                            "the directory had objects and is empty now; if that is intended, restart the node");
                     }
 
                     result = call();
@@ -188,5 +188,6 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
     private string PathOf(string action, string key) => FolderKeys.IsValid(key)
         ? FolderKeys.PathOf(key)
         : throw new ObjectStoreException(
-            ObjectStoreError.Denied, $"Cannot {action} {key} in {Name}: the key is not a valid path inside the folder");
+            ObjectStoreError.Denied,
+            $"Cannot {action} {key} in {Name}: the key is not a valid path inside the directory");
 }

@@ -20,11 +20,11 @@ public static class StoreErrors
 
     private static string CauseOf(ObjectStoreError error) => error switch
     {
-        ObjectStoreError.Denied => "the store refuses the credentials, or they lack this right",
+        ObjectStoreError.Denied => "the store refuses the credentials, or they lack this permission",
         ObjectStoreError.Full => "the store is full",
-        ObjectStoreError.NoStore => "the bucket, container or folder does not exist",
+        ObjectStoreError.NoStore => "the bucket, container or directory does not exist",
         ObjectStoreError.Missing => "the object does not exist",
-        ObjectStoreError.Damaged => "the object is damaged",
+        ObjectStoreError.Damaged => "the object is corrupt",
         ObjectStoreError.Archived => "the object is archived",
         ObjectStoreError.Locked => "the object is locked by a retention policy or a legal hold",
         ObjectStoreError.Rejected => "the store rejects the request",

@@ -3,7 +3,7 @@ namespace KRaftSharp.Log.Remote.Stores;
 /// <summary>The parser of the URLs of stores. Its errors repeat no part that can hold a secret.</summary>
 public static class StoreUrl
 {
-    private const string Forms = "use file:///FOLDER, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
+    private const string Forms = "use file:///DIRECTORY, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
 
     /// <inheritdoc cref="StoreAddress.Parse"/>
     /// <param name="allowsRelativePath">False for a service, whose working directory nobody has chosen.</param>
@@ -44,7 +44,7 @@ public static class StoreUrl
     {
         if (string.IsNullOrWhiteSpace(path) || path.Any(char.IsControl))
         {
-            throw new FormatException("the folder's path is empty or has a control character");
+            throw new FormatException("the directory's path is empty or has a control character");
         }
 
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
@@ -93,7 +93,7 @@ public static class StoreUrl
         if (FindMistake(path) is { } mistake)
         {
             throw new FormatException($"the store's URL {mistake}; {Forms}"
-                + (allowsRelative ? ", or ./NAME for a folder with such a name" : ""));
+                + (allowsRelative ? ", or ./NAME for a directory with such a name" : ""));
         }
 
         return allowsRelative || Path.IsPathRooted(path)

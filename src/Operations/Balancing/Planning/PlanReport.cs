@@ -20,8 +20,8 @@ internal sealed record PlanReport(Survey Survey, BalancePlan Plan)
             yield return new($"holder {id}", load.Broker.IsCordoned
                 ? $"broker {id} keeps {replicas}: too few other brokers can take them, or they are offline or moving"
                     + string.Concat(TooFullFor(id).Select(full => $"; {DiskLimit(full)}"))
-                : $"broker {id} is fenced, so the partitions of its {replicas} stay as they are; drain it if it will "
-                    + "not return");
+                : $"broker {id} is fenced, so the partitions of its {replicas} stay as they are; decommission it "
+                    + "if it will not return");
         }
 
         foreach (Measure measure in Measure.All.Where(measure => !measure.IsEven(Plan.After)))

@@ -63,12 +63,12 @@ internal sealed record Survey(ClusterState State, IReadOnlyDictionary<int, Broke
         {
             if (ReplicasOf(partition).Count is var factor && factor > left)
             {
-                return $"the drain would leave {Amounts.Of(left, "usable broker")}, but topic '{partition.Id.Topic}' "
-                    + $"has a replication factor of {factor}";
+                return $"decommissioning would leave {Amounts.Of(left, "usable broker")}, but topic "
+                    + $"'{partition.Id.Topic}' has a replication factor of {factor}";
             }
         }
 
-        return left == 0 ? "the drain would leave no usable broker" : null;
+        return left == 0 ? "decommissioning would leave no usable broker" : null;
     }
 
     /// <summary>Plans as if the reassignments in progress had ended. Their partitions stay as they are.</summary>

@@ -33,7 +33,7 @@ internal sealed class UserRemovalControl(ControllerState state)
         {
             // The caller's connections would close before the removal is complete.
             response.Results[0].ErrorCode = ErrorCode.InvalidRequest;
-            response.Results[0].ErrorMessage = $"User {user} cannot remove itself. Log in as another user";
+            response.Results[0].ErrorMessage = $"User {user} cannot remove itself. Authenticate as another user";
             return ControllerDecision.ResponseOnly(response);
         }
 

@@ -39,7 +39,7 @@ internal sealed class TopicDeletion(ControllerState state)
             {
                 AddResult(response, name, id, new ApiError(
                     ErrorCode.PolicyViolation,
-                    $"Topic {name} is protected against deletion. Remove its config "
+                    $"Topic {name} is protected against deletion. Remove its setting "
                     + $"{TopicConfigs.DeletionProtection} first."));
                 continue;
             }

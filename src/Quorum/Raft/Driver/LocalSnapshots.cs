@@ -98,7 +98,7 @@ internal sealed class LocalSnapshots(
     {
         if (!log.Snapshots.IsIntact(id))
         {
-            context.Logger.DamageFound(context.Options.NodeId, $"{log.Snapshots.PathOf(id)} is damaged or missing");
+            context.Logger.DamageFound(context.Options.NodeId, $"{log.Snapshots.PathOf(id)} is corrupt or missing");
             return 0;
         }
 

@@ -21,7 +21,7 @@ internal sealed class ReplicaLoop
     private const string Metadata = "the metadata log";
 
     private static readonly ConditionKind Rejected = new(
-        "metadata-copy-failing", "A node gets damaged metadata from the quorum's leader",
+        "metadata-copy-failing", "A node gets corrupt metadata from the quorum's leader",
         "Check the leader's disk, and restart the leader.")
     {
         PatienceMs = ConditionKind.RefusalMs,

@@ -103,7 +103,7 @@ internal sealed partial class RoleLog(ILogger logger, int nodeId, RaftReplica re
 
     [LoggerMessage(3054, LogLevel.Warning,
         "Quorum {NodeId}: a majority of the voters had new disks or had lost metadata files. All voters elected this "
-        + "node, which has the best remaining log. Check the topics, configs and ACLs that changed before the loss.")]
+        + "node, which has the best remaining log. Check the topics, settings and ACLs that changed before the loss.")]
     private static partial void ElectedAfterLoss(ILogger logger, int nodeId);
 
     private void CheckAmnesia()

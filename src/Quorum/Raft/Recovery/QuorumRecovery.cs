@@ -37,7 +37,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
         if (plan.End.EndOffset == 0 && (from is not null || !mayBeEmpty))
         {
             throw new InvalidDataException($"{source} holds no metadata. Run the command on the node that has "
-                + $"survived, or name a copy of its folder {MetadataLog.DirectoryName} with --from.");
+                + $"survived, or name a copy of its directory {MetadataLog.DirectoryName} with --from.");
         }
 
         return from is not null && Objection((await ReadAsync(Own)).Plan, plan) is { } objection

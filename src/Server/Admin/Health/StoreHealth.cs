@@ -27,7 +27,7 @@ internal static class StoreHealth
             .OrderBy(stray => stray.Topic, StringComparer.Ordinal).ToArray() is [_, ..] strays)
         {
             yield return HealthCodes.RemoteStrays.Finding(
-                "The remote store keeps records that the metadata has lost",
+                "The object store keeps records that the metadata has lost",
                 [.. strays.Select(stray => stray.Topic).Distinct()]) with
             {
                 Details =
@@ -60,7 +60,7 @@ internal static class StoreHealth
             ? $"without uploads, a disk is full in {InWords(ms)}"
             : "no records arrive in tiered topics, so no disk is filling";
         return code.Finding(
-            $"The remote store {state} for {Amounts.Of(nodes.Length, "broker")}; {forecast}",
+            $"The object store {state} for {Amounts.Of(nodes.Length, "broker")}; {forecast}",
             [.. nodes.Select(one => $"{one.Node}")], isRed: fullInMs < Hour && code.RedIf is not null) with
         {
             Details =

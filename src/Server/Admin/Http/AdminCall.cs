@@ -142,7 +142,7 @@ internal sealed class AdminCall(
                 // A sender can delay the end of a body until after its user is removed.
                 return IsLoggedIn is null || await IsLoggedIn(this)
                     ? bytes
-                    : throw new AdminHttpException(401, 40101, "The login has ended");
+                    : throw new AdminHttpException(401, 40101, "The session has ended");
             }
         }
 

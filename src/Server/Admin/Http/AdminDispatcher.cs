@@ -80,7 +80,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         catch (Exception error) when (error is not Protocol.Primitives.InvariantViolationException)
         {
             AdminLogMessages.Failed(logger, route.Method, http.Request.Path, error);
-            await RejectAsync(http, new AdminHttpException(500, 50002, "Internal error. See the node's log output"));
+            await RejectAsync(http, new AdminHttpException(500, 50002, "Internal error. See the node's server log"));
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         AdminCaller caller = route.Role == AdminRole.None ? AdminCaller.Unknown : await guard.AuthenticateAsync(http);
         return caller.Role == AdminRole.None && route.Role != AdminRole.None
             ? throw new AdminHttpException(401, 40101, guard.Options.HasUsers
-                ? "A login is required: a user of the cluster (curl -u), a client certificate or an admin token"
+                ? "Authentication is required: a user of the cluster (curl -u), a client certificate or an admin token"
                 : "A valid token is required: Authorization: Bearer ...")
             : caller;
     }

@@ -124,7 +124,8 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
         {
             if (_pending.AddOrUpdate(address, 1, (_, count) => count + 1) > MaxPendingPerAddress)
             {
-                throw new AdminHttpException(429, 42901, $"Too many logins from {address} are pending. Try again");
+                throw new AdminHttpException(
+                    429, 42901, $"Too many authentications from {address} are pending. Try again");
             }
 
             if (await _checks.StartNew(() => Find(key) ?? Verify(user, password, certificate, key)) is { } principal)

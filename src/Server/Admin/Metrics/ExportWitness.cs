@@ -28,7 +28,7 @@ internal sealed class ExportWitness(HttpClient inner, Action<string> failed) : H
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
         {
-            failed(error is HttpRequestException ? error.GetBaseException().Message : "the collector is silent");
+            failed(error is HttpRequestException ? error.GetBaseException().Message : "the collector is unresponsive");
             throw;
         }
     }

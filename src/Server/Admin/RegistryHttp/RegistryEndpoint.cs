@@ -68,7 +68,7 @@ internal sealed class RegistryEndpoint(
         catch (Exception error) when (error is not (IOException or OperationCanceledException))
         {
             RegistryLogMessages.Failed(logger, error);
-            await RegistryExchange.RejectAsync(http, 500, "Internal error. See the node's log output");
+            await RegistryExchange.RejectAsync(http, 500, "Internal error. See the node's server log");
         }
     }
 

@@ -90,7 +90,7 @@ internal sealed class LeaderScans(AdminServices services)
         catch (Exception error) when (error is IOException or ObjectDisposedException or RemoteReadException)
         {
             reason = error is RemoteReadException
-                ? $"the remote store fails or is slow. {error.Message}"
+                ? $"the object store fails or is slow. {error.Message}"
                 : error.Message;
         }
 

@@ -88,7 +88,7 @@ internal sealed class SearchQuery
         new("before", "string", "Only records before this cursor."),
         new("after", "string", "Only records after this cursor."),
         new("limit", "integer", "The maximum number of hits (default 100; 0 for all)."),
-        new("preview", "integer", "Cut keys, values and headers to this number of bytes."),
+        new("preview", "integer", "Shorten keys, values and headers to this number of bytes."),
     ];
 
     public TopicImage Topic { get; }

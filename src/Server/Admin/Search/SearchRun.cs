@@ -122,7 +122,7 @@ internal sealed class SearchRun(
         string? stop = services.Image.Topics.TryGet(_topic.Id, out TopicImage? topic) switch
         {
             false => "The topic was deleted",
-            true when !isLoggedIn => "The login has ended",
+            true when !isLoggedIn => "The session has ended",
             true when !call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, _topic.Name) => "READ was revoked",
             true => null,
         };

@@ -35,7 +35,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             [
                 .. Paging,
                 new("internal", "boolean", "Include internal topics."),
-                new("unhealthy", "boolean", "Only topics with an offline, under-replicated or damaged partition."),
+                new("unhealthy", "boolean", "Only topics with an offline, under-replicated or corrupt partition."),
             ],
         },
         new("GET", "/v1/lists/groups", Right.PerItem, "A page of groups with lag, rate and time to catch up.",

@@ -20,7 +20,7 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
 
     private static readonly ConditionKind Unsampled = new(
         "history-failing", "A node records no history, so the console's charts have a gap",
-        "Read the node's log output.")
+        "Read the node's server log.")
     {
         ExplainedBy = ["no-controller", "unreachable-nodes", "leaderless"],
     };

@@ -30,9 +30,9 @@ internal sealed class ConfigRoutes(AdminServices services)
             Right.AlterClusterConfigs),
         .. Family("/broker-configs", "all brokers", AllBrokers, Right.DescribeClusterConfigs,
             Right.AlterClusterConfigs),
-        new("GET", V3Scope.Root + "/topics/-/configs", Right.PerItem, "The configs of all topics.", OfAllTopics)
+        new("GET", V3Scope.Root + "/topics/-/configs", Right.PerItem, "The settings of all topics.", OfAllTopics)
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
-        new("GET", V3Scope.Root + "/brokers/-/configs", Right.DescribeClusterConfigs, "The configs of each broker.",
+        new("GET", V3Scope.Root + "/brokers/-/configs", Right.DescribeClusterConfigs, "The settings of each broker.",
             OfEachBroker)
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
     ];
@@ -40,20 +40,20 @@ internal sealed class ConfigRoutes(AdminServices services)
     private AdminRoute[] Family(
         string path, string owner, Func<AdminCall, Resource> resource, Right read, Right change) =>
     [
-        new("GET", V3Scope.Root + path, read, $"The configs of {owner}.", call => ListAsync(call, resource))
+        new("GET", V3Scope.Root + path, read, $"The settings of {owner}.", call => ListAsync(call, resource))
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
-        new("POST", V3Scope.Root + path + ":alter", change, $"Changes configs of {owner} atomically.",
+        new("POST", V3Scope.Root + path + ":alter", change, $"Changes settings of {owner} atomically.",
             call => AlterAsync(call, resource))
         { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [.. Changing, Estimate] },
-        new("GET", V3Scope.Root + path + "/{name}", read, $"A config of {owner}.",
+        new("GET", V3Scope.Root + path + "/{name}", read, $"A setting of {owner}.",
             call => GetAsync(call, resource))
         { Response = AdminJson.Default.ConfigData },
-        new("PUT", V3Scope.Root + path + "/{name}", change, $"Sets a config of {owner}.",
+        new("PUT", V3Scope.Root + path + "/{name}", change, $"Changes a setting of {owner}.",
             async call => await SetAsync(
                 call, resource, (await call.ReadAsync(AdminJson.Default.UpdateConfigBody)).Value))
         { Body = AdminJson.Default.UpdateConfigBody, Success = 204, Query = Changing },
         new("DELETE", V3Scope.Root + path + "/{name}", change,
-            $"Resets a config of {owner} to its default.", call => SetAsync(call, resource, null))
+            $"Resets a setting of {owner} to its default.", call => SetAsync(call, resource, null))
         { Success = 204, Query = Changing },
     ];
 

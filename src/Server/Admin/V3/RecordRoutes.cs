@@ -86,7 +86,7 @@ internal sealed class RecordRoutes(AdminServices services)
         ProduceBody body = await call.ParseAsync(json, AdminJson.Default.ProduceBody, memory);
         return await services.Guard.IsLoggedInAsync(call)
             ? await TryProduceAsync(call, topic, body, new RequestWork(budget))
-            : throw new AdminHttpException(401, 40101, "The login has ended");
+            : throw new AdminHttpException(401, 40101, "The session has ended");
     }
 
     private async ValueTask<AdminResponse> BatchAsync(AdminCall call)

@@ -18,7 +18,7 @@ internal sealed class TopicAdminRoutes(AdminServices services)
     private const int BrokerDefault = -1;
 
     private static readonly AdminQuery Operations =
-        new("include_authorized_operations", "boolean", "List the caller's rights on the topic.");
+        new("include_authorized_operations", "boolean", "List the caller's permissions on the topic.");
 
     public IEnumerable<AdminRoute> Routes =>
     [

@@ -34,7 +34,7 @@ public sealed class ShardLoaderTests
         var error = Assert.Throws<InvalidDataException>(
             () => ShardLoader.TryLoad(log, CoordinatorKind.Group, null!, static () => false, out _));
 
-        Assert.Contains("damaged at offset 1", error.Message);
+        Assert.Contains("corrupt at offset 1", error.Message);
         Assert.Single(log.Damage);
     }
 

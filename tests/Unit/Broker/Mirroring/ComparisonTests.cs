@@ -82,7 +82,7 @@ public sealed class ComparisonTests
         AcceptLoss();
 
         Assert.Equal(3, _mirror.Status.Lost);
-        Assert.Contains("9 to 11 of partition 0 were damaged", Assert.Single(Findings().Open()));
+        Assert.Contains("9 to 11 of partition 0 were corrupt", Assert.Single(Findings().Open()));
         _mirror.Run(mirrors => Findings().AcceptAsync(mirrors.Store));
         Assert.Empty(Findings().Open());
     }

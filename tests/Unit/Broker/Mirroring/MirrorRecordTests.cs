@@ -225,7 +225,7 @@ public sealed class MirrorRecordTests
 
         string? reason = _mirror.Start().WaitFor(MirrorState.Stopped).Reason;
 
-        Assert.Contains($"offset {2 * index} of orders-0 is damaged", reason, StringComparison.Ordinal);
+        Assert.Contains($"offset {2 * index} of orders-0 is corrupt", reason, StringComparison.Ordinal);
         Assert.InRange(Cluster.Log(1).LogEndOffset, 0, 2 * index);
         RecordBatchMutator.SetBaseOffset(Source.Batches[index], 2 * index);
         Cluster.Advance(5000);

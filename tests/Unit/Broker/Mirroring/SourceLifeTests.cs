@@ -39,7 +39,7 @@ public sealed class SourceLifeTests
     }
 
     [Theory]
-    [InlineData(ErrorCode.CorruptMessage, true, "The batch at offset 2 of orders-0 is damaged at the source.")]
+    [InlineData(ErrorCode.CorruptMessage, true, "The batch at offset 2 of orders-0 is corrupt at the source.")]
     [InlineData(ErrorCode.KafkaStorageError, false, "The source has responded with KAFKA_STORAGE_ERROR for orders-0.")]
     public void Batch_IsRefusedAtEachAttempt_IsNamedUntilItArrives(ErrorCode error, bool isStopped, string reason)
     {

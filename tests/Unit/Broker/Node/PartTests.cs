@@ -29,7 +29,7 @@ public sealed class PartTests
 
     [Fact]
     public void Node_TieredStorageWithoutItsPart_RefusesToStart() => Assert.Contains(
-        "has no store",
+        "has no object store",
         Assert.Throws<NodeConfigException>(() => NewNode("remote.log.storage.system.enable", "true")).Message);
 
     private KafkaNode NewNode(string key, string value, params PartFactory[] parts)

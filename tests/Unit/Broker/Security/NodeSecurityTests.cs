@@ -23,7 +23,7 @@ public sealed class NodeSecurityTests
         + "config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;~";
 
     [Theory]
-    [InlineData(Tls, "no key store")]
+    [InlineData(Tls, "no keystore")]
     [InlineData(Tls + "ssl.keystore.location=/no/such.jks", "ssl.keystore.location")]
     [InlineData(Tls + "listener.name.s.ssl.client.auth=REQUIRED", "listener.name.s.ssl.client.auth")]
     [InlineData(Tls + "ssl.enabled.protocols=TLSv1", "TLSv1.2 or TLSv1.3")]

@@ -109,7 +109,7 @@ public sealed class RemoteCatalogTests
     }
 
     [Theory]
-    [InlineData(true, "it is damaged")]
+    [InlineData(true, "it is corrupt")]
     [InlineData(false, "it was made from another topic")]
     public void Start_ABadSnapshot_ReadsTheTopic(bool isDamaged, string reason)
     {

@@ -25,7 +25,7 @@ public sealed class CertificateTrustTests
 
         Assert.Null(Check([Leaf("CN=a", old)], old, fresh));
         Assert.Null(Check([Leaf("CN=a", fresh)], old, fresh));
-        Assert.Contains("the trust store has CN=Root, but", Check([Leaf("CN=a", third), third], old, fresh));
+        Assert.Contains("the truststore has CN=Root, but", Check([Leaf("CN=a", third), third], old, fresh));
     }
 
     [Fact]

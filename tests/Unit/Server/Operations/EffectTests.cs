@@ -77,10 +77,11 @@ public sealed class EffectTests
 
         AssertOne(null, "", Change(root, "root all,node all", "-root all"));
         AssertOne("Loss", "every ACL of the cluster, 2 in all", Change(root, "root all,a all", "-root all,-a all"));
-        AssertOne("Harm", "the nodes log in as", Change(root with { NodeUsers = ["User:n"] }, "n all,a all", "-n all"));
+        AssertOne(
+            "Harm", "the nodes authenticate as", Change(root with { NodeUsers = ["User:n"] }, "n all,a all", "-n all"));
         root = root with { NodeUsers = null };
-        AssertOne("Loss", "If the nodes log in as", Change(root, "n all,a all", "-n all"));
-        AssertOne("Harm", "If the nodes log in as", Change(root, "n clusterAction,a all", "-n clusterAction"));
+        AssertOne("Loss", "If the nodes authenticate as", Change(root, "n all,a all", "-n all"));
+        AssertOne("Harm", "If the nodes authenticate as", Change(root, "n clusterAction,a all", "-n clusterAction"));
     }
 
     [Fact]

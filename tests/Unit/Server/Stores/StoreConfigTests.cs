@@ -78,7 +78,7 @@ public sealed class StoreConfigTests
         Read($"{Backend}filesystem.FileSystemStorage .storage.root=/srv/tier").Address!.Root);
 
     [Theory]
-    [InlineData("node.id=1", $"needs a store: set {Url}")]
+    [InlineData("node.id=1", $"needs an object store: set {Url}")]
     [InlineData($"{Url}=s3://id:hunter2@b", $"{Url} is not valid")]
     [InlineData($"{Url}=file:///data/tier", "inside the log directory")]
     [InlineData($"{Url}=s3://other {S3}", "Keep one")]

@@ -33,7 +33,7 @@ public sealed class TierBackupTests
         Assert.Equal(PluginVectors.LogFile, point.Batches);
         Assert.Equal((8, 1000, 1024), (point.Topic.Partitions.Length, point.Log.Start, point.Log.End));
         Assert.Empty(point.Losses);
-        Assert.Contains(point.Gaps, gap => gap.Detail.Contains("does not describe its configs"));
+        Assert.Contains(point.Gaps, gap => gap.Detail.Contains("does not describe its settings"));
     }
 
     [Fact]

@@ -29,7 +29,7 @@ internal static partial class RaftLogMessages
     public static partial void DamageFound(this ILogger logger, int nodeId, string damage);
 
     [LoggerMessage(3022, LogLevel.Information,
-        "Quorum {NodeId}: the snapshot at {Snapshot} has replaced the damaged metadata")]
+        "Quorum {NodeId}: the snapshot at {Snapshot} has replaced the corrupt metadata")]
     public static partial void Repaired(this ILogger logger, int nodeId, LogPoint snapshot);
 
     [LoggerMessage(3009, LogLevel.Information, "Quorum {NodeId}: changing the voters in epoch {Epoch} to {Voters}")]

@@ -28,7 +28,7 @@ public static class BootstrapFile
         if (FindDamaged(storage, directory) is not null)
         {
             return HasRecords(storage, $"{directory}/{MetadataLog.DirectoryName}") ? null : throw new StorageException(
-                $"{path} is damaged. It holds the first settings of a new cluster. Copy it from another controller, "
+                $"{path} is corrupt. It holds the first settings of a new cluster. Copy it from another controller, "
                 + "or delete it to use the defaults.");
         }
 

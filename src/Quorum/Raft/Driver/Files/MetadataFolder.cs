@@ -37,7 +37,7 @@ internal static class MetadataFolder
         {
             if (run.BaseOffset != next)
             {
-                throw new InvalidDataException($"the records from offset {next} on are damaged or missing");
+                throw new InvalidDataException($"the records from offset {next} on are corrupt or missing");
             }
 
             foreach (RecordBatchView batch in new RecordBatchEnumerator(folder.Read(run)))

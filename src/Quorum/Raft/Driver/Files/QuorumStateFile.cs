@@ -59,7 +59,7 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
         }
         catch (Exception error) when (IsDamage(error))
         {
-            throw new InvalidDataException($"{Path} is damaged: {error.Message}", error);
+            throw new InvalidDataException($"{Path} is corrupt: {error.Message}", error);
         }
     }
 

@@ -130,5 +130,5 @@ internal sealed class SnapshotFileReader : ISnapshotReader
     }
 
     private InvalidDataException Damaged(long position) =>
-        new($"the snapshot {_file.Path} is damaged at position {position}");
+        new($"the snapshot {_file.Path} is corrupt at position {position}");
 }

@@ -142,7 +142,7 @@ internal sealed class MetadataCheck
     private void AddDamaged(string path)
     {
         _damagedFiles.Add(path);
-        _findings.Add($"{path} is damaged");
+        _findings.Add($"{path} is corrupt");
     }
 
     private string? FindLoss(bool hasFlushPoint)
@@ -187,7 +187,7 @@ internal sealed class MetadataCheck
     private string DescribeEnd(IReadOnlyList<BatchRun> runs) => (Log.FindBytesAfter(runs), runs) switch
     {
         (var (segment, position), _) when runs is not [.., var last] || segment <= last.End.EndOffset =>
-            $"{Folder.PathOf(segment)} is damaged at byte {position}",
+            $"{Folder.PathOf(segment)} is corrupt at byte {position}",
         (_, [.., var last]) => $"{Folder.PathOf(last.Segment)} is too short, or the next segment is missing",
         _ => $"the segments in {Directory} are missing or empty",
     };

@@ -21,7 +21,7 @@ internal sealed class RunningRepair(
     /// <summary>Reports that the batch at an offset cannot be read.</summary>
     /// <exception cref="StorageException">The node has no other copy of it, and must stop.</exception>
     public void OnUnreadable(long offset) =>
-        Repair(offset + 1, () => $"{log.PathOf(offset)} is damaged at offset {offset}");
+        Repair(offset + 1, () => $"{log.PathOf(offset)} is corrupt at offset {offset}");
 
     /// <summary>Tests a snapshot, and starts the repair if the newest one is damaged.</summary>
     /// <exception cref="StorageException">The node has no other copy of it, and must stop.</exception>
@@ -35,7 +35,7 @@ internal sealed class RunningRepair(
         if (snapshot == log.LatestSnapshot)
         {
             log.Snapshots.Damaged = snapshot;
-            Repair(snapshot.EndOffset, () => $"{log.Snapshots.PathOf(snapshot)} is damaged or missing");
+            Repair(snapshot.EndOffset, () => $"{log.Snapshots.PathOf(snapshot)} is corrupt or missing");
         }
 
         return false;

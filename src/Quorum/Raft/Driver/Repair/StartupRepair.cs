@@ -20,7 +20,7 @@ internal sealed class StartupRepair(RaftOptions options, IStorage storage, Metad
     {
         if (check.HasLostRecords && check.IsOnlyVoter())
         {
-            throw new StorageException($"The cluster's metadata is damaged: {check.Damage}. Node {options.NodeId} is "
+            throw new StorageException($"The cluster's metadata is corrupt: {check.Damage}. Node {options.NodeId} is "
                 + "the only voter, so it cannot copy the metadata from another one. Nothing was deleted. Run "
                 + "'kraftsharp storage recover-quorum' with this node's configuration: with --from and a copy of "
                 + $"{MetadataLog.DirectoryName} from a broker or a backup, or without --from to give up all changes "
@@ -30,7 +30,7 @@ internal sealed class StartupRepair(RaftOptions options, IStorage storage, Metad
         Run();
         if (check.Damage is { } damage)
         {
-            string kept = storage.DirectoryExists(Kept) ? $" The damaged files are kept in {Kept}." : "";
+            string kept = storage.DirectoryExists(Kept) ? $" The corrupt files are kept in {Kept}." : "";
             logger.DamageAtStart(options.NodeId, damage, check.HasLostRecords
                 ? $"This node copies the records from the leader.{kept}"
                 : $"This node continues with its intact files.{kept}");

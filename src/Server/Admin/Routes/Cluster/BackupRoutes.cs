@@ -25,7 +25,7 @@ internal sealed class BackupRoutes(AdminServices services)
     public IEnumerable<AdminRoute> Routes =>
     [
         new("GET", "/v1/backups", Right.DescribeCluster,
-            "The newest restore points of the backups in this node's config.",
+            "The newest restore points of the backups in this node's settings.",
             async _ => AdminResponse.Ok(
                 await Task.WhenAll(services.Node.Config.GetList(OwnConfigs.BackupUrls).Select(DescribeAsync)),
                 BackupListJson.Default.BackupDataArray))

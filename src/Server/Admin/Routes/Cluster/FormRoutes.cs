@@ -15,10 +15,10 @@ internal sealed class FormRoutes(AdminServices services)
 {
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", "/v1/config-value", Right.PerItem, "A config value with a unit, as a number and in words.", Value)
+        new("GET", "/v1/config-value", Right.PerItem, "A setting's value with a unit, as a number and in words.", Value)
         {
             Response = FormJson.Default.ConfigValueData,
-            Query = [new("name", "string", "The config key."), new("value", "string", "A value such as 30d or 10GB.")],
+            Query = [new("name", "string", "The setting."), new("value", "string", "A value such as 30d or 10GB.")],
         },
         new("POST", "/v1/schema-reasons", Right.OfRegistry,
             "The messages of a failed compatibility check in plain words, with remedies.", ExplainAsync)

@@ -23,9 +23,9 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
         { Response = AdminJson.Default.HealthResult },
         new("GET", "/readyz", Right.Open,
             "Readiness: 200 when this node follows the quorum's leader, has read the metadata, is not fenced, and has"
-            + " loaded its coordinators. Otherwise 503 with the reasons.", Ready)
+            + " loaded its coordinators. Otherwise 503 with the findings.", Ready)
         { Response = AdminJson.Default.HealthResult, OtherStatus = (503, "Not ready."), Query = [WithoutQuorum] },
-        new("GET", "/v1/health", Right.DescribeCluster, "The health of the cluster, with reasons.",
+        new("GET", "/v1/health", Right.DescribeCluster, "The health of the cluster, with its findings (reasons).",
             async _ => AdminResponse.Ok((await hub.TakeAsync()).Health, AdminJson.Default.HealthResult))
         { Response = AdminJson.Default.HealthResult },
         new("GET", "/v1/invariants", Right.DescribeCluster,

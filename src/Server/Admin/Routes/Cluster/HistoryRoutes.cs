@@ -29,7 +29,7 @@ internal sealed class HistoryRoutes(AdminServices services)
             ],
         },
         new("GET", "/v1/topics/{topic_name}/story", Right.DescribeReplicas,
-            "The last 5000 metadata records of a topic: its creation, configs and partitions.", call => new(Respond(
+            "The last 5000 metadata records of a topic: its creation, settings and partitions.", call => new(Respond(
                 call, services.Tail.HistoryOf(services.In(call).Topic(services.Image), MaxRecords))))
         { Response = AdminJson.Default.IReadOnlyListMetadataRecordData },
         new("GET", "/v1/topics/{topic_name}/partitions/{partition_id}/story", Right.DescribeReplicas,

@@ -26,7 +26,7 @@ internal sealed class NodeRoutes(AdminServices services)
             SetLoggerAsync)
         { Body = AdminJson.Default.LoggerBody, Success = 204, Query = [AdminQuery.DryRun] },
         new("GET", "/v1/config-schema", Right.PerItem,
-            "Every config of brokers, topics and groups: type, default, meaning.", _ => new(AdminResponse.Ok(
+            "Every setting of brokers, topics and groups: type, default, meaning.", _ => new(AdminResponse.Ok(
                 Schema, AdminJson.Default.IReadOnlyListConfigSchemaData)))
         { Response = AdminJson.Default.IReadOnlyListConfigSchemaData },
     ];

@@ -25,7 +25,7 @@ internal sealed class MirrorRoutes(AdminServices services)
         { Response = MirrorJson.Default.ListMirrorStatus },
         new("GET", One, Right.DescribeCluster, "Shows the state and the lag of a mirror's topics.", ShowAsync)
         { Response = MirrorJson.Default.MirrorStatus },
-        Change("POST", All, "Logs in to a source, and starts to copy it with the same offsets.", CreateAsync) with
+        Change("POST", All, "Connects to a source, and starts to copy it with the same offsets.", CreateAsync) with
         {
             Body = MirrorJson.Default.CreateMirrorBody,
         },

@@ -77,7 +77,7 @@ internal sealed class BalanceRoutes(AdminServices services)
         string? error = body switch
         {
             { ThrottleBytes: < 1 } => "throttle_bytes must be at least 1",
-            _ when added.Overlaps(drained) => "a broker cannot be both added and drained",
+            _ when added.Overlaps(drained) => "a broker cannot be both added and decommissioned",
             _ when added.Where(id => !survey.State.IsLive(id)).ToArray() is [var id, ..] =>
                 $"broker {id} is not running",
             _ => survey.CheckDrain(drained),

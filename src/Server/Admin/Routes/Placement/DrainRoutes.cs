@@ -14,8 +14,8 @@ internal sealed class DrainRoutes(AdminServices services)
     public IEnumerable<AdminRoute> Routes =>
     [
         new("POST", "/v1/brokers/{broker_id}:drain", Right.AlterCluster,
-            "Moves all replicas off a broker, balancing racks and replica counts. /v1/reassignments shows the "
-            + "progress. A dry run returns the plan.", DrainAsync)
+            "Moves all replicas off a broker to decommission it, balancing racks and replica counts. "
+            + "/v1/reassignments shows the progress. A dry run returns the plan.", DrainAsync)
         { Response = AdminJson.Default.IReadOnlyListDrainMove, Query = [AdminQuery.DryRun] },
     ];
 

@@ -21,7 +21,7 @@ internal sealed class SessionRoutes(AdminServices services)
 
     public IEnumerable<AdminRoute> Routes =>
     [
-        new("GET", Path, Right.Open, "The caller, its rights on the cluster, and the ways to log in.", ShowAsync)
+        new("GET", Path, Right.Open, "The caller, its cluster permissions, and the ways to authenticate.", ShowAsync)
         { Response = SecurityJson.Default.SessionData },
         new("POST", Path, Right.Open, "Exchanges a user's password or an admin token for a session cookie.", LogInAsync)
         { Body = SecurityJson.Default.LoginBody, Response = SecurityJson.Default.SessionData },

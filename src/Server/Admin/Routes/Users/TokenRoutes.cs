@@ -42,7 +42,8 @@ internal sealed class TokenRoutes(AdminServices services)
             ErrorCode.DelegationTokenAuthDisabled, "Delegation tokens are disabled: set delegation.token.secret.key"),
         { Principal: not AdminCaller.Anonymous } user => user.Principal,
         _ => throw AdminHttpException.Of(
-            ErrorCode.DelegationTokenRequestNotAllowed, "Delegation tokens need a login as a user of the cluster"),
+            ErrorCode.DelegationTokenRequestNotAllowed,
+            "Delegation tokens need authentication as a user of the cluster"),
     };
 
     private Task<List<TokenData>> ListAsync(AdminCall call)

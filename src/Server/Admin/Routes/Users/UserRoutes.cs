@@ -35,7 +35,7 @@ internal sealed class UserRoutes(AdminServices services)
         },
         new("POST", "/v1/users/{name}:remove", Right.AlterCluster,
             "Deletes the credentials and tokens of a user, and ends its connections and sessions on all brokers. "
-            + "The user is cut off only if failures is empty.", RemoveAsync)
+            + "The user is locked out only if failures is empty.", RemoveAsync)
         { Response = SecurityJson.Default.RemovedUser, Query = [AdminQuery.DryRun] },
     ];
 

@@ -8,7 +8,7 @@ namespace KRaftSharp.Server.Admin.Search.Scanning;
 /// <summary>Finds the hits of one round in the batches of one partition. Allocates only for hits.</summary>
 internal sealed class PartitionScan
 {
-    private const string Damaged = "the log is damaged, because the checksum of a batch is wrong";
+    private const string Damaged = "the log is corrupt, because the checksum of a batch is wrong";
 
     // A batch that decompresses to more than this is read record by record.
     private const int MaxDecompressedBytes = 4 << 20;
@@ -48,7 +48,7 @@ internal sealed class PartitionScan
 
         if (end < chunk.Length)
         {
-            Skip(_options.IsBackward ? Result.To : Result.From, "a batch header is damaged");
+            Skip(_options.IsBackward ? Result.To : Result.From, "a batch header is corrupt");
         }
 
         try

@@ -138,7 +138,7 @@ public sealed class CopyTests : TieredCase
         Cluster.Advance(5 * RoundMs);
 
         Assert.Empty(Objects);
-        Assert.Contains("Segment 0 of orders-0 is damaged at position 0", Status.Error, StringComparison.Ordinal);
+        Assert.Contains("Segment 0 of orders-0 is corrupt at position 0", Status.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -102,7 +102,7 @@ public sealed class ScanTests
             PartitionScan scan = new(new(new("t"), i % 2 == 0, true), new(0, 0, 1 << 30, 9, 9999, true), 0, 1 << 30);
             scan.Scan(batch, (_, _) => false, thread);
             Assert.Empty(scan.Result.Hits);
-            Assert.Contains("the log is damaged", scan.Result.Skipped, StringComparison.Ordinal);
+            Assert.Contains("the log is corrupt", scan.Result.Skipped, StringComparison.Ordinal);
         }
     }
 

@@ -8,7 +8,6 @@ public sealed class DeletionPacer : IDisposable
 {
     internal const long StepBytes = 8 << 20;
 
-    private const long MinFileBytes = 1 << 20;
     private const int MaxPinned = 16;
 
     // A file system with a journal returns at once, and does the work at its next commit.
@@ -51,25 +50,13 @@ public sealed class DeletionPacer : IDisposable
         }
     }
 
-    /// <summary>Lists the files that are worth pacing: the one at a path, or those in a directory.</summary>
-    internal string[] LargeFilesAt(string path)
-    {
-        try
-        {
-            return HasSpace && Directory.Exists(path) ? Array.FindAll(Directory.GetFiles(path), IsLarge)
-                : HasSpace && IsLarge(path) ? [path]
-                : [];
-        }
-        catch (Exception error) when (DiskErrors.IsStorageError(error))
-        {
-            return []; // the deletion itself reports the error
-        }
-    }
+    /// <summary>Lists the files whose deletion would be paced: the one at a path, or those in a directory.</summary>
+    internal string[] LargeFilesAt(string path) => HasSpace ? PinnedFile.LargeFilesAt(path) : [];
 
     /// <summary>Runs a call that takes a file's name away, and frees the file later.</summary>
     internal void Unlink(string path, Action unlink)
     {
-        PinnedFile? file = HasSpace && IsLarge(path) ? PinnedFile.TryOpen(path) : null;
+        PinnedFile? file = HasSpace ? PinnedFile.TryOpen(path) : null;
         try
         {
             unlink();
@@ -102,8 +89,6 @@ public sealed class DeletionPacer : IDisposable
             }
         }
     }
-
-    private static bool IsLarge(string path) => new FileInfo(path) is { Exists: true, Length: >= MinFileBytes };
 
     private void Wake()
     {

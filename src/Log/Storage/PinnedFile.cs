@@ -8,6 +8,7 @@ namespace KRaftSharp.Log.Storage;
 /// can tell whether any process still reads the file.</remarks>
 internal sealed partial class PinnedFile(SafeFileHandle handle) : IDisposable
 {
+    private const long MinBytes = 1 << 20;
     private const int SetSignal = 10;
     private const int UrgentSignal = 23;
     private const int SetLease = 1024;
@@ -24,12 +25,25 @@ internal sealed partial class PinnedFile(SafeFileHandle handle) : IDisposable
     public bool MayHaveReaders => Control(handle, SetSignal, UrgentSignal) != 0
         || Control(handle, SetLease, WriteLease) != 0 || Control(handle, SetLease, NoLease) != 0;
 
-    /// <summary>Returns null if the file cannot be opened.</summary>
+    /// <summary>Lists the files that are worth pinning: the one at a path, or those in a directory.</summary>
+    public static string[] LargeFilesAt(string path)
+    {
+        try
+        {
+            return Array.FindAll(Directory.Exists(path) ? Directory.GetFiles(path) : [path], IsLarge);
+        }
+        catch (Exception error) when (DiskErrors.IsStorageError(error))
+        {
+            return []; // their deletion reports the error
+        }
+    }
+
+    /// <summary>Returns null if the file is small, or cannot be opened.</summary>
     public static PinnedFile? TryOpen(string path)
     {
         try
         {
-            return new PinnedFile(DiskFile.OpenHandle(path, FileMode.Open, FileAccess.Write));
+            return IsLarge(path) ? new PinnedFile(DiskFile.OpenHandle(path, FileMode.Open, FileAccess.Write)) : null;
         }
         catch (Exception error) when (DiskErrors.IsStorageError(error))
         {
@@ -56,6 +70,8 @@ internal sealed partial class PinnedFile(SafeFileHandle handle) : IDisposable
     }
 
     public void Dispose() => handle.Dispose();
+
+    private static bool IsLarge(string path) => new FileInfo(path) is { Exists: true, Length: >= MinBytes };
 
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(SafeFileHandle file, int command, int argument);

@@ -12,7 +12,9 @@ public sealed class DeletionPacer : IDisposable
 
     // A file system with a journal returns at once, and does the work at its next commit.
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan ReaderPatience = TimeSpan.FromSeconds(5);
+
+    // Long enough for a fetch in flight. All later deletions wait meanwhile.
+    private static readonly TimeSpan ReaderPatience = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _lock = new();
     private readonly Queue<(PinnedFile File, long Since)> _pinned = new();

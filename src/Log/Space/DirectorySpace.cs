@@ -29,7 +29,17 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
 
     public string Path => path;
 
-    public DeletionPacer? Deletions { get; init; }
+    /// <summary>Null where deletions are not paced.</summary>
+    /// <remarks>It learns of the space at once, because a start deletes files before the first refresh.</remarks>
+    public DeletionPacer? Deletions
+    {
+        get;
+        init
+        {
+            field = value;
+            value?.HasSpace = IsAmple(Ask());
+        }
+    }
 
     /// <summary>True from the moment that the free space is below the reserve, until it is a quarter above.</summary>
     public bool IsLow => _reading.IsLow;
@@ -123,6 +133,8 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
         }
     }
 
+    private static bool IsAmple((long Free, long Reserve) space) => space.Free - space.Reserve > PacingMargin;
+
     private (long Free, long Reserve) Ask()
     {
         try
@@ -156,7 +168,7 @@ public sealed class DirectorySpace(IStorage storage, string path, long reserveBy
         (long free, long reserve) = (_wasRefused ? 0 : space.Free, space.Reserve);
         bool isLow = free < reserve + (IsLow ? reserve / 4 : 0);
         _reading = new Reading(free, reserve, _ballast.Count * Ballast.FileBytes(reserve), isLow);
-        Deletions?.HasSpace = !isLow && free - reserve > PacingMargin;
+        Deletions?.HasSpace = !isLow && IsAmple((free, reserve));
         Volatile.Write(ref _bytesUntilMeasuring, Math.Max(free, Ballast.FileBytes(reserve)) / MeasurementsPerRoom);
     }
 

@@ -19,9 +19,9 @@ public sealed class DeletionPacerTests : IDisposable
     {
         Require.Linux();
         _pacer = DeletionPacer.For(_fixture.Storage, _time)!;
-        _pacer.HasSpace = true;
         _storage =
             new(_fixture.Storage, [new DirectorySpace(_fixture.Storage, _fixture.Root, 1) { Deletions = _pacer }]);
+        _pacer.HasSpace = true; // also on a developer's full disk
     }
 
     public void Dispose() => _fixture.Dispose();
@@ -63,7 +63,7 @@ public sealed class DeletionPacerTests : IDisposable
         using (IStorageFile reader = _storage.Open(Create("a", 2 * Step), StorageOpenMode.Read))
         {
             _storage.Delete(reader.Path);
-            _time.Advance(1000);
+            _time.Advance(100);
         }
 
         Assert.Equal([2 * Step, Step], Watch(100).Where(size => size > 0));
@@ -135,6 +135,9 @@ public sealed class DeletionPacerTests : IDisposable
         disk.CreateDirectory("/a");
         _pacer.HasSpace = !isPaced;
         DirectorySpace space = new(disk, "/a", -1) { Deletions = _pacer };
+        Assert.Equal(isPaced, _pacer.HasSpace); // for the leftovers that a start deletes
+
+        _pacer.HasSpace = !isPaced;
         space.Refresh();
 
         Assert.Equal((isPaced, false), (_pacer.HasSpace, space.IsLow));

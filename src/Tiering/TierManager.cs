@@ -20,6 +20,7 @@ internal sealed class TierManager : IDisposable
     private readonly TierServices _services;
     private readonly ReplicaManager _replicas;
     private readonly StoreGate _gate;
+    private readonly DeletionProofs _proofs;
     private readonly SegmentRemover _remover;
     private readonly SegmentCopier _copier;
     private readonly CopyProbe _probe;
@@ -36,9 +37,9 @@ internal sealed class TierManager : IDisposable
 
     public TierManager(TierServices services, ReplicaManager replicas, StoreGate gate, DeletionProofs proofs)
     {
-        (_services, _replicas, _gate) = (services, replicas, gate);
+        (_services, _replicas, _gate, _proofs) = (services, replicas, gate, proofs);
         _remover = new SegmentRemover(services, gate);
-        _copier = new SegmentCopier(services, gate, _remover);
+        _copier = new SegmentCopier(services, gate, _remover, proofs);
         _probe = new CopyProbe(services);
         _deleted = new DeletedTopics(services, _remover, proofs);
         _orphans = new OrphanSweep(services, gate, _remover, _deleted, _probe);
@@ -154,7 +155,7 @@ internal sealed class TierManager : IDisposable
     private LeaderJobs NewJobs(Partition partition)
     {
         CancellationTokenSource resigned = new();
-        LogDescriber describer = new(partition, _services, _gate, resigned.Token);
+        LogDescriber describer = new(partition, _services, _gate, _proofs, resigned.Token);
         RemoteExpiry expiry = new(partition, _services, _remover, describer, _probe, resigned.Token);
         (string name, CancellationToken ended) = ($"{partition.TopicPartition}", resigned.Token);
         return new LeaderJobs(
@@ -166,7 +167,7 @@ internal sealed class TierManager : IDisposable
     {
         CancellationTokenSource removed = new();
         (string name, CancellationToken ended) = ($"{partition.TopicPartition}", removed.Token);
-        CopyWatch watch = new(partition, _services, _probe, ended);
+        CopyWatch watch = new(partition, _services, _probe, _proofs, ended);
         CopyRepair repair = new(partition, _services.BrokerId, watch, _probe, _copier, _remover, ended);
         return new ReplicaJobs(
             NewJob($"{name}: the check of its copies", WatchAsync, ended),

@@ -141,6 +141,7 @@ internal sealed class TieringPart : IBrokerPart
         Tokens = new OwnerTokens(open.Objects, open.Own),
         File = _ownerFile,
         Progress = new CatalogProgress(() => _catalog.Progress, () => _catalog.CatchUpAllAsync(open.Stopping)),
+        LacksAllCopiesAsync = _claim.LacksAllCopiesAsync,
         Membership = () => Membership.In(open.Image(), open.BrokerId, _broker.IncarnationId),
         IntervalMs = () => open.Options().TaskIntervalMs,
         Conditions = open.Conditions,

@@ -21,7 +21,8 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
     public static async Task<TierBackup?> TryOpenAsync(
         BackupArchive store, LayoutOptions layout, RestoreOptions options, CancellationToken cancellation)
     {
-        if (await TierContents.ListAsync(store, layout.KeyPrefix, cancellation) is not { Topics: [_, ..] } contents)
+        TierContents contents = await TierContents.ListAsync(store, layout.KeyPrefix, cancellation);
+        if (contents is { Topics: [], Deleted: [] })
         {
             return null;
         }
@@ -80,11 +81,16 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
                 "leave out --until and --acls");
         }
 
+        string[] names =
+        [
+            .. contents.Topics.Select(topic => topic.Label),
+            .. contents.Deleted.Select(name => $"{name} (being deleted, so not restored)"),
+        ];
         return Array.FindAll(contents.Topics, topic => options.Topics.Matches(topic.Label)) is [_, ..] chosen
             ? chosen
             : throw new BackupException(
                 $"no topic of the store matches '{options.Topics.Text}'",
-                $"it has {string.Join(", ", contents.Topics.Take(MaxNamedTopics).Select(topic => topic.Label))}"
-                + (contents.Topics.Length > MaxNamedTopics ? " and more" : ""));
+                $"it has {string.Join(", ", names.Take(MaxNamedTopics))}"
+                + (names.Length > MaxNamedTopics ? " and more" : ""));
     }
 }

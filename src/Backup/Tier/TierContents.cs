@@ -30,6 +30,11 @@ internal sealed record TierContents(OwnObjects Own, string? Owner, StoredTopic[]
     /// <inheritdoc cref="LogSurvey.WasTakenOver"/>
     public bool WasTakenOver { get; private init; }
 
+    /// <summary>The keys of the marks that prove deletions.</summary>
+    public string[] Marks { get; private init; } = [];
+
+    private StoredLog[] Logs { get; init; } = [];
+
     public static async Task<TierContents> ListAsync(BackupArchive store, string prefix, CancellationToken cancellation)
     {
         OwnObjects own = new(store.Store, prefix);
@@ -44,17 +49,27 @@ internal sealed record TierContents(OwnObjects Own, string? Owner, StoredTopic[]
                select new StoredLog(
                    log.Key, [.. log], keys.Contains(own.HoldOf(log.Key)), keys.Overlaps(own.DeletionsOf(log.Key))),
         ];
-        IEnumerable<StoredTopic> topics =
-            from named in logs.Where(log => !log.IsDeleted).GroupBy(log => log.Partition.Topic)
-            let byId = named.ToLookup(log => log.Partition.TopicId)
-            from topic in byId
-            select new StoredTopic(byId.Count == 1 ? named.Key : $"{named.Key}-{topic.Key}", [.. topic]);
         return new TierContents(
             own, keys.Contains(own.ClusterIdKey) ? await own.ReadTextAsync(own.ClusterIdKey, cancellation) : null,
-            [.. topics.OrderBy(topic => topic.Label, StringComparer.Ordinal)],
+            TopicsOf(logs.Where(log => !log.IsDeleted)),
             [.. logs.Where(log => log.IsDeleted).Select(log => log.Partition.Topic).Distinct()])
         {
             WasTakenOver = keys.Any(key => own.TokenOf(key)?.Term > 0),
+            Marks = [.. keys.Where(key => key.StartsWith(own.Deletions, StringComparison.Ordinal))],
+            Logs = logs,
         };
+    }
+
+    /// <summary>Returns the contents with the deleted partitions among the <see cref="Topics"/>.</summary>
+    public TierContents WithDeleted() => this with { Topics = TopicsOf(Logs) };
+
+    private static StoredTopic[] TopicsOf(IEnumerable<StoredLog> logs)
+    {
+        IEnumerable<StoredTopic> topics =
+            from named in logs.GroupBy(log => log.Partition.Topic)
+            let byId = named.ToLookup(log => log.Partition.TopicId)
+            from topic in byId
+            select new StoredTopic(byId.Count == 1 ? named.Key : $"{named.Key}-{topic.Key}", [.. topic]);
+        return [.. topics.OrderBy(topic => topic.Label, StringComparer.Ordinal)];
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Backup.Tier;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Log.Remote.Stores;
 
 namespace KRaftSharp.Cli.Backups;
 
@@ -13,6 +14,7 @@ internal sealed class TierCommand
     private readonly Argument<string> _topic = new("topic") { Description = "A topic or a topic id of the list" };
     private readonly StoreConfigOption _layout = new();
     private readonly Option<bool> _execute = new("--execute") { Description = "Apply changes (default: dry run)" };
+    private readonly Confirmation _confirmation = new();
 
     public static Command Create(ClusterOptions options) => new TierCommand().Build(options);
 
@@ -37,21 +39,23 @@ internal sealed class TierCommand
         },
         new Command("take-over", "Make a cluster from snapshots the owner of its store; a dry run by default")
         {
-            _url, _layout.Option, _execute,
+            _url, _layout.Option, _execute, _confirmation.Yes,
         }.Run(options, TakeOverAsync),
     });
 
-    private Task<int> ListAsync(ToolContext context, CancellationToken cancellation) =>
-        RunAsync(context, async (_, strays, _) => Show(context, await strays.FindAsync(cancellation)), cancellation);
+    private Task<int> ListAsync(ToolContext context, CancellationToken cancellation) => RunAsync(
+        context, withDeleted: false, async (_, strays, _) => Show(context, await strays.FindAsync(cancellation)),
+        cancellation);
 
     private Task<int> TakeOverAsync(ToolContext context, CancellationToken cancellation) => RunAsync(
-        context,
+        context, withDeleted: true,
         async (session, strays, owner) => await owner.TakeOverAsync(
-            context, session, await strays.FindAsync(cancellation), context.Value(_execute), cancellation),
+            context, session, await strays.FindAsync(cancellation), _confirmation, context.Value(_execute),
+            cancellation),
         cancellation);
 
     private Task<int> DeleteAsync(ToolContext context, CancellationToken cancellation) => RunAsync(
-        context,
+        context, withDeleted: false,
         async (session, strays, owner) =>
         {
             string name = context.Required(_topic);
@@ -88,15 +92,17 @@ internal sealed class TierCommand
         cancellation);
 
     private Task<int> RunAsync(
-        ToolContext context, Func<BackupSession, TierStrays, TierOwner, Task> action, CancellationToken cancellation) =>
+        ToolContext context, bool withDeleted, Func<BackupSession, TierStrays, TierOwner, Task> action,
+        CancellationToken cancellation) =>
         BackupSession.RunAsync(context, context.Required(_url), createsFolder: false, async session =>
         {
             TierContents contents =
                 await TierContents.ListAsync(session.Archive, _layout.Read(context).KeyPrefix, cancellation);
+            contents = withDeleted ? contents.WithDeleted() : contents;
             await using KafkaAdmin admin = context.Admin();
             await action(
                 session, new TierStrays(session.Archive, contents, admin),
-                new TierOwner(session.Archive.Store, contents, admin));
+                new TierOwner(StoreAddress.Parse(context.Required(_url)), session.Archive.Store, contents, admin));
             return 0;
         });
 }

@@ -1,14 +1,19 @@
 using KRaftSharp.Backup.Tier;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Operations.Effects;
+using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Tiering.Ownership;
 
 namespace KRaftSharp.Cli.Backups;
 
 /// <summary>Finds out whether a cluster owns the store of tiered storage, and makes it the owner.</summary>
-internal sealed class TierOwner(IObjectStore store, TierContents contents, KafkaAdmin admin)
+internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierContents contents, KafkaAdmin admin)
 {
     private static readonly string[] Effects =
     [
@@ -38,7 +43,8 @@ internal sealed class TierOwner(IObjectStore store, TierContents contents, Kafka
 
     /// <param name="strays">The partitions in the store that the cluster lacks, or that have a hold.</param>
     public async Task TakeOverAsync(
-        ToolContext context, BackupSession session, StrayTopic[] strays, bool executes, CancellationToken cancellation)
+        ToolContext context, BackupSession session, StrayTopic[] strays, Confirmation confirmation, bool executes,
+        CancellationToken cancellation)
     {
         if (await IncarnationsAsync(cancellation) is not [_, ..] own)
         {
@@ -54,7 +60,19 @@ internal sealed class TierOwner(IObjectStore store, TierContents contents, Kafka
             return;
         }
 
+        await confirmation.ReviewAsync(context, await CompareAsync(cancellation), !executes, cancellation);
         Show(context, strays);
+        if (listing.Newest is null && contents.Topics is [])
+        {
+            session.Note("the store is empty. If its volume is only not mounted, mount it and take nothing over");
+        }
+
+        if (contents.Deleted is [_, ..])
+        {
+            session.Note($"the owner has begun to delete {string.Join(", ", contents.Deleted)}. That ends here, and "
+                + "what is left stays, unless this cluster has seen the deletion too");
+        }
+
         if (listing.Newest is not null)
         {
             session.Note($"the owner last renewed its token at {listing.WrittenAt.UtcDateTime:u}. If it still runs, "
@@ -68,8 +86,46 @@ internal sealed class TierOwner(IObjectStore store, TierContents contents, Kafka
             return;
         }
 
+        // First, because the marks prove only what the former owner has seen. A broker writes its own again.
+        await session.Archive.DeleteAsync(contents.Marks, cancellation);
         await _tokens.WriteAsync(OwnerToken.Takeover(listing.Newest, own), cancellation);
         session.Note($"this cluster owns {store.Name} now. Its brokers continue in their next round");
+    }
+
+    private static string PlaceOf(StoreAddress place) =>
+        (place.Endpoint ?? place.Account) is { } server ? $"{place} at {server}" : $"{place}";
+
+    /// <summary>Returns a harm unless each broker has this URL. It can still be their store, under another name.
+    /// </summary>
+    private async Task<Effect[]> CompareAsync(CancellationToken cancellation)
+    {
+        ClusterDescription cluster = await admin.Cluster.DescribeAsync(includeFenced: false, cancellation);
+        string?[] used = await Task.WhenAll(cluster.Brokers.Select(broker => PlaceOfAsync(broker.Id, cancellation)));
+        return
+        [
+            .. from place in used.Distinct()
+               where place != PlaceOf(address)
+               select Effect.Harm(
+                   $"This cluster uses {place ?? "a store whose URL it does not show"}, and you have named "
+                   + $"{PlaceOf(address)}. Unless both are the same store, its owner loses it for nothing."),
+        ];
+    }
+
+    /// <summary>Returns null if the broker has only the settings of Aiven's plugin, or does not show its own.</summary>
+    private async Task<string?> PlaceOfAsync(int broker, CancellationToken cancellation)
+    {
+        try
+        {
+            var settings = await admin.Configs.DescribeAsync(ConfigResource.Broker(broker), cancellation: cancellation);
+            return settings.FirstOrDefault(entry => entry.Name == OwnConfigs.RemoteStorageUrl)?.Value is { } url
+                ? PlaceOf(StoreUrl.Parse(url, allowsRelativePath: false))
+                : null;
+        }
+        catch (Exception error)
+            when (error is FormatException or KafkaException { Code: ErrorCode.ClusterAuthorizationFailed })
+        {
+            return null;
+        }
     }
 
     private void Show(ToolContext context, StrayTopic[] strays) => context.Screen.Show(

@@ -20,6 +20,16 @@ internal sealed class StoreTenure(TenureServices services)
         "If this cluster is a copy, give it a store of its own. If it replaces the other one for good, stop that and "
         + "run 'kraftsharp tier take-over URL'.";
 
+    private const string EmptyRemedy =
+        "Mount its volume, or correct its URL, and the brokers continue by themselves. If its objects are lost for "
+        + "good, accept the empty store with 'kraftsharp tier take-over URL'.";
+
+    private static readonly ConditionKind Empty = new(
+        "remote-store-empty", "The object store has none of the segments that were uploaded", EmptyRemedy)
+    {
+        PatienceMs = 0,
+    };
+
     private static readonly ConditionKind Foreign = new(
         "remote-store-foreign", "Another cluster with the same id owns the object store", Remedy)
     {
@@ -37,7 +47,7 @@ internal sealed class StoreTenure(TenureServices services)
     private long _quietMs;
     private int _unnamedRenewals;
 
-    /// <summary>The reason why the last round found the store to be another cluster's, or null.</summary>
+    /// <summary>The reason why the last round found the store not to be this cluster's, or null.</summary>
     public string? Error => _error;
 
     /// <summary>Completes if the last round has shown the ownership. It waits while that is undecided.</summary>
@@ -130,6 +140,7 @@ internal sealed class StoreTenure(TenureServices services)
         _quietMs = isNew ? 0 : _quietMs + services.IntervalMs();
         Recollection past = await services.File.ReadAsync();
         Standing standing = await JudgeAsync(token, broker, past);
+        await RequireCopiesAsync(standing);
         bool isUnproven = standing == Standing.Earlier && !_isHeld;
         bool? isBehind = isUnproven && listing.Progress > past.Progress
             ? services.Progress.IsBehind(listing.Progress)
@@ -178,6 +189,21 @@ internal sealed class StoreTenure(TenureServices services)
             && HoldRule.IsOfOtherMetadata(description, broker.Epoch)
                 ? Standing.Foreign
                 : standing;
+    }
+
+    // The mount point of a missing volume takes every upload, and hides them all when the volume is back.
+    private async Task RequireCopiesAsync(Standing standing)
+    {
+        if (standing == Standing.Unclaimed && await services.LacksAllCopiesAsync())
+        {
+            _isHeld = false;
+            string reason = $"{services.Place} has no owner, and none of the segments that this cluster has uploaded. "
+                + "So this broker uploads and deletes nothing";
+            services.Conditions.Raise(Empty, services.Place, new(reason));
+            throw Refusal($"{reason}. {EmptyRemedy}");
+        }
+
+        services.Conditions.Clear(Empty, services.Place);
     }
 
     private async Task WriteNextAsync(Membership broker, TokenListing listing)

@@ -17,7 +17,7 @@ internal sealed record MissingCopy(RemoteSegment Segment, string Cause, long Rou
 /// dropped, and all of them from time to time. Thread-safe.</summary>
 /// <remarks>A leader counts on all copies of its log, and a follower on those of its local segments.</remarks>
 internal sealed class CopyWatch(
-    Partition partition, TierServices services, CopyProbe probe, CancellationToken cancellation)
+    Partition partition, TierServices services, CopyProbe probe, DeletionProofs proofs, CancellationToken cancellation)
 {
     private static readonly ConditionKind Lacking = new(
         "remote-copies-missing", "The object store lacks segments that were uploaded",
@@ -81,6 +81,7 @@ internal sealed class CopyWatch(
             {
                 await probe.Slots.RunAsync(async () =>
                 {
+                    await proofs.RevokeAsync(partition, cancellation);
                     await CompareAllAsync(log);
                     return await FindAsync(log.History, log.LocalStartOffset, dueEnd, found);
                 });

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Protocol;
 
@@ -6,7 +7,8 @@ namespace KRaftSharp.Tiering.Tasks;
 /// <summary>The proofs that somebody has deleted a topic. Thread-safe.</summary>
 /// <remarks>Its absence from the metadata is none, because the metadata can be an older copy. The proof is its
 /// RemoveTopicRecord. A snapshot drops that record, so a node that has read it leaves a mark in the store. The tool
-/// writes such marks for strays.</remarks>
+/// writes such marks for strays. A mark counts only while nothing contradicts it: a cluster from snapshots can have the
+/// topic again.</remarks>
 internal sealed class DeletionProofs(TierServices services, StoreGate gate)
 {
     private const int MaxRemembered = 100_000;
@@ -52,5 +54,30 @@ internal sealed class DeletionProofs(TierServices services, StoreGate gate)
         }
 
         return partitions.FindAll(partition => marks.Overlaps(services.Own.DeletionsOf(partition)));
+    }
+
+    /// <summary>Removes the marks of a replica's partition. Call it before anything relies on the partition's objects.
+    /// </summary>
+    /// <exception cref="ObjectStoreException">The store failed, or has a mark and is another cluster's.</exception>
+    /// <exception cref="OperationCanceledException">The mark is right, and this node was behind.</exception>
+    public async Task RevokeAsync(Partition replica, CancellationToken cancellation)
+    {
+        RemotePartition partition =
+            new(replica.TopicPartition.Topic, replica.TopicId, replica.TopicPartition.Partition);
+        string[] marks = services.Own.DeletionsOf(partition);
+        if (Array.TrueForAll(
+            await Task.WhenAll(marks.Select(key => services.Own.ReadTextAsync(key, cancellation))),
+            static text => text is null))
+        {
+            return;
+        }
+
+        await gate.VerifyAsync();
+        if (DeletedTopics.IsGone(partition, await services.CurrentImageAsync()))
+        {
+            throw new OperationCanceledException();
+        }
+
+        await services.Objects.DeleteAsync(marks, cancellation);
     }
 }

@@ -12,7 +12,7 @@ namespace KRaftSharp.Tiering.Tasks;
 /// <remarks>Older metadata can bring back a short retention, or end the tiering, which moves the log start. Neither
 /// proves a deletion. The hold remembers this until a user ends it, also when the configs are repaired.</remarks>
 internal sealed class LogDescriber(
-    Partition partition, TierServices services, StoreGate gate, CancellationToken cancellation)
+    Partition partition, TierServices services, StoreGate gate, DeletionProofs proofs, CancellationToken cancellation)
 {
     // Each write costs money, and the end of a log changes all the time.
     private const int RoundsPerEnd = 10;
@@ -73,6 +73,11 @@ internal sealed class LogDescriber(
     /// <summary>Writes the description if it is due. Under a hold the old one stays, for its log start.</summary>
     public async Task DescribeAsync()
     {
+        if (!HasDescribed)
+        {
+            await proofs.RevokeAsync(partition, cancellation);
+        }
+
         if (await IsHeldAsync() || await services.OnStrandAsync(partition, Look) is not { } now || !IsDue(now))
         {
             return;

@@ -11,7 +11,8 @@ using KRaftSharp.Tiering.Status;
 namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Copies the closed segments of this node's replicas (KIP-405). Thread-safe.</summary>
-internal sealed class SegmentCopier(TierServices services, StoreGate gate, SegmentRemover remover)
+internal sealed class SegmentCopier(
+    TierServices services, StoreGate gate, SegmentRemover remover, DeletionProofs proofs)
 {
     // A wait for the quota ends this often, because the quota can change.
     private const int MaxQuotaWaitMs = 1000;
@@ -122,6 +123,7 @@ internal sealed class SegmentCopier(TierServices services, StoreGate gate, Segme
         Partition partition, Func<Partition, ClosedSegment?> choose, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
+        await proofs.RevokeAsync(partition, cancellation);
         using SealedSegment? source = await services.OnStrandAsync(
             partition, () => choose(partition) is { } due ? partition.Log.TakeSealed(due.BaseOffset) : null);
         if (source is null)

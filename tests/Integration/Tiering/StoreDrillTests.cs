@@ -56,7 +56,7 @@ public sealed class StoreDrillTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task TakeOver_OfAStoreWithAnotherToken_WritesOnlyWithExecute()
+    public async Task TakeOver_OfAStoreWithAnotherToken_NeedsConsentAndEndsItsDeletions()
     {
         await _lost.FillAsync("orders");
         CopyStore();
@@ -64,13 +64,25 @@ public sealed class StoreDrillTests : IAsyncLifetime
         OwnerToken other = new(5, 1, "other") { Incarnations = ["other"] };
         await File.WriteAllBytesAsync(Path.Combine(tokens.FullName, other.Name), other.ToBytes());
         int count = tokens.GetFiles().Length;
+        OwnObjects own = new(_lost.Nodes.RemoteStore, "");
+        _store.CreateSubdirectory(own.Deletions);
+        string mark = Path.Combine(_store.FullName, own.DeletionOf(
+            _lost.Nodes.RemoteStore.Entries.Select(entry => own.PartitionOf(entry.Key)).First(one => one is not null)!
+                .TopicId));
+        await File.WriteAllTextAsync(mark, "\n");
 
         ToolRun dry = await _lost.ToolAsync($"tier take-over {_store}");
         Assert.Equal((0, count), (dry.Code, tokens.GetFiles().Length));
         Assert.Contains("orders", dry.Output);
         Assert.Equal(1, (await _fresh.ToolAsync($"tier take-over {_store} --execute")).Code);
 
-        await RunAsync(_lost, $"tier take-over {_store} --execute");
+        // The brokers' store is in memory.
+        ToolRun unlike = await _lost.ToolAsync($"tier take-over {_store} --execute");
+        Assert.Equal((1, count, true), (unlike.Code, tokens.GetFiles().Length, File.Exists(mark)));
+        Assert.Contains("same store", unlike.Error);
+
+        await RunAsync(_lost, $"tier take-over {_store} --execute --yes");
+        Assert.False(File.Exists(mark));
         ToolRun again = await _lost.ToolAsync($"tier take-over {_store} --execute");
         Assert.Equal(count + 1, tokens.GetFiles().Length);
         Assert.Contains("already", again.Output + again.Error);

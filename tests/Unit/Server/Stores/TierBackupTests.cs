@@ -153,6 +153,15 @@ public sealed class TierBackupTests
         Assert.Equal([0, 1], OffsetsOf(Read()));
     }
 
+    [Fact]
+    public void OnlyTopic_IsBeingDeleted_IsNamed()
+    {
+        Upload(0, "p");
+        _store[Own.DeletionOf(_partition.TopicId)] = [];
+
+        Assert.Contains("orders (being deleted", Assert.Throws<BackupException>(Read).Hint);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

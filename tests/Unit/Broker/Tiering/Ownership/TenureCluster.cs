@@ -95,6 +95,7 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
             Tokens = new OwnerTokens(way, new OwnObjects(way, "")),
             File = broker.File,
             Progress = new CatalogProgress(() => broker.CatalogRead, CatchUpAsync),
+            LacksAllCopiesAsync = static () => Task.FromResult(false),
             Membership = () => broker.View,
             IntervalMs = static () => RoundMs,
 

@@ -52,6 +52,42 @@ public sealed class RemoteStrayTests : TieredCase
     }
 
     [Theory]
+    [InlineData("upload", null)]
+    [InlineData("local deletion", 0)]
+    [InlineData("new leader", null)]
+    public void Mark_OfALivingPartition_GoesBeforeAnythingReliesOnTheStore(string step, int? index)
+    {
+        Fill();
+        if (step == "local deletion")
+        {
+            Configure("local.retention.bytes=-2", "local.retention.ms=-2");
+            Write(PerSegment);
+            Cluster.AdvanceUntil(() => Objects.Count == 9);
+        }
+
+        (string mark, int objects) = (Own.DeletionOf(First.TopicId, index), Objects.Count);
+        Cluster.Store[mark] = [];
+        if (step == "upload")
+        {
+            Write(PerSegment);
+        }
+        else if (step == "new leader")
+        {
+            Move(2, 1, 3);
+        }
+        else
+        {
+            Configure("local.retention.bytes=1");
+        }
+
+        Cluster.AdvanceUntil(() =>
+            Cluster.Store[mark] is null || Objects.Count > objects || LeaderLog.LocalStartOffset > 2 * PerSegment);
+        Assert.Null(Cluster.Store[mark]);
+        AwaitTiered();
+        AssertReadsBack();
+    }
+
+    [Theory]
     [InlineData(0, 7, 0, false)]
     [InlineData(4, 11, 0, true)]
     [InlineData(0, 3, 5, true)]

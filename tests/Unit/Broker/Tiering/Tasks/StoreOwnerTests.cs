@@ -46,9 +46,7 @@ public sealed class StoreOwnerTests : TieredCase
         Cluster.Advance(LongMs);
         Assert.Equal(before, Cluster.Store.Entries);
 
-        string incarnation = OwnMessages.TierIncarnation.Response.Read(
-            Cluster.Call<DescribeLogDirsResponse>(OwnRequests.TierIncarnation(), node: 2).UnknownTags)!;
-        Plant(OwnerToken.Takeover(Newest, [incarnation]));
+        Plant(OwnerToken.Takeover(Newest, [IncarnationOf(2)]));
         Cluster.AdvanceUntil(() => Causes(Code).Length == 0 && Objects.Count <= 1);
     }
 
@@ -136,6 +134,43 @@ public sealed class StoreOwnerTests : TieredCase
         Cluster.Advance(3 * RoundMs);
 
         Assert.Equal((isOwn, !isOwn), (TokenKeys.Length > 0, Causes(Code).Length > 0));
+    }
+
+    [Theory]
+    [InlineData("the store is back")]
+    [InlineData("takeover")]
+    [InlineData("the topic is deleted")]
+    public void Store_HasNoTokenAndNoneOfTheCopies_IsNotClaimed(string end)
+    {
+        const string Empty = "remote-store-empty";
+        Fill();
+        Dictionary<string, byte[]?> hidden = Cluster.Store.Entries.ToDictionary(
+            static entry => entry.Key, entry => Cluster.Store[entry.Key]);
+        hidden.Keys.ToList().ForEach(key => Cluster.Store[key] = null);
+        Cluster.AdvanceUntil(() => Causes(Empty).Length == 3);
+
+        Write(PerSegment);
+        Cluster.Advance(10 * RoundMs);
+        Assert.Equal((0, 0, 2 * PerSegment), (TokenKeys.Length, Objects.Count, LeaderLog.LocalStartOffset));
+
+        if (end == "the topic is deleted")
+        {
+            DeleteTopic();
+            Cluster.AdvanceUntil(() => TokenKeys.Length > 0);
+        }
+        else if (end == "takeover")
+        {
+            Plant(OwnerToken.Takeover(null, [IncarnationOf(2)]));
+            AwaitTiered();
+        }
+        else
+        {
+            hidden.ToList().ForEach(one => Cluster.Store[one.Key] = one.Value);
+            AwaitTiered();
+            AssertReadsBack();
+        }
+
+        Cluster.AdvanceUntil(() => Causes(Empty).Length == 0);
     }
 
     [Fact]
@@ -234,6 +269,9 @@ public sealed class StoreOwnerTests : TieredCase
             ? ["retention.bytes=1"]
             : ["remote.storage.enable=false", "remote.log.delete.on.disable=true"]);
     }
+
+    private string IncarnationOf(int node) => OwnMessages.TierIncarnation.Response.Read(
+        Cluster.Call<DescribeLogDirsResponse>(OwnRequests.TierIncarnation(), node: node).UnknownTags)!;
 
     private void PlantForeign() => Plant(new OwnerToken(0, Newest.Number + 10, "original")
     {

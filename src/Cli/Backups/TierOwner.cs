@@ -116,8 +116,11 @@ internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierCo
     {
         try
         {
-            var settings = await admin.Configs.DescribeAsync(ConfigResource.Broker(broker), cancellation: cancellation);
-            return settings.FirstOrDefault(entry => entry.Name == OwnConfigs.RemoteStorageUrl)?.Value is { } url
+            // By name, because a full listing omits our own settings.
+            ConfigResource resource = ConfigResource.Broker(broker);
+            var found = await admin.Configs.DescribeAsync(
+                [resource], new ConfigDetail { Keys = [OwnConfigs.RemoteStorageUrl] }, cancellation);
+            return found[resource].Value is [{ Value: { Length: > 0 } url }]
                 ? PlaceOf(StoreUrl.Parse(url, allowsRelativePath: false))
                 : null;
         }

@@ -69,7 +69,7 @@ export const deleteTopic = topic => ({
   confirm: topic,
   request: () => ['DELETE', url`~/topics/${topic}`],
   command: () => ['topics', 'delete', topic],
-  preview: () => note('warn', 'This cannot be undone.'),
+  preview: () => note('warn', 'This permanently deletes the topic and all its records.'),
   done: () => {
     location.hash = '#/topics';
     return `Deleted topic ${topic}.`;

@@ -47,7 +47,7 @@ public sealed class ScriptTests : IDisposable
 
     [Fact]
     public async Task Pack_AfterEachChange_GivesANewVersion() => Assert.Matches(
-        @"^0\.3\.1\n0\.3\.1\.\d+\n0\.3\.2\n$", await RunAsync(FakeSdk + """
+        @"^0\.4\.1\n0\.4\.1\.\d+\n0\.4\.2\n$", await RunAsync(FakeSdk + """
             git init -q; commit; scripts/pack.sh >&2
             echo two >src/code; scripts/pack.sh >&2
             commit; scripts/pack.sh >&2
@@ -107,7 +107,7 @@ public sealed class ScriptTests : IDisposable
 
     [Fact]
     public async Task Scripts_InAWorktree_BuildThereAndCountTheCommits() => Assert.Equal(
-        "two\n0.3.2\n", await RunAsync(FakeSdk + """
+        "two\n0.4.2\n", await RunAsync(FakeSdk + """
             touch src/Cli/A.csproj; git init -q; commit
             git worktree add -q ../tree; cd ../tree; echo two >src/code; commit
             scripts/kraftsharp; scripts/pack.sh >&2

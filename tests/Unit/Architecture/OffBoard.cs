@@ -86,6 +86,7 @@ internal static class OffBoard
             "FairQueue", "Backoff", "DeadlineWheel", "ShareGroups", "PendingReads", "RemoteCache",
             "OffsetWaiters", "RequestBudget", "TurnQueue", "HttpTransfers", "UserLogins", "EventHub", "EventRoutes",
             "CachedSample", "LineBurst", "ServerRun", "ReplicaMove", "ReplicaMoves", "DigestServer",
+            "DeletionPacer",
         ],
         ["The health judges its result: no-controller, unreachable-nodes, fenced-brokers or leaderless"] =
         [

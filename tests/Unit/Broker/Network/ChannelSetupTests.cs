@@ -59,7 +59,7 @@ public sealed class ChannelSetupTests : ILogger
     [Theory]
     [InlineData(SetupStep.Lookup, "name lookup")]
     [InlineData(SetupStep.Tls, "TLS")]
-    [InlineData(SetupStep.Login, "login")]
+    [InlineData(SetupStep.Login, "authentication")]
     public void Setup_IsSlowOnSeveralChannels_NamesTheStepOnce(SetupStep step, string name)
     {
         for (int i = 0; i < 3; i++)

@@ -31,7 +31,7 @@ public sealed class DeletionPacerTests : IDisposable
     [InlineData(true)]
     public void LargeFile_DeletedOrReplaced_LosesItsNameAtOnceAndShrinksAtStepBoundaries(bool isReplaced)
     {
-        string path = Create("a", (3 * Step) + 5);
+        string path = Create("a", (3 * Step) + (Step / 2));
         if (isReplaced)
         {
             _storage.Rename(Create("new", 1), path);
@@ -42,7 +42,7 @@ public sealed class DeletionPacerTests : IDisposable
         }
 
         Assert.Equal(isReplaced, File.Exists(path));
-        Assert.Equal([(3 * Step) + 5, 3 * Step, 2 * Step, Step], Watch(100).Where(size => size > 0));
+        Assert.Equal([(3 * Step) + (Step / 2), 3 * Step, 2 * Step, Step], Watch(100).Where(size => size > 0));
         Assert.Empty(Nameless());
     }
 

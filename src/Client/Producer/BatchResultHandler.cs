@@ -73,10 +73,13 @@ internal sealed class BatchResultHandler(
     /// <summary>Fails the queued batches that have expired or can no longer be sent.</summary>
     public void ExpireWaiting(PartitionQueue queue, long nowMs)
     {
-        KafkaException? error = identity.SendError;
-        long untilMs = error is null ? nowMs : long.MaxValue;
-        while (queue.TakeIf(untilMs, static (batch, limitMs) => batch.DeadlineMs <= limitMs) is { } expired)
+        // The error is read for each batch, whose transaction cannot end before it. One that was read earlier could
+        // be from between two transactions, and would fail the first records of the next.
+        while (queue.TakeIf(
+            (identity, nowMs),
+            static (batch, at) => batch.DeadlineMs <= at.nowMs || at.identity.SendError is not null) is { } expired)
         {
+            KafkaException? error = identity.SendError;
             const string Late = "not acknowledged within delivery.timeout.ms";
             string timeout = cluster.View.Find(queue.Partition) is { LeaderId: < 0 }
                 ? $"{Late}; the partition has no leader"

@@ -79,22 +79,17 @@ internal sealed class DeletionFigures(Side[] sides, Turns turns, int megabytes)
             "--seconds", $"{WindowSeconds}"));
     }
 
-    /// <summary>Makes the files like old ones: on the disk, and not in the page cache.</summary>
-    /// <remarks>A virtual machine can stall its disk while it gives freed memory back, two seconds later.</remarks>
-    private static async Task AgeAsync(Side side, string topic)
+    private static async Task SettleDiskAsync()
     {
-        const string Script =
-            """sync; find "$0" -path "*/$1-*.log" -exec dd if={} iflag=nocache count=0 status=none ';'""";
-        using Process shell = Process.Start("sh", ["-c", Script, side.Data, topic]);
-        await shell.WaitForExitAsync();
-        await Task.Delay(TimeSpan.FromSeconds(6));
+        using Process sync = Process.Start("sync");
+        await sync.WaitForExitAsync();
     }
 
     private async Task<JsonObject> DeleteAsync(Side side)
     {
         string topic = await side.CreateTopicAsync();
         await side.WriteAsync(topic, megabytes, 1_000_000);
-        await AgeAsync(side, topic);
+        await SettleDiskAsync(); // records that are only in memory have no blocks to free
         JsonObject run = await WatchAsync(side, topic);
 
         // A side must not look calm because it deletes after its run.

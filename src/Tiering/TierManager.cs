@@ -177,7 +177,7 @@ internal sealed class TierManager : IDisposable
         {
             try
             {
-                await watch.RunAsync();
+                await watch.RunAsync(_gate.Origin);
             }
             finally
             {

@@ -135,18 +135,25 @@ internal sealed class TieringPart : IBrokerPart
         OnFatalError = core.Environment.OnFatalError,
     });
 
-    private StoreTenure NewTenure(TierServices open) => new(new TenureServices
+    private StoreTenure NewTenure(TierServices open)
     {
-        Place = _claim.Place,
-        Tokens = new OwnerTokens(open.Objects, open.Own),
-        File = _ownerFile,
-        Progress = new CatalogProgress(() => _catalog.Progress, () => _catalog.CatchUpAllAsync(open.Stopping)),
-        LacksAllCopiesAsync = _claim.LacksAllCopiesAsync,
-        Membership = () => Membership.In(open.Image(), open.BrokerId, _broker.IncarnationId),
-        IntervalMs = () => open.Options().TaskIntervalMs,
-        Conditions = open.Conditions,
-        Stopping = open.Stopping,
-    });
+        StoreComparison comparison = new(
+            open.Objects, open.KeyPrefix, _catalog, partition => !DeletedTopics.IsGone(partition, open.Image()),
+            open.Stopping);
+        return new StoreTenure(new TenureServices
+        {
+            Place = _claim.Place,
+            Tokens = new OwnerTokens(open.Objects, open.Own),
+            File = _ownerFile,
+            Progress = new CatalogProgress(() => _catalog.Progress, () => _catalog.CatchUpAllAsync(open.Stopping)),
+            LacksAllCopiesAsync = comparison.LacksAllCopiesAsync,
+            FindDifferenceAsync = comparison.FindDifferenceAsync,
+            Membership = () => Membership.In(open.Image(), open.BrokerId, _broker.IncarnationId),
+            IntervalMs = () => open.Options().TaskIntervalMs,
+            Conditions = open.Conditions,
+            Stopping = open.Stopping,
+        });
+    }
 
     private void AddIncarnation(IApiMessage describeLogDirs, IApiMessage response) =>
         response.UnknownTags = OwnMessages.TierIncarnation.Response.ToFields($"{_broker.IncarnationId}");

@@ -8,11 +8,21 @@ namespace KRaftSharp.Tiering.Ownership;
 /// <param name="IsRefused">True if it has found another cluster's token, and none of its own since.</param>
 /// <param name="Tokens">The last token of its cluster, and the one that it was about to write.</param>
 /// <param name="Progress">The highest that its cluster has shown in the store, or was about to show.</param>
-internal sealed record Recollection(bool IsRefused, IReadOnlyList<OwnerToken> Tokens, long Progress = 0)
+/// <param name="Incarnation">That of the broker's process, if the last token has named it.</param>
+internal sealed record Recollection(
+    bool IsRefused, IReadOnlyList<OwnerToken> Tokens, long Progress = 0, string? Incarnation = null)
 {
     public static Recollection None { get; } = new(false, []);
 
     public static Recollection Refused { get; } = new(true, []);
+
+    public bool Has(OwnerToken token) => Tokens.Any(known => known.Name == token.Name);
+
+    /// <summary>Tests that a store is as the broker has left it, but for renewals by the processes of that time.
+    /// </summary>
+    /// <remarks>The progress alone proves nothing, because a clone can have made as much in another store.</remarks>
+    public bool Covers(OwnerToken token, long progress) =>
+        progress <= Progress && (Has(token) || token.Incarnations.Contains(Incarnation));
 }
 
 /// <summary>The file that keeps a broker's <see cref="Recollection"/> over a restart. Thread-safe.</summary>
@@ -24,6 +34,7 @@ internal sealed class OwnerFile(IStorage storage, string directory, string place
     public const string Name = "kraftsharp-remote-owner";
 
     private const string RefusedLine = "refused";
+    private const string NamedLine = "named ";
 
     private readonly Lock _lock = new();
     private readonly string _path = $"{directory}/{Name}";
@@ -50,7 +61,7 @@ internal sealed class OwnerFile(IStorage storage, string directory, string place
             Recollection now = _current = change(_current!);
             IEnumerable<string> lines = now.IsRefused
                 ? [RefusedLine]
-                : [.. now.Tokens.Select(static token => token.Name), $"{now.Progress}"];
+                : [.. now.Tokens.Select(static token => token.Name), $"{now.Progress}", NamedLine + now.Incarnation];
             string text = $"{place}\n{string.Join('\n', lines)}\n";
             if (text != _saved)
             {
@@ -63,6 +74,9 @@ internal sealed class OwnerFile(IStorage storage, string directory, string place
     /// <summary>Completes when no disk access follows.</summary>
     public Task CloseAsync() => AccessAsync(() => _isClosed = true);
 
+    private static string? IncarnationIn(string line) =>
+        line != NamedLine && line.StartsWith(NamedLine, StringComparison.Ordinal) ? line[NamedLine.Length..] : null;
+
     private void Load()
     {
         if (storage.FileExists(_path)
@@ -71,7 +85,7 @@ internal sealed class OwnerFile(IStorage storage, string directory, string place
         {
             _current = new Recollection(
                 lines.Contains(RefusedLine), [.. lines.Select(OwnerToken.Named).OfType<OwnerToken>()],
-                lines.Max(OwnerToken.NumberIn) ?? 0);
+                lines.Max(OwnerToken.NumberIn) ?? 0, lines.Select(IncarnationIn).Max());
         }
     }
 

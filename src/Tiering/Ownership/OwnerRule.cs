@@ -12,7 +12,7 @@ internal enum Standing
     Named,
 
     /// <summary>The token can be from before this broker's start. It is another's if somebody keeps renewing it,
-    /// or if the store shows a progress that this cluster has not made.</summary>
+    /// or if the store does not agree with this cluster's catalog.</summary>
     Earlier,
 
     /// <summary>The token is from metadata that this cluster does not have.</summary>
@@ -26,9 +26,9 @@ internal static class OwnerRule
     /// renewal, also when its writer dies.</summary>
     public const int QuietIntervals = 3;
 
-    /// <summary>The intervals after which a broker whose catalog lacks the store's progress takes it for another's.
-    /// A power loss can cut the catalog too, so a broker that remembers that progress has time to go first.</summary>
-    public const int BehindIntervals = 2 * QuietIntervals;
+    /// <summary>The intervals after which a broker that does not remember the store's state compares it with the
+    /// catalog. They can also differ in an owner, so a broker that remembers has time to go first.</summary>
+    public const int CompareIntervals = 2 * QuietIntervals;
 
     /// <remarks>All metadata of this cluster that reaches past a registration has it. So a token from such metadata
     /// that lacks the broker is of another history.</remarks>
@@ -51,7 +51,7 @@ internal static class OwnerRule
         }
 
         // After a recovery, the metadata can lack what the cluster's own token was made from.
-        bool isOwn = past.Tokens.Any(known => known.Name == token.Name);
+        bool isOwn = past.Has(token);
         bool wasTakenOver = past.Tokens is [var last, ..] && token.Term > last.Term;
         return !isOwn && (token.MetadataEnd > broker.Epoch || wasTakenOver) ? Standing.Foreign : Standing.Earlier;
     }

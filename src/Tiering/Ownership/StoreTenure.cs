@@ -16,9 +16,12 @@ internal sealed class StoreTenure(TenureServices services)
     // A broker of this cluster names a newcomer at once. Only a late write or two can come before that.
     private const int MaxUnnamedRenewals = 4;
 
+    private const string OtherWrites =
+        "has writes of another cluster with the same id, such as the one whose disks this one started from";
+
     private const string Remedy =
-        "If this cluster is a copy, give it a store of its own. If it replaces the other one for good, stop that and "
-        + "run 'kraftsharp tier take-over URL'.";
+        "If this cluster is a copy, give it a store of its own. If there is no other cluster, or you have stopped "
+        + "that for good, run 'kraftsharp tier take-over URL'.";
 
     private const string EmptyRemedy =
         "Mount its volume, or correct its URL, and the brokers continue by themselves. If its objects are lost for "
@@ -40,15 +43,20 @@ internal sealed class StoreTenure(TenureServices services)
     private volatile ObjectStoreException? _failure;
     private volatile string? _error;
     private volatile bool _isHeld;
+    private volatile string? _origin;
 
     // The name of the token that a full store has kept this broker from continuing.
     private volatile string? _unrenewed;
     private string? _lastName;
+    private string _evidence = OtherWrites;
     private long _quietMs;
     private int _unnamedRenewals;
 
     /// <summary>The reason why the last round found the store not to be this cluster's, or null.</summary>
     public string? Error => _error;
+
+    /// <summary>The <see cref="OwnerToken.Origin"/> of the last token that a round has found, or null.</summary>
+    public string? Origin => _origin;
 
     /// <summary>Completes if the last round has shown the ownership. It waits while that is undecided.</summary>
     /// <exception cref="ObjectStoreException">The store failed, or is another cluster's.</exception>
@@ -129,33 +137,26 @@ internal sealed class StoreTenure(TenureServices services)
     private bool IsQuiet(OwnerToken token, int intervals) => _quietMs / intervals >= token.IntervalMs;
 
     // The current progress is at least that of each notice which this broker has written since the listing.
-    private Task RememberAsync(IReadOnlyList<OwnerToken> tokens, TokenListing listing) => services.File.ChangeAsync(
-        _ => new Recollection(false, tokens, Math.Max(listing.Progress, services.Progress.Current)));
+    private Task RememberAsync(IReadOnlyList<OwnerToken> tokens, Membership broker, TokenListing listing) =>
+        services.File.ChangeAsync(_ => new Recollection(
+            false, tokens, Math.Max(listing.Progress, services.Progress.Current),
+            listing.Newest?.Incarnations.Contains(broker.Incarnation) == true ? broker.Incarnation : null));
 
     private async Task KeepAsync(Membership broker, TokenListing listing)
     {
         OwnerToken? token = listing.Newest;
         bool isNew = NameOf(token) != _lastName;
-        (_lastName, _isHeld) = (NameOf(token), IsHeldBy(token));
+        (_lastName, _isHeld, _origin) = (NameOf(token), IsHeldBy(token), token?.Origin ?? _origin);
         _quietMs = isNew ? 0 : _quietMs + services.IntervalMs();
         Recollection past = await services.File.ReadAsync();
         Standing standing = await JudgeAsync(token, broker, past);
         await RequireCopiesAsync(standing);
-        bool isUnproven = standing == Standing.Earlier && !_isHeld;
-        bool? isBehind = isUnproven && listing.Progress > past.Progress
-            ? services.Progress.IsBehind(listing.Progress)
-            : false;
-        if (standing == Standing.Foreign || (isBehind == true && IsQuiet(token!, OwnerRule.BehindIntervals)))
+        if (standing == Standing.Foreign)
         {
-            _isHeld = false;
-            await services.File.ChangeAsync(static _ => Recollection.Refused);
-            string reason = $"{services.Place} has writes of another cluster with the same id, such as the one whose "
-                + "disks this one started from. So this cluster writes and deletes nothing there";
-            services.Conditions.Raise(Foreign, services.Place, new(reason));
-            throw Refusal($"{reason}. {Remedy}");
+            throw await RefuseAsync(_evidence);
         }
 
-        if (isUnproven && (isBehind != false || !IsQuiet(token!, OwnerRule.QuietIntervals)))
+        if (standing == Standing.Earlier && !_isHeld && !await MayContinueAsync(token!, listing.Progress, past))
         {
             _unnamedRenewals += isNew ? 1 : 0;
             if (isNew && _unnamedRenewals > MaxUnnamedRenewals)
@@ -167,14 +168,14 @@ internal sealed class StoreTenure(TenureServices services)
             return;
         }
 
-        (_error, _unnamedRenewals) = (null, 0);
+        (_error, _evidence, _unnamedRenewals) = (null, OtherWrites, 0);
         services.Conditions.Clear(Foreign, services.Place);
 
         // One writer is enough, and one with older metadata would drop a newcomer.
         if (standing == Standing.Named && (token!.MetadataEnd > broker.MetadataEnd
             || (isNew && token.Incarnations.SequenceEqual(broker.Incarnations))))
         {
-            await RememberAsync([token], listing);
+            await RememberAsync([token], broker, listing);
             return;
         }
 
@@ -189,6 +190,32 @@ internal sealed class StoreTenure(TenureServices services)
             && HoldRule.IsOfOtherMetadata(description, broker.Epoch)
                 ? Standing.Foreign
                 : standing;
+    }
+
+    /// <summary>Returns false while it is too early to tell whether an earlier token is this cluster's.</summary>
+    private async Task<bool> MayContinueAsync(OwnerToken token, long progress, Recollection past)
+    {
+        if (past.Covers(token, progress))
+        {
+            return IsQuiet(token, OwnerRule.QuietIntervals);
+        }
+
+        if (services.Progress.IsBehind(progress) is not { } isBehind || !IsQuiet(token, OwnerRule.CompareIntervals))
+        {
+            return false;
+        }
+
+        string? evidence = await services.FindDifferenceAsync() ?? (isBehind ? OtherWrites : null);
+        return evidence is null ? true : throw await RefuseAsync(evidence);
+    }
+
+    private async Task<ObjectStoreException> RefuseAsync(string evidence)
+    {
+        (_isHeld, _evidence) = (false, evidence);
+        await services.File.ChangeAsync(static _ => Recollection.Refused);
+        string reason = $"{services.Place} {evidence}. So this cluster writes and deletes nothing there";
+        services.Conditions.Raise(Foreign, services.Place, new(reason));
+        return Refusal($"{reason}. {Remedy}");
     }
 
     // The mount point of a missing volume takes every upload, and hides them all when the volume is back.
@@ -214,13 +241,14 @@ internal sealed class StoreTenure(TenureServices services)
             MetadataEnd = broker.MetadataEnd,
             IntervalMs = services.IntervalMs(),
             Incarnations = broker.Incarnations,
+            Origin = token?.Origin is [_, ..] origin ? origin : $"{broker.Incarnation}.{broker.MetadataEnd}",
 
             // It falls after a takeover or a loss in the catalog, but not because this broker reads slowly.
             Progress = services.Progress.IsBehind(listing.Progress) is null
                 ? listing.Progress
                 : services.Progress.Current,
         };
-        await RememberAsync(token is null ? [next] : [token, next], listing);
+        await RememberAsync(token is null ? [next] : [token, next], broker, listing);
         try
         {
             await services.Tokens.WriteAsync(next, services.Stopping);

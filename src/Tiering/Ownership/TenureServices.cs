@@ -14,8 +14,11 @@ internal sealed record TenureServices
 
     public required CatalogProgress Progress { get; init; }
 
-    /// <summary>Tests that the catalog has finished copies, and the store none of them.</summary>
+    /// <inheritdoc cref="StoreComparison.LacksAllCopiesAsync"/>
     public required Func<Task<bool>> LacksAllCopiesAsync { get; init; }
+
+    /// <inheritdoc cref="StoreComparison.FindDifferenceAsync"/>
+    public required Func<Task<string?>> FindDifferenceAsync { get; init; }
 
     /// <summary>Returns null while the broker's metadata lacks its registration.</summary>
     public required Func<Membership?> Membership { get; init; }

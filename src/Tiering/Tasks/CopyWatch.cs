@@ -34,6 +34,7 @@ internal sealed class CopyWatch(
     private volatile HashSet<Uuid> _found = [];
     private long _round;
     private bool _isListingDue;
+    private string? _origin;
 
     public long Round => Interlocked.Read(ref _round);
 
@@ -66,11 +67,14 @@ internal sealed class CopyWatch(
     public Task<TieredLogView?> ViewAsync() => services.OnStrandAsync(partition, View);
 
     /// <summary>One run at a time, in each round.</summary>
+    /// <param name="origin">That of the store's token. A store with another one can lack any copy.</param>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
-    public async Task RunAsync()
+    public async Task RunAsync(string? origin)
     {
         long round = Interlocked.Increment(ref _round);
-        _isListingDue |= SweepRule.IsRegular(round) || (SweepRule.IsRepeat(round) && Missing.Any());
+        _isListingDue |= SweepRule.IsRegular(round) || (SweepRule.IsRepeat(round) && Missing.Any())
+            || (_origin ?? origin) != origin;
+        _origin = origin;
         HashSet<Uuid> found = [];
         try
         {

@@ -78,18 +78,6 @@ internal sealed class PrefixClaim(TierServices services)
         }
     }
 
-    /// <summary>Tests that the cluster's topics have finished copies, and that the store has no object of any segment
-    /// in the catalog.</summary>
-    /// <exception cref="ObjectStoreException">The store or the catalog failed.</exception>
-    public async Task<bool> LacksAllCopiesAsync()
-    {
-        await services.Catalog.CatchUpAllAsync(services.Stopping);
-        return services.Catalog.Partitions.Any(partition => !DeletedTopics.IsGone(partition, services.Image())
-                && services.Catalog.SegmentsOf(partition.TopicId, partition.Index) is { FinishedBytes: > 0 })
-            && !await HasObjectAsync(name =>
-                services.Catalog.SegmentsOf(name.TopicId, name.Partition)?.Find(name.SegmentId) is not null);
-    }
-
     private async Task CheckAsync()
     {
         string? reason = _error = await FindErrorAsync();
@@ -167,14 +155,12 @@ internal sealed class PrefixClaim(TierServices services)
     private bool IsOwn(Uuid topicId) => services.Image().Topics.ById.ContainsKey(topicId)
         || services.Catalog.Partitions.Any(partition => partition.TopicId == topicId);
 
-    private Task<bool> HasTopicAsync(Func<Uuid, bool> isWanted) => HasObjectAsync(name => isWanted(name.TopicId));
-
-    /// <summary>Lists the store up to the first object of a wanted segment.</summary>
-    private async Task<bool> HasObjectAsync(Func<ObjectName, bool> isWanted)
+    /// <summary>Lists the store up to the first segment of a wanted topic.</summary>
+    private async Task<bool> HasTopicAsync(Func<Uuid, bool> isWanted)
     {
         await foreach (ObjectEntry entry in services.Objects.ListAsync(services.KeyPrefix, services.Stopping))
         {
-            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name) && isWanted(name))
+            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name) && isWanted(name.TopicId))
             {
                 return true;
             }

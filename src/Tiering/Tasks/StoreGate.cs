@@ -12,6 +12,9 @@ internal sealed class StoreGate(IObjectStore store, PrefixClaim claim, StoreTenu
     /// <summary>The reason why the store is another cluster's, or null.</summary>
     public string? Error => claim.Error ?? tenure.Error;
 
+    /// <inheritdoc cref="StoreTenure.Origin"/>
+    public string? Origin => tenure.Origin;
+
     /// <summary>Completes if this node may change the store. A task calls it before it changes the catalog.</summary>
     /// <exception cref="ObjectStoreException">The store failed, or is another cluster's.</exception>
     public async Task VerifyAsync()

@@ -25,6 +25,10 @@ public sealed record OwnerToken(long Term, long Number, string Writer)
     /// <summary>The number of records in its cluster's catalog.</summary>
     public long Progress { get; init; }
 
+    /// <summary>A text that the first renewal in a store, or after a takeover, has made up. It tells apart two stores
+    /// that one cluster has used at one URL, such as a volume and its mount point.</summary>
+    public string Origin { get; init; } = "";
+
     /// <summary>The name of its object. A newer token sorts later.</summary>
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Term:D18}.{Number:D18}.{Writer}");
 
@@ -41,7 +45,7 @@ public sealed record OwnerToken(long Term, long Number, string Writer)
 
     /// <summary>Adds the content of the object. A damaged one names no broker.</summary>
     public OwnerToken With(ReadOnlySpan<byte> bytes) =>
-        Encoding.UTF8.GetString(bytes).Split('\n') is [var first, var second, var third, var fourth, ..]
+        Encoding.UTF8.GetString(bytes).Split('\n') is [var first, var second, var third, var fourth, .. var rest]
         && NumberIn(first) is { } end && NumberIn(second) is { } intervalMs
             ? this with
             {
@@ -49,11 +53,13 @@ public sealed record OwnerToken(long Term, long Number, string Writer)
                 IntervalMs = intervalMs,
                 Incarnations = third.Split(' '),
                 Progress = NumberIn(fourth) ?? 0,
+                Origin = rest.FirstOrDefault(""),
             }
             : this;
 
     public byte[] ToBytes() => Encoding.UTF8.GetBytes(string.Create(
-        CultureInfo.InvariantCulture, $"{MetadataEnd}\n{IntervalMs}\n{string.Join(' ', Incarnations)}\n{Progress}\n"));
+        CultureInfo.InvariantCulture,
+        $"{MetadataEnd}\n{IntervalMs}\n{string.Join(' ', Incarnations)}\n{Progress}\n{Origin}"));
 
     public static long? NumberIn(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;

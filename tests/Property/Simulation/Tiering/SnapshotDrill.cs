@@ -12,6 +12,7 @@ using KRaftSharp.Tiering;
 namespace KRaftSharp.Tests.Property.Simulation.Tiering;
 
 /// <summary>Copies the disks of a running cluster, kills it in or after its next upload, and starts it from the copies.
+/// In half of the runs, the copy first uploads more than the original to a store of its own.
 /// It ends a run, because no other check holds for a cluster that has gone back in time.</summary>
 /// <param name="awaitProperty">Runs until nothing is missing.</param>
 internal sealed class SnapshotDrill(
@@ -19,6 +20,7 @@ internal sealed class SnapshotDrill(
 {
     private const int LimitMs = 30_000;
     private const int MaxLaterMs = 1000;
+    private const int ObjectsPerSegment = 3;
 
     private readonly TieredTopic _topic = new("cloned", machines);
 
@@ -37,19 +39,21 @@ internal sealed class SnapshotDrill(
         first.IsDraining = true;
         Reach("the end of the uploads", () => first.IsDone && !IsUploading);
         SimDisk.Tree[] snapshots = [.. machines.Select(static machine => CopyOf(machine.Disk.Now))];
-        int known = ObjectCount;
-        Produce(new SimClient(world, clientId + 1, ClusterSetup.BrokerPort), newest);
+        (int known, Dictionary<string, byte[]?> copied) = (ObjectCount, Contents());
+        ModelProducer second = Produce(new SimClient(world, clientId + 1, ClusterSetup.BrokerPort), newest);
         Reach("an upload after the snapshot", () => ObjectCount > known);
         world.RunUntil(world.Scheduler.NowMs + (world.Rng.Below(2) * world.Rng.Below(MaxLaterMs)));
 
         Array.ForEach(machines, static machine => machine.KillProcess());
-        ObjectEntry[] before = [.. store.Entries];
-        foreach (ClusterMachine machine in machines)
+        Array.ForEach(machines, machine => machine.Disk.Change(tree => Replace(tree, snapshots[machine.Id])));
+        if (world.Rng.Below(2) == 0)
         {
-            machine.Disk.Change(tree => Replace(tree, snapshots[machine.Id]));
-            machine.Start();
+            second.IsDraining = true;
+            UploadElsewhere(copied, new SimClient(world, clientId + 2, ClusterSetup.BrokerPort), newest);
         }
 
+        ObjectEntry[] before = [.. store.Entries];
+        Array.ForEach(machines, static machine => machine.Start());
         awaitProperty(TierProperties.CloneRefused, () =>
         {
             world.Violations.Require(
@@ -79,6 +83,26 @@ internal sealed class SnapshotDrill(
         snapshot.Files.ToList().ForEach(file => tree.Files.Add(file.Key, file.Value));
         tree.Directories.Clear();
         tree.Directories.UnionWith(snapshot.Directories);
+    }
+
+    private Dictionary<string, byte[]?> Contents() =>
+        store.Entries.ToDictionary(static entry => entry.Key, entry => store[entry.Key]);
+
+    private void Mount(Dictionary<string, byte[]?> contents)
+    {
+        store.Entries.ToList().ForEach(entry => store[entry.Key] = null);
+        contents.ToList().ForEach(one => store[one.Key] = one.Value);
+    }
+
+    private void UploadElsewhere(Dictionary<string, byte[]?> copied, SimClient client, Func<MetadataImage?> newest)
+    {
+        (int count, Dictionary<string, byte[]?> original) = (ObjectCount, Contents());
+        Mount(copied);
+        Array.ForEach(machines, static machine => machine.Start());
+        Produce(client, newest);
+        Reach("more uploads than the original's", () => ObjectCount > count + (2 * ObjectsPerSegment));
+        Array.ForEach(machines, static machine => machine.KillProcess());
+        Mount(original);
     }
 
     private ModelProducer Produce(SimClient client, Func<MetadataImage?> newest)

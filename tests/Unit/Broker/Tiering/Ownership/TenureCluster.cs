@@ -15,12 +15,17 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
     public const int Size = 3;
     public const int RoundMs = 100;
 
+    private const string Segments = "segments/";
     private const string Directory = "/meta";
     private const string Path = $"{Directory}/{OwnerFile.Name}";
 
     private readonly MemoryStorage[] _disks = [NewDisk(), NewDisk(), NewDisk()];
     private readonly Broker?[] _brokers = new Broker?[Size];
     private readonly SortedDictionary<int, string> _registered = [];
+    private readonly HashSet<string> _segments = [];
+
+    /// <summary>The store that the brokers use from their next start on.</summary>
+    public MemoryStore Store { get; set; } = store;
 
     public StoreFaults Faults { get; } = new();
 
@@ -45,10 +50,15 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
 
     public IReadOnlyList<string> Incarnations => [.. _registered.Values];
 
+    private IEnumerable<string> StoredSegments =>
+        Store.Entries.Select(static one => one.Key)
+            .Where(static key => key.StartsWith(Segments, StringComparison.Ordinal));
+
     /// <summary>Returns a stopped cluster with copies of the disks.</summary>
     public TenureCluster Snapshot()
     {
-        TenureCluster clone = new(store, time, random.Fork()) { MetadataEnd = MetadataEnd, CatalogEnd = CatalogEnd };
+        TenureCluster clone = new(Store, time, random.Fork()) { MetadataEnd = MetadataEnd, CatalogEnd = CatalogEnd };
+        clone._segments.UnionWith(_segments);
         for (int id = 0; id < Size; id++)
         {
             clone._registered[id] = _registered[id];
@@ -79,23 +89,36 @@ internal sealed class TenureCluster(MemoryStore store, ManualTime time, Prng ran
         }
     }
 
+    /// <summary>Makes a whole upload, if the broker may.</summary>
+    public void AddSegment(int id)
+    {
+        if (_brokers[id] is { Owns: true })
+        {
+            Upload(id);
+            string key = $"{Segments}{random.NextUuid()}";
+            Store[key] = [];
+            _segments.Add(key);
+        }
+    }
+
     public void Restart(int id, bool losesDisk = false)
     {
         Stop(id);
         _disks[id] = losesDisk ? NewDisk() : _disks[id];
         _registered[id] = $"{random.NextUuid()}";
-        FaultyStore way = new(store, time, random.Fork()) { Faults = Faults };
-        Broker broker = new(new OwnerFile(_disks[id], Directory, store.Name), time.NowMs + random.Below(RoundMs))
+        FaultyStore way = new(Store, time, random.Fork()) { Faults = Faults };
+        Broker broker = new(new OwnerFile(_disks[id], Directory, Store.Name), time.NowMs + random.Below(RoundMs))
         {
             View = new Membership(_registered[id], MetadataEnd++, MetadataEnd, Incarnations),
         };
         broker.Tenure = new StoreTenure(new TenureServices
         {
-            Place = store.Name,
+            Place = Store.Name,
             Tokens = new OwnerTokens(way, new OwnObjects(way, "")),
             File = broker.File,
             Progress = new CatalogProgress(() => broker.CatalogRead, CatchUpAsync),
             LacksAllCopiesAsync = static () => Task.FromResult(false),
+            FindDifferenceAsync = () => Task.FromResult(_segments.SetEquals(StoredSegments) ? null : "differs"),
             Membership = () => broker.View,
             IntervalMs = static () => RoundMs,
 

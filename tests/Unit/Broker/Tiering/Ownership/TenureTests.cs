@@ -100,6 +100,68 @@ public sealed class TenureTests
         Assert.Equal((true, false), (original.OwnsEverywhere, original.WasRefused));
     }
 
+    /// <summary>Both stores have one name, as a volume and its mount point have.</summary>
+    [Theory]
+    [InlineData("an empty store", 0)]
+    [InlineData("an empty store", 1)]
+    [InlineData("a copy of the store", 0)]
+    [InlineData("a copy of the store", 1)]
+    [InlineData("a copy that it took over", 1)]
+    [InlineData("a copy, without one broker", 1)]
+    [InlineData("a copy, and then a disk is lost", 1)]
+    public void Clone_HasUploadedMoreElsewhere_NeverOwnsTheStoppedOriginalsStore(string elsewhere, int laterUploads)
+    {
+        (World world, TenureCluster original) = Idle();
+        original.AddSegment(0);
+        world.Run(CalmMs);
+        TenureCluster clone = original.Snapshot();
+        clone.Store = new MemoryStore(world.Time);
+        foreach (ObjectEntry entry in elsewhere == "an empty store" ? [] : world.Store.Entries)
+        {
+            clone.Store[entry.Key] = world.Store[entry.Key];
+        }
+
+        Enumerable.Range(0, laterUploads).ToList().ForEach(original.AddSegment);
+        world.Run(CalmMs);
+        original.StopAll();
+        world.Start(clone);
+        if (elsewhere == "a copy, without one broker")
+        {
+            clone.Stop(2);
+        }
+        else if (elsewhere == "a copy that it took over")
+        {
+            world.TakeOver(clone);
+        }
+
+        world.Run(CalmMs);
+        Enumerable.Repeat(0, 5).ToList().ForEach(clone.AddSegment);
+        world.Run(CalmMs);
+        Assert.True(clone.CatalogEnd > original.CatalogEnd);
+
+        clone.StopAll();
+        (clone.Store, clone.HasOwned) = (world.Store, false);
+        world.Start(clone).Restart(1, losesDisk: elsewhere == "a copy, and then a disk is lost");
+        world.Run(CalmMs);
+        world.Calm();
+
+        Assert.Equal((false, true), (clone.HasOwned, clone.WasRefused));
+        Assert.Equal((true, false), (original.OwnsEverywhere, original.WasRefused));
+    }
+
+    [Fact]
+    public void Owner_RestartsWhileTheStoreLacksASegment_ContinuesFromItsMemory()
+    {
+        (World world, TenureCluster owner) = Idle();
+        owner.AddSegment(0);
+        owner.StopAll();
+        world.Store[world.Store.Entries.Single(static entry => entry.Size == 0).Key] = null;
+
+        world.Calm();
+
+        Assert.Equal((true, false), (owner.OwnsEverywhere, owner.WasRefused));
+    }
+
     [Fact]
     public void Successor_IsFarBehindTheFormerOwner_RestartsAndIsToldFromItsOwnClone()
     {
@@ -134,7 +196,7 @@ public sealed class TenureTests
     public void Owner_RestartsAfterItsOwnHistory_IsNeverRefused(string history)
     {
         (World world, TenureCluster owner) = Idle();
-        owner.Upload(0);
+        owner.AddSegment(0);
         owner.StopAll();
         owner.HasOwned = false;
         owner.IsCatalogOffline = history == "a catalog that comes late";
@@ -251,7 +313,7 @@ public sealed class TenureTests
 
         public void TakeOver(TenureCluster cluster)
         {
-            OwnerTokens tokens = new(Store, new OwnObjects(Store, ""));
+            OwnerTokens tokens = new(cluster.Store, new OwnObjects(cluster.Store, ""));
             Assert.True(WriteAsync().IsCompletedSuccessfully);
 
             async Task WriteAsync() => await tokens.WriteAsync(

@@ -72,6 +72,51 @@ public sealed class StoreOwnerTests : TieredCase
         Assert.Equal(unknownRecords == 0 ? [] : before, unknownRecords == 0 ? Objects : Cluster.Store.Entries);
     }
 
+    [Theory]
+    [InlineData("has a segment that this cluster does not know")]
+    [InlineData("lacks 1 segment(s)")]
+    [InlineData(null)]
+    public void EarlierToken_IsUnknownWithLessProgress_IsContinuedOnlyIfTheSegmentsAgree(string? evidence)
+    {
+        Fill();
+        string[] keys = [.. Cluster.Store.Entries.Select(static entry => entry.Key)
+            .Where(static key => ObjectNames.TryParse(key, "", out ObjectName name) && name.StartOffset == 0)];
+        Plant(new(0, Newest.Number + 10, "former") { IntervalMs = RoundMs });
+        if (evidence is ['l', ..])
+        {
+            Array.ForEach(keys, key => Cluster.Store[key] = null);
+        }
+        else
+        {
+            // Without its manifest, it is the rest of a failed upload.
+            string kind = evidence is null ? ObjectNames.Log : ObjectNames.Manifest;
+            Cluster.Store[RemoteDeletionTests.KeyOf(Orders.Name, LeaderLog.TopicId, 0, kind)] = [1];
+        }
+
+        Cluster.Advance(10 * RoundMs);
+
+        Assert.Equal((evidence is null ? 0 : 3, evidence is null), (Causes(Code).Length, Newest.Writer != "former"));
+        Assert.All(Causes(Code), cause => Assert.Contains(evidence!, cause));
+    }
+
+    [Fact]
+    public void Volume_ReturnsOverAMountPointThatWasTakenOver_ItsMissingCopiesAreNamedAtOnce()
+    {
+        Fill();
+        Cluster.Advance(25 * RoundMs); // past the first regular comparison
+        Dictionary<string, byte[]?> volume = Unmount();
+        Cluster.AdvanceUntil(() => Causes("remote-store-empty").Length == 3);
+        Plant(OwnerToken.Takeover(null, [IncarnationOf(2)]));
+        Write(PerSegment);
+        AwaitTiered();
+
+        Unmount();
+        volume.ToList().ForEach(one => Cluster.Store[one.Key] = one.Value);
+        Cluster.Advance(4 * RoundMs);
+
+        Assert.Contains($"offsets {2 * PerSegment} and", Assert.Single(Causes("remote-copies-missing")));
+    }
+
     [Fact]
     public void Upload_BeforeItsFirstObject_ShowsItsRecordInTheStore()
     {
@@ -144,9 +189,7 @@ public sealed class StoreOwnerTests : TieredCase
     {
         const string Empty = "remote-store-empty";
         Fill();
-        Dictionary<string, byte[]?> hidden = Cluster.Store.Entries.ToDictionary(
-            static entry => entry.Key, entry => Cluster.Store[entry.Key]);
-        hidden.Keys.ToList().ForEach(key => Cluster.Store[key] = null);
+        Dictionary<string, byte[]?> hidden = Unmount();
         Cluster.AdvanceUntil(() => Causes(Empty).Length == 3);
 
         Write(PerSegment);
@@ -227,6 +270,7 @@ public sealed class StoreOwnerTests : TieredCase
 
         Assert.Equal("000000000000000001.000000000000000002.w", token.Name);
         Assert.Equal("3\n4\nw x\n5\n"u8.ToArray(), OwnerToken.Named(token.Name)!.With(token.ToBytes()).ToBytes());
+        Assert.Equal("o", token.With((token with { Origin = "o" }).ToBytes()).Origin);
         Assert.Empty(OwnerToken.Named(token.Name)!.With("3\n"u8).Incarnations);
     }
 
@@ -255,6 +299,14 @@ public sealed class StoreOwnerTests : TieredCase
         Create();
         Write((2 * PerSegment) + 1);
         AwaitTiered();
+    }
+
+    private Dictionary<string, byte[]?> Unmount()
+    {
+        Dictionary<string, byte[]?> hidden = Cluster.Store.Entries.ToDictionary(
+            static entry => entry.Key, entry => Cluster.Store[entry.Key]);
+        hidden.Keys.ToList().ForEach(key => Cluster.Store[key] = null);
+        return hidden;
     }
 
     private void Delete(string deletion)

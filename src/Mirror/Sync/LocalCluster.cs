@@ -81,7 +81,8 @@ internal sealed class LocalCluster(KafkaNode node)
                 offsets.Name, offsets.Partitions.Where(one => !one.Value.HasLeader).Select(one => one.Key)));
         }
 
-        return [.. responses.SelectMany(response => GroupRequests.Listings(response, brokerId: -1))];
+        return Coordinators.Join(
+            responses.Select(response => GroupRequests.Listings(response, brokerId: -1)), group => group.Id);
     }
 
     public async Task<List<LogDirDescription>> DisksAsync()

@@ -3,7 +3,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Client.Admin.Calls;
 
-/// <summary>Tells whether the brokers' lists of groups or transactions are complete together.</summary>
+/// <summary>Joins the brokers' lists of groups or transactions, and tells whether they are complete.</summary>
 /// <remarks>As in Kafka, each broker lists what it coordinates, and none reports a partition without a leader.
 /// </remarks>
 internal static class Coordinators
@@ -21,6 +21,10 @@ internal static class Coordinators
                 response.Topics.Where(one => one.Name == topic).SelectMany(one => one.Partitions)
                     .Where(one => one.LeaderId < 0).Select(one => one.PartitionIndex))),
             cancellation);
+
+    /// <summary>Returns each id once, in order. While a coordinator moves, two brokers can list its ids.</summary>
+    public static List<T> Join<T>(IEnumerable<IEnumerable<T>> lists, Func<T, string> idOf) =>
+        [.. lists.SelectMany(list => list).DistinctBy(idOf).OrderBy(idOf, StringComparer.Ordinal)];
 
     public static Outcome Check(string topic, IEnumerable<int> leaderless)
     {

@@ -50,8 +50,7 @@ public sealed class GroupAdmin
                 (response, requested) => [(requested[0], Outcome.Of(
                     response.ErrorCode, null, GroupRequests.Listings(response, requested[0])))]),
             cancellation);
-        return [.. found.Values.SelectMany(result => result.Value).OrderBy(
-            group => group.Id, StringComparer.Ordinal)];
+        return Coordinators.Join(found.Values.Select(result => result.Value), group => group.Id);
     }
 
     /// <summary>Describes groups of any type and their members.</summary>

@@ -45,8 +45,7 @@ public sealed class TransactionAdmin
                 },
                 (response, requested) => [(requested[0], ReadList(response, requested[0]))]),
             cancellation);
-        return [.. found.Values.SelectMany(result => result.Value).OrderBy(
-            one => one.TransactionalId, StringComparer.Ordinal)];
+        return Coordinators.Join(found.Values.Select(result => result.Value), one => one.TransactionalId);
     }
 
     /// <summary>Describes the current transaction of each transactional id.</summary>

@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Coordination;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -12,11 +13,8 @@ namespace KRaftSharp.Server.Admin.Kafka;
 internal sealed class GroupCalls(KafkaGateway kafka)
 {
     /// <summary>Lists the groups of all coordinators, sorted by id.</summary>
-    public async Task<IReadOnlyList<ListedGroup>> ListAsync()
-    {
-        IReadOnlyList<ListedGroup[]> lists = await kafka.CallCoordinatorsAsync(TopicNames.ConsumerOffsets, ListAsync);
-        return [.. lists.SelectMany(list => list).OrderBy(group => group.Id, StringComparer.Ordinal)];
-    }
+    public async Task<IReadOnlyList<ListedGroup>> ListAsync() => Coordinators.Join(
+        await kafka.CallCoordinatorsAsync(TopicNames.ConsumerOffsets, ListAsync), group => group.Id);
 
     /// <summary>Returns the coordinator's list entry for a group, or null.</summary>
     public Task<ListedGroup?> FindAsync(string group) =>

@@ -35,6 +35,25 @@ public sealed class AdminRoutingTests
     }
 
     [Fact]
+    public async Task Lists_WhileACoordinatorMoves_HaveEachIdOnce()
+    {
+        ModelCluster cluster = new(1, 1, faulty: false) { Respond = Respond };
+        await using KafkaAdmin admin =
+            KafkaAdmin.Create(new ClientOptions { BootstrapServers = "broker:1" }, cluster.Runtime);
+
+        Assert.Equal(["billing"], (await admin.Groups.ListAsync()).Select(group => group.Id));
+        Assert.Equal(["pay"], (await admin.Transactions.ListAsync()).Select(one => one.TransactionalId));
+
+        static IApiMessage? Respond(int broker, IApiMessage request) => request switch
+        {
+            ListGroupsRequest => new ListGroupsResponse { Groups = [new() { GroupId = "billing" }] },
+            ListTransactionsRequest =>
+                new ListTransactionsResponse { TransactionStates = [new() { TransactionalId = "pay" }] },
+            _ => null,
+        };
+    }
+
+    [Fact]
     public async Task Result_WithBytesOfItsResponse_KeepsTheBuffer()
     {
         ModelCluster cluster = new(1, 1, faulty: false);

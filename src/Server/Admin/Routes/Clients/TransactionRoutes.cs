@@ -1,3 +1,4 @@
+using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Topics;
@@ -33,8 +34,7 @@ internal sealed class TransactionRoutes(AdminServices services)
     {
         IReadOnlyList<List<TransactionSummary>> lists =
             await services.Kafka.CallCoordinatorsAsync(TopicNames.TransactionState, ListAsync);
-        IReadOnlyList<TransactionSummary> all =
-            [.. lists.SelectMany(list => list).OrderBy(one => one.TransactionalId, StringComparer.Ordinal)];
+        IReadOnlyList<TransactionSummary> all = Coordinators.Join(lists, one => one.TransactionalId);
         return AdminResponse.Ok(all, AdminJson.Default.IReadOnlyListTransactionSummary);
     }
 

@@ -79,6 +79,13 @@ internal sealed class RestoreCommand
             plan.ThrowIfRefused();
             if (!context.Value(_execute))
             {
+                if (!options.HasReadFiles)
+                {
+                    // A download of the whole backup would make the plan as slow as the restore.
+                    context.Warn("not checked: the checksums of the records. Each file exists and has its size; "
+                        + "'kraftsharp backup verify URL' reads them whole");
+                }
+
                 context.Warn("nothing was changed: add --execute to restore");
                 return 0;
             }

@@ -42,6 +42,7 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
 
         ToolRun plan = await RunAsync(Target, "restore", clusters.FolderOf("kinds"), "--output", "json");
         Assert.Equal(23, plan.Json[0].GetProperty("offsets").GetInt64());
+        Assert.Contains("not checked: the checksums of the records", plan.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(await target.Topics.ListAsync(), topic => topic.Name == "kinds");
         ToolRun run = Succeeded(await clusters.RestoreAsync("kinds", "--rename", "kinds=sorts"));
 

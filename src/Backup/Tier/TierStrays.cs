@@ -40,6 +40,24 @@ internal sealed class TierStrays(BackupArchive store, TierContents contents, Kaf
         ];
     }
 
+    /// <summary>Returns the strays of the one topic that has this name, label or id.</summary>
+    /// <exception cref="BackupException">No topic with strays has it, or several.</exception>
+    public async Task<StrayTopic[]> FindAsync(string name, CancellationToken cancellation)
+    {
+        StrayTopic[] chosen = Array.FindAll(
+            await FindAsync(cancellation),
+            one => name == one.Topic.Name || name == one.Topic.Label || name == $"{one.Topic.Id}");
+        return chosen.Select(one => one.Topic.Id).Distinct().ToArray() switch
+        {
+            [_] => chosen,
+            [] => throw new BackupException(
+                $"no topic with orphaned objects matches '{name}'", "'kraftsharp tier strays list' shows them"),
+            var ids => throw new BackupException(
+                $"{ids.Length} topics with orphaned objects match '{name}'",
+                $"give one of their ids: {string.Join(", ", ids)}"),
+        };
+    }
+
     public async Task DeleteAsync(StrayTopic stray, CancellationToken cancellation)
     {
         StoredTopic topic = stray.Topic;

@@ -59,14 +59,7 @@ internal sealed class TierCommand
         async (session, strays, owner) =>
         {
             string name = context.Required(_topic);
-            StrayTopic[] chosen = Array.FindAll(
-                await strays.FindAsync(cancellation), one => name == one.Topic.Label || name == $"{one.Topic.Id}");
-            if (chosen.Length == 0)
-            {
-                throw new ToolException(
-                    $"no topic with orphaned objects matches '{name}'", "'kraftsharp tier strays list' shows them");
-            }
-
+            StrayTopic[] chosen = await strays.FindAsync(name, cancellation);
             Show(context, chosen);
             if (Array.Exists(chosen, stray => stray.IsKnown))
             {

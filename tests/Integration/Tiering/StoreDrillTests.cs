@@ -89,6 +89,25 @@ public sealed class StoreDrillTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task StraysDelete_NameOfALivingTopicAndOfOrphans_TakesOnlyASingleOrphan()
+    {
+        await _lost.FillAsync("orders");
+        await Wait.UntilAsync(() => _lost.Nodes.RemoteStore.Entries.Any(entry => entry.Key.StartsWith("orders-")));
+        CopyStore();
+        const string First = "W-LQsRVPTF6rs4ZIDJvPkA", Second = "v9lA-apTT8KEpBWrjkSEGA";
+        void Orphan(string id) => File.WriteAllBytes(
+            Path.Combine(_store.CreateSubdirectory($"orders-{id}/0").FullName, $"{0:D20}-{id}{ObjectNames.Log}"), [1]);
+
+        Orphan(First);
+        Assert.Contains(First, string.Concat(await RunAsync(_lost, $"tier strays delete {_store} orders")));
+
+        Orphan(Second);
+        ToolRun both = await _lost.ToolAsync($"tier strays delete {_store} orders --execute");
+        Assert.Equal((1, true, true), (both.Code, both.Error.Contains(First), both.Error.Contains(Second)));
+        Assert.DoesNotContain(First, string.Concat(await RunAsync(_lost, $"tier strays delete {_store} {Second}")));
+    }
+
+    [Fact]
     public async Task Verify_OfATieredTopic_NamesWhatItHasNotRead()
     {
         await _lost.FillAsync("orders");

@@ -177,7 +177,7 @@ internal sealed class TierManager : IDisposable
         {
             try
             {
-                await watch.RunAsync(_gate.Origin);
+                await watch.RunAsync(_gate.Breaks);
             }
             finally
             {

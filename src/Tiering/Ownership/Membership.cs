@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 
@@ -15,4 +16,7 @@ internal sealed record Membership(string Incarnation, long Epoch, long MetadataE
                 $"{incarnation}", own.Epoch, image.Provenance.EndOffset,
                 [.. image.Cluster.Brokers.Values.Select(static broker => $"{broker.IncarnationId}")])
             : null;
+
+    /// <summary>Tests that a token names this process. Only its own cluster can have written such a token.</summary>
+    public bool IsNamedBy(OwnerToken? token) => token?.Incarnations.Contains(Incarnation) == true;
 }

@@ -34,7 +34,7 @@ internal static class OwnerRule
     /// that lacks the broker is of another history.</remarks>
     public static Standing Judge(OwnerToken? token, Membership broker, Recollection past)
     {
-        if (token?.Incarnations.Contains(broker.Incarnation) == true)
+        if (broker.IsNamedBy(token))
         {
             return Standing.Named;
         }

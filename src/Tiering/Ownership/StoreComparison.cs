@@ -53,14 +53,6 @@ internal sealed class StoreComparison(
     private bool IsListed(ObjectName name) =>
         catalog.SegmentsOf(name.TopicId, name.Partition)?.Find(name.SegmentId) is not null;
 
-    private async IAsyncEnumerable<(string Key, ObjectName Name)> ListAsync()
-    {
-        await foreach (ObjectEntry entry in store.ListAsync(keyPrefix, cancellation))
-        {
-            if (ObjectNames.TryParse(entry.Key, keyPrefix, out ObjectName name))
-            {
-                yield return (entry.Key, name);
-            }
-        }
-    }
+    private IAsyncEnumerable<(string Key, ObjectName Name)> ListAsync() =>
+        ObjectNames.ListAsync(store, keyPrefix, keyPrefix, cancellation);
 }

@@ -43,11 +43,12 @@ internal sealed class StoreTenure(TenureServices services)
     private volatile ObjectStoreException? _failure;
     private volatile string? _error;
     private volatile bool _isHeld;
-    private volatile string? _origin;
+    private int _breaks;
 
     // The name of the token that a full store has kept this broker from continuing.
     private volatile string? _unrenewed;
     private string? _lastName;
+    private OwnerToken? _lastToken;
     private string _evidence = OtherWrites;
     private long _quietMs;
     private int _unnamedRenewals;
@@ -55,8 +56,8 @@ internal sealed class StoreTenure(TenureServices services)
     /// <summary>The reason why the last round found the store not to be this cluster's, or null.</summary>
     public string? Error => _error;
 
-    /// <summary>The <see cref="OwnerToken.Origin"/> of the last token that a round has found, or null.</summary>
-    public string? Origin => _origin;
+    /// <summary>The number of rounds that have found another store than before, or an older copy of it.</summary>
+    public int Breaks => Volatile.Read(ref _breaks);
 
     /// <summary>Completes if the last round has shown the ownership. It waits while that is undecided.</summary>
     /// <exception cref="ObjectStoreException">The store failed, or is another cluster's.</exception>
@@ -131,8 +132,8 @@ internal sealed class StoreTenure(TenureServices services)
 
     private static string NameOf(OwnerToken? token) => token?.Name ?? "";
 
-    private bool IsHeldBy(OwnerToken? token) => NameOf(token) == _unrenewed
-        || (services.Membership() is { } broker && token?.Incarnations.Contains(broker.Incarnation) == true);
+    private bool IsHeldBy(OwnerToken? token) =>
+        NameOf(token) == _unrenewed || services.Membership()?.IsNamedBy(token) == true;
 
     private bool IsQuiet(OwnerToken token, int intervals) => _quietMs / intervals >= token.IntervalMs;
 
@@ -140,13 +141,18 @@ internal sealed class StoreTenure(TenureServices services)
     private Task RememberAsync(IReadOnlyList<OwnerToken> tokens, Membership broker, TokenListing listing) =>
         services.File.ChangeAsync(_ => new Recollection(
             false, tokens, Math.Max(listing.Progress, services.Progress.Current),
-            listing.Newest?.Incarnations.Contains(broker.Incarnation) == true ? broker.Incarnation : null));
+            broker.IsNamedBy(listing.Newest) ? broker.Incarnation : null));
 
     private async Task KeepAsync(Membership broker, TokenListing listing)
     {
         OwnerToken? token = listing.Newest;
         bool isNew = NameOf(token) != _lastName;
-        (_lastName, _isHeld, _origin) = (NameOf(token), IsHeldBy(token), token?.Origin ?? _origin);
+        if (token is not null && _lastToken is { } last && !token.Continues(last))
+        {
+            Interlocked.Increment(ref _breaks);
+        }
+
+        (_lastName, _lastToken, _isHeld) = (NameOf(token), token ?? _lastToken, IsHeldBy(token));
         _quietMs = isNew ? 0 : _quietMs + services.IntervalMs();
         Recollection past = await services.File.ReadAsync();
         Standing standing = await JudgeAsync(token, broker, past);

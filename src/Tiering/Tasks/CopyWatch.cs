@@ -34,7 +34,7 @@ internal sealed class CopyWatch(
     private volatile HashSet<Uuid> _found = [];
     private long _round;
     private bool _isListingDue;
-    private string? _origin;
+    private int? _breaks;
 
     public long Round => Interlocked.Read(ref _round);
 
@@ -67,14 +67,14 @@ internal sealed class CopyWatch(
     public Task<TieredLogView?> ViewAsync() => services.OnStrandAsync(partition, View);
 
     /// <summary>One run at a time, in each round.</summary>
-    /// <param name="origin">That of the store's token. A store with another one can lack any copy.</param>
+    /// <param name="breaks">The count of <see cref="StoreGate.Breaks"/>. After one, any copy can be missing.</param>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
-    public async Task RunAsync(string? origin)
+    public async Task RunAsync(int breaks)
     {
         long round = Interlocked.Increment(ref _round);
         _isListingDue |= SweepRule.IsRegular(round) || (SweepRule.IsRepeat(round) && Missing.Any())
-            || (_origin ?? origin) != origin;
-        _origin = origin;
+            || (_breaks ?? breaks) != breaks;
+        _breaks = breaks;
         HashSet<Uuid> found = [];
         try
         {

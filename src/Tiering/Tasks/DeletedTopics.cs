@@ -136,12 +136,9 @@ internal sealed class DeletedTopics(TierServices services, SegmentRemover remove
         string folder = ObjectNames.FolderOf(services.KeyPrefix, partition.Topic, partition.TopicId, partition.Index);
         await remover.AbortWritesAsync(folder, DateTimeOffset.MaxValue, services.Stopping);
         List<string> keys = [services.Own.DescriptionOf(partition), services.Own.HoldOf(partition)];
-        await foreach (ObjectEntry entry in services.Objects.ListAsync(folder, services.Stopping))
+        await foreach ((string key, _) in services.ListSegmentsAsync(folder, services.Stopping))
         {
-            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out _))
-            {
-                keys.Add(entry.Key);
-            }
+            keys.Add(key);
         }
 
         await services.Objects.DeleteAsync(keys, services.Stopping);

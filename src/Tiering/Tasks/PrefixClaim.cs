@@ -1,7 +1,6 @@
 using System.Text;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Remote;
-using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Topics;
 
@@ -156,18 +155,9 @@ internal sealed class PrefixClaim(TierServices services)
         || services.Catalog.Partitions.Any(partition => partition.TopicId == topicId);
 
     /// <summary>Lists the store up to the first segment of a wanted topic.</summary>
-    private async Task<bool> HasTopicAsync(Func<Uuid, bool> isWanted)
-    {
-        await foreach (ObjectEntry entry in services.Objects.ListAsync(services.KeyPrefix, services.Stopping))
-        {
-            if (ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name) && isWanted(name.TopicId))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    private ValueTask<bool> HasTopicAsync(Func<Uuid, bool> isWanted) =>
+        services.ListSegmentsAsync(services.KeyPrefix, services.Stopping)
+            .AnyAsync(one => isWanted(one.Name.TopicId), services.Stopping);
 
     /// <summary>Returns the owner as the store has it afterwards, because another node may have been faster.</summary>
     private async Task<string> ClaimAsync()

@@ -158,10 +158,9 @@ internal sealed class RemoteExpiry(
     {
         string folder = ObjectNames.FolderOf(
             services.KeyPrefix, partition.TopicPartition.Topic, partition.TopicId, Index);
-        await foreach (ObjectEntry entry in services.Objects.ListAsync(folder, cancellation))
+        await foreach ((string key, ObjectName name) in services.ListSegmentsAsync(folder, cancellation))
         {
-            if (entry.Key.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal)
-                && ObjectNames.TryParse(entry.Key, services.KeyPrefix, out ObjectName name)
+            if (key.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal)
                 && name.StartOffset < endOffset && log.Segments.Find(name.SegmentId) is null
                 && (name.StartOffset >= log.StartOffset
                     || (await services.Segments.TryDescribeAsync(name, cancellation))?.EndOffset >= log.StartOffset))
@@ -169,7 +168,7 @@ internal sealed class RemoteExpiry(
                 throw new ObjectStoreException(
                     ObjectStoreError.Missing,
                     $"__remote_log_metadata lacks the offsets {log.StartOffset} to {endOffset - 1}, but the store has "
-                    + $"{entry.Key}. To give them up, delete the records before offset {endOffset}.");
+                    + $"{key}. To give them up, delete the records before offset {endOffset}.");
             }
         }
     }

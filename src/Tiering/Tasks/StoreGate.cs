@@ -12,8 +12,8 @@ internal sealed class StoreGate(IObjectStore store, PrefixClaim claim, StoreTenu
     /// <summary>The reason why the store is another cluster's, or null.</summary>
     public string? Error => claim.Error ?? tenure.Error;
 
-    /// <inheritdoc cref="StoreTenure.Origin"/>
-    public string? Origin => tenure.Origin;
+    /// <inheritdoc cref="StoreTenure.Breaks"/>
+    public int Breaks => tenure.Breaks;
 
     /// <summary>Completes if this node may change the store. A task calls it before it changes the catalog.</summary>
     /// <exception cref="ObjectStoreException">The store failed, or is another cluster's.</exception>

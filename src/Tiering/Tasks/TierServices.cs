@@ -64,6 +64,11 @@ internal sealed record TierServices
     /// <summary>Cancelled when the node shuts down.</summary>
     public required CancellationToken Stopping { get; init; }
 
+    /// <inheritdoc cref="ObjectNames.ListAsync"/>
+    public IAsyncEnumerable<(string Key, ObjectName Name)> ListSegmentsAsync(
+        string folder, CancellationToken cancellation) =>
+        ObjectNames.ListAsync(Objects, KeyPrefix, folder, cancellation);
+
     /// <summary>Runs a function on a partition's strand. The caller resumes elsewhere, and delays no append.
     /// </summary>
     public Task<T> OnStrandAsync<T>(Partition partition, Func<T> function)

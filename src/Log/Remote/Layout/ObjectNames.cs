@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Log.Remote.Layout;
@@ -34,6 +35,20 @@ public static class ObjectNames
 
         name = new ObjectName(partition.Topic, partition.TopicId, partition.Index, start, id);
         return key == prefix + PathOf(name) + file[FileLength..];
+    }
+
+    /// <summary>Lists the objects of segments in a folder, and skips all others.</summary>
+    /// <exception cref="ObjectStoreException">The store failed.</exception>
+    public static async IAsyncEnumerable<(string Key, ObjectName Name)> ListAsync(
+        IObjectStore store, string prefix, string folder, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        await foreach (ObjectEntry entry in store.ListAsync(folder, cancellation))
+        {
+            if (TryParse(entry.Key, prefix, out ObjectName name))
+            {
+                yield return (entry.Key, name);
+            }
+        }
     }
 
     /// <summary>Returns the partition that the folders of a key name, or null.</summary>

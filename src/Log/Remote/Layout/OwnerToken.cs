@@ -43,6 +43,10 @@ public sealed record OwnerToken(long Term, long Number, string Writer)
     public static OwnerToken Takeover(OwnerToken? newest, IReadOnlyList<string> incarnations) =>
         new((newest?.Term ?? 0) + 1, 0, incarnations[0]) { Incarnations = incarnations };
 
+    /// <summary>Tests that this is an earlier token itself, or a renewal of it in the same store.</summary>
+    public bool Continues(OwnerToken earlier) =>
+        Origin == earlier.Origin && string.CompareOrdinal(Name, earlier.Name) >= 0;
+
     /// <summary>Adds the content of the object. A damaged one names no broker.</summary>
     public OwnerToken With(ReadOnlySpan<byte> bytes) =>
         Encoding.UTF8.GetString(bytes).Split('\n') is [var first, var second, var third, var fourth, .. var rest]

@@ -118,6 +118,24 @@ public sealed class StoreOwnerTests : TieredCase
     }
 
     [Fact]
+    public void Store_GoesBackToAnOlderCopyWhileTheBrokersRun_ItsMissingCopiesAreNamedAtOnce()
+    {
+        Fill();
+        Cluster.Advance(25 * RoundMs); // past the first regular comparison
+        Dictionary<string, byte[]?> older =
+            Cluster.Store.Entries.ToDictionary(entry => entry.Key, entry => Cluster.Store[entry.Key]);
+        Write(PerSegment);
+        AwaitTiered();
+        Cluster.Advance(4 * RoundMs);
+
+        Unmount();
+        older.ToList().ForEach(one => Cluster.Store[one.Key] = one.Value);
+        Cluster.Advance(4 * RoundMs);
+
+        Assert.Contains($"offsets {2 * PerSegment} and", Assert.Single(Causes("remote-copies-missing")));
+    }
+
+    [Fact]
     public void Upload_BeforeItsFirstObject_ShowsItsRecordInTheStore()
     {
         Create();

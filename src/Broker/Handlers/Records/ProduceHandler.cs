@@ -115,6 +115,8 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
                     continue;
                 }
 
+                (string topic, int index) = candidate.Partition.TopicPartition;
+                replicas.NoteRejected(topic, index, candidate.Append.Records.Span, candidate.Error);
                 slots[candidate.Slot].Result.ErrorCode = candidate.Error;
                 slots[candidate.Slot].Result.ErrorMessage = candidate.Message;
             }

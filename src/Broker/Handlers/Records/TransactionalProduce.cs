@@ -1,4 +1,3 @@
-using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
@@ -34,6 +33,13 @@ internal sealed class TransactionalProduce(PartitionVerifier verifier)
         List<ProduceCandidate> open = [];
         foreach (ProduceCandidate candidate in candidates)
         {
+            if (!candidate.Partition.View.IsLeader)
+            {
+                // Not left to the append: the replica may lead by then, and its refusal would end the transaction.
+                candidate.Error = ErrorCode.NotLeaderOrFollower;
+                continue;
+            }
+
             if (await StartAsync(candidate, producerId, epoch, adds) is not { } token)
             {
                 candidate.Error = ErrorCode.InvalidProducerEpoch;
@@ -85,16 +91,9 @@ internal sealed class TransactionalProduce(PartitionVerifier verifier)
 
     private static Task<long?> StartAsync(ProduceCandidate candidate, long producerId, short epoch, bool adds)
     {
-        Partition partition = candidate.Partition;
-        if (!partition.View.IsLeader)
-        {
-            // The append will fail with NOT_LEADER_OR_FOLLOWER.
-            return Task.FromResult<long?>(0);
-        }
-
         int sequence = RecordBatchView.TryParse(candidate.Append.Records.Span, out RecordBatchView batch)
             ? batch.BaseSequence
             : RecordBatchLayout.NoSequence;
-        return PartitionVerifier.StartAsync(partition, producerId, epoch, sequence, adds);
+        return PartitionVerifier.StartAsync(candidate.Partition, producerId, epoch, sequence, adds);
     }
 }

@@ -1,6 +1,11 @@
 using KRaftSharp.Tests;
+using KRaftSharp.Tests.Running;
 using KRaftSharp.Tests.Unit.Log;
+using Xunit.Runner.Common;
 using Xunit.Runner.InProc.SystemConsole;
+
+// The runner looks for reporters in the program's assembly, not in that of the tests.
+[assembly: RegisterRunnerReporter(typeof(LineReporter))]
 
 namespace KRaftSharp.Platforms;
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds with the analyzers, runs all tests, and checks the format and the newer scripts: scripts/test.sh [OPTIONS]
 #   --quick         only the unit tests and the fast properties
-#   --filter TEXT   only the tests whose full name contains TEXT
+#   --filter TEXT   only the tests whose full name contains TEXT; a theory runs with all its arguments
 # With an option, it builds only the projects of those tests, without the analyzers.
 # Tests and checks whose program is missing are left out, and named. With CI=true, the script installs those
 # programs, and one that is still missing fails the run.
@@ -16,7 +16,12 @@ source "$root/scripts/lib/results.sh"
 filter='' quick=''
 while [ $# -gt 0 ]; do
   case $1 in
-    --filter) filter=${2:-}; [ -n "$filter" ] || fail "--filter needs a value"; shift 2 ;;
+    --filter)
+      [ -z "$filter" ] || fail "give --filter only once"
+      filter=${2:-} filter=${filter%%(*} # a failure shows a theory's name with its arguments
+      need_value --filter "$filter"
+      [[ $filter != *'*'* ]] || fail "--filter takes a part of a name, without *"
+      shift 2 ;;
     --quick) quick=1; shift ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $1 (known: --quick, --filter TEXT)" ;;
@@ -27,10 +32,17 @@ cd "$root"
 export KRAFTSHARP_PRECOMPILE=${KRAFTSHARP_PRECOMPILE:-wait} # no compiler may outlive the tests
 export DOTNET_TieredPGO=0 # compilers and tests run too briefly to gain from profile-guided optimization
 export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 # a spinning thread takes the CPU from the other processes
-work=$(mktemp -d)
 results=$artifacts/tests
+# A second run would replace the results and the assemblies of the first.
+if other=$(cat "$results/pid" 2>/dev/null) && kill -0 "$other" 2>/dev/null; then
+  fail "another run (process $other) uses this clone: wait for it, or use a second clone"
+fi
+rm -rf "$results"
+mkdir -p "$results"
+echo $$ >"$results/pid"
+work=$(mktemp -d)
 groups=''
-trap '[ -z "$groups" ] || kill -- $groups 2>/dev/null || true; rm -rf "$work"' EXIT
+trap '[ -z "$groups" ] || kill -- $groups 2>/dev/null || true; rm -rf "$work" "$results/pid"' EXIT
 
 step() { printf '%s  %s\n' "$(date +%H:%M:%S)" "$*"; }
 stage() { step "$1"; echo "$1" >"$work/stage"; }
@@ -47,13 +59,15 @@ check_format() {
   done
 }
 
-# may_match PROJECT: false if the sources of the project lack a word of the filter.
-may_match() {
-  local word
+# may_match PROJECT: false if the sources of the project, with the linked ones, lack a word of the filter.
+may_match() (
+  cd "tests/$1"
+  linked=$(sed -n 's/.*<Compile Include="\([^"]*\)".*/\1/p' ./*.csproj 2>/dev/null || true)
   for word in ${filter//[^A-Za-z0-9_]/ }; do
-    grep -rqiF --include='*.cs' --exclude-dir=bin --exclude-dir=obj -e "$word" "tests/$1" || return 1
+    # shellcheck disable=SC2086 # a link can be a pattern
+    grep -rqiF --include='*.cs' --exclude-dir=bin --exclude-dir=obj -e "$word" . $linked || return 1
   done
-}
+)
 
 # A part is one test runner. Some tests in tests/Interop mostly wait, as for session timeouts, so a full run has
 # them beside the others.
@@ -88,9 +102,10 @@ run() {
   has_part "$part" || return 0
   shift
   choose_tests "$part"
-  KRAFTSHARP_TEST_RESULTS=$results/$part.log KRAFTSHARP_TEST_NOTES=$results/$part.notes "$@" \
-    dotnet "tests/$name/bin/Release/$build/KRaftSharp.Tests.$name.dll" -reporter lines -noColor "${selection[@]}" \
-    >"$results/$part.out" 2>&1 || code=$?
+  { # with the shell's own line about a crash
+    KRAFTSHARP_TEST_RESULTS=$results/$part.log KRAFTSHARP_TEST_NOTES=$results/$part.notes "$@" \
+      dotnet "tests/$name/bin/Release/$build/KRaftSharp.Tests.$name.dll" -reporter lines -noColor "${selection[@]}"
+  } >"$results/$part.out" 2>&1 || code=$?
   echo "$code" >"$results/$part.code"
   step "tests/$part, $((SECONDS - begun)) s: $(grep -E '^[0-9]+ passed, ' "$results/$part.log" || echo aborted)"
 }
@@ -145,6 +160,13 @@ beside() {
   set +m
 }
 
+# awaited COMMAND...: as beside, and waits for it. The compiler server may then stay, for the next run.
+awaited() {
+  beside "$@"
+  wait $! || exit 1
+  groups=${groups% *}
+}
+
 # Prints each failure at once, and every 20 seconds how far the run is. It ends when the file "ended" appears.
 report() {
   local shown=$SECONDS last='' seen=() at lines_read detail
@@ -161,8 +183,6 @@ report() {
   done
 }
 
-rm -rf "$results"
-mkdir -p "$results"
 for part in "${parts[@]}"; do : >"$results/$part.log"; done
 beside report
 reporter=$!
@@ -173,9 +193,7 @@ if has_part Interop; then
   installing=$!
 fi
 build=net10.0 jobs=()
-if [ -z "$quick$filter" ]; then beside build_all; else beside build_parts; fi
-wait $! || exit 1
-groups=${groups% *} # the compiler server may stay, for the next run
+if [ -z "$quick$filter" ]; then awaited build_all; else awaited build_parts; fi
 if [ -n "$installing" ] && ! wait "$installing"; then
   tail -20 "$work/install"
   cat "$work/missing"
@@ -184,7 +202,8 @@ fi
 if [ -z "$quick$filter" ]; then beside check_text; jobs+=($!); fi
 if has_part Interop; then
   stage "precompile"
-  build_tool
+  awaited build_tool
+  choose_built_tool
   export KRAFTSHARP_TEST_TOOL=${tool_command[1]}
 fi
 [ -n "$quick$filter" ] || share_precompiled

@@ -31,7 +31,10 @@ count_results() {
     echo "FAILED tests/$2: the run was aborted (exit code $code)"
     awk -F'\t' '$1 == "started" { open[$3]++ } $1 ~ /^(passed|failed|skipped)$/ { open[$3]-- }
       END { for (name in open) if (open[name] > 0) print "    still running: " name }' "$log"
-    tail -20 "$1/$2.out" 2>/dev/null | awk '{ print "    " $0 }' || true
+    # A crash prints its cause before a long stack, and after whatever the tests have printed.
+    awk '{ line[NR] = $0 } END { for (at = 1; at <= NR; at++)
+      if (at <= 10 || at > NR - 10) print "    " line[at]; else if (at == 11) print "    ... see " FILENAME
+    }' "$1/$2.out" 2>/dev/null || true
     failures=$((failures + 1))
   fi
   failed=$((failed + failures))

@@ -140,10 +140,13 @@ public sealed class ScriptTests : IDisposable
     [Theory]
     [InlineData("--quick", "Property -trait- Category=Slow\nUnit -trait- Category=Slow\n")]
     [InlineData("--filter OneTests.run", "Property -method *OneTests.run*\n")]
+    [InlineData("--filter 'OneTests.Run(text: \"a b\")'", "Property -method *OneTests.Run*\n")]
+    [InlineData("--filter LinkedTests", "Integration -method *LinkedTests*\n")]
     public async Task Test_WithAnOption_RunsOnlyTheProjectsThatCanMatch(string option, string runs) => Assert.Equal(
         runs, await RunAsync(FakeSdk + $$"""
             mkdir -p tests/{Unit,Property,Integration,Interop}
             echo OneTests >tests/Unit/A.cs; echo OneTests Run >tests/Property/A.cs
+            echo LinkedTests >B.cs; echo '<Compile Include="../../*.cs" />' >tests/Integration/A.csproj
             scripts/test.sh {{option}} >&2
             sed -n 's|^tests/\([^/]*\)/.* -noColor |\1 |p' ../bin/calls
             """));
@@ -169,6 +172,27 @@ public sealed class ScriptTests : IDisposable
         await RunTestScriptAsync(
             $@"printf 'started\t\tA\npassed\t1\tA\nstarted\t\tB\n'; echo Stack overflow. >&2; exit {code}"),
         StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Test_RunnerCrashesWithALongStack_ShowsTheCauseAndNamesTheFile() => Assert.Matches(
+        @"(?s)\n    Stack overflow\.\n.*see \S.*Unit\.out\n.*    99\n",
+        await RunTestScriptAsync("echo Stack overflow. >&2; seq 99 >&2; exit 134"));
+
+    [Theory]
+    [InlineData("--filter Wanted", "another run")]
+    [InlineData("--filter Wanted --filter Other", "only once")]
+    [InlineData("--filter 'Wan*ted'", "without *")]
+    public async Task Test_SecondRunThatCannotWork_IsRefusedAndLeavesTheFirstAlone(string options, string cause)
+    {
+        string output = await RunTestScriptAsync($"""
+            printf 'passed\t1\tA\n'
+            [ ! -f ../second ] || exit
+            ! scripts/test.sh {options} >../second 2>&1 && grep -qF '{cause}' ../second &&
+              echo 1 passed, 0 failed, 0 skipped
+            """);
+
+        Assert.EndsWith("\n1 passed, 0 failed, 0 skipped\nexit 0\n", output, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Test_PrintsASummaryAndExits_IsAborted() => Assert.Contains(

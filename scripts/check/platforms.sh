@@ -6,6 +6,7 @@
 #   cluster   the same for the three nodes of KRaftSharp.Testing
 #   dev       kraftsharp dev up, status, kill, start and down; only on win-x64
 # It needs x64 Linux. It names missing packages of Debian, and installs them with CI=true.
+# The step tests on linux-arm64 also needs micromamba.
 # A step fails after KRAFTSHARP_STEP_SECONDS (default: 1200).
 # Logs stay in artifacts/platforms/PLATFORM/STEP, after a failure with the data.
 set -euo pipefail
@@ -25,7 +26,7 @@ done
 [ ${#platforms[@]} -gt 0 ] || platforms=(win-x64 linux-arm64)
 [ ${#steps[@]} -gt 0 ] || steps=(tests node cluster dev)
 [ "$(uname -sm)" = 'Linux x86_64' ] || fail "needs Linux on x64"
-arm_root=/usr/aarch64-linux-gnu
+arm_root=/usr/aarch64-linux-gnu arm_openssl=$artifacts/platforms/openssl-arm64
 
 missing_packages() {
   if [[ ${platforms[*]} == *win-x64* ]]; then command -v wine >/dev/null || echo wine wine64; fi
@@ -42,6 +43,13 @@ require_packages() {
   [ "${CI:-}" = true ] || fail "install these packages of Debian: ${packages[*]}"
   install_debian_packages "${packages[@]}"
   [ -z "$(missing_packages)" ] || fail "could not install ${packages[*]}"
+}
+
+# xunit hashes the names of tests, for which .NET needs OpenSSL. Debian's cross packages lack it.
+install_arm_openssl() {
+  [ ! -e "$arm_openssl/lib/libssl.so.3" ] || return 0
+  micromamba create -q -y -p "$arm_openssl" --platform linux-aarch64 --override-channels -c conda-forge --no-deps \
+    openssl=3 || fail "could not install OpenSSL for arm64 (a package of conda-forge, for which micromamba is needed)"
 }
 
 # lay_out PLATFORM
@@ -73,6 +81,8 @@ isolated() {
 # run_on_windows FOLDER STEP
 run_on_windows() {
   export WINEPREFIX=$1/wine WINEDEBUG=-all WINEDLLOVERRIDES=winedbg.exe=d DOTNET_ROOT_X64=Z:$1/dotnet
+  # Otherwise .NET crashes when it frees the code that reflection has generated for the tests.
+  [ "$2" != tests ] || export DOTNET_EnableWriteXorExecute=0
   # The server of this prefix belongs to the namespace. Its end also ends what a failed step has left.
   isolated sh -c 'trap "wineserver -k; wineserver -w" EXIT; trap "exit 1" TERM
     wine winecfg -v win10 && wine "$@"' sh "$1/app/KRaftSharp.Platforms.exe" "$2" "Z:$1/app/kraftsharp.exe"
@@ -82,6 +92,7 @@ run_on_windows() {
 run_on_arm64() {
   local qemu=(qemu-aarch64-static -L "$arm_root" -E "DOTNET_ROOT_ARM64=$1/dotnet"
     -E DOTNET_EnableWriteXorExecute=0 -E DOTNET_GCHeapHardLimit=0x80000000)
+  [ "$2" != tests ] || qemu+=(-E "LD_LIBRARY_PATH=$arm_openssl/lib")
   if [ "$2" = node ]; then
     # An emulated process cannot start another, so this machine's runtime drives the node.
     isolated dotnet "$1/app/KRaftSharp.Platforms.dll" node "${qemu[@]}" "$1/app/kraftsharp"
@@ -117,6 +128,7 @@ run_step() {
 }
 
 require_packages
+if [[ ${platforms[*]} == *linux-arm64* && ${steps[*]} == *tests* ]]; then install_arm_openssl; fi
 [ -z "$builds" ] || build_project tests/Platforms
 code=0 ran=''
 for platform in "${platforms[@]}"; do

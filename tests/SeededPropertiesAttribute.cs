@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using FsCheck.Xunit;
 
-[assembly: KRaftSharp.Tests.Property.Generation.SeededProperties]
+[assembly: KRaftSharp.Tests.SeededProperties]
 
-namespace KRaftSharp.Tests.Property.Generation;
+namespace KRaftSharp.Tests;
 
 /// <summary>Gives every property of the assembly <see cref="GeneratedValues.Seed"/>.</summary>
 [AttributeUsage(AttributeTargets.Assembly)]

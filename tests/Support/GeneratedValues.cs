@@ -10,7 +10,8 @@ namespace KRaftSharp.Tests;
 /// </summary>
 internal static class GeneratedValues
 {
-    private const string Always = "5518200439117,3571";
+    private const string Gamma = "3571";
+    private const string Always = $"5518200439117,{Gamma}";
     private const int MaxSeeds = 1_000_000_000;
 
     private static readonly string? Wanted = Environment.GetEnvironmentVariable("KRAFTSHARP_SEED");
@@ -21,12 +22,14 @@ internal static class GeneratedValues
     {
         null or "" => Always,
         "fresh" => null,
-        string seed => seed,
+        string seed when seed.Contains(',', StringComparison.Ordinal) =>
+            string.Join(',', seed.Split(',').Select(Number)),
+        string seed => $"{Number(seed)},{Gamma}",
     };
 
     /// <summary>Returns the configuration for checks without the attribute <c>[Property]</c>.</summary>
     public static Config Config(int caseCount) => FsCheck.Config.QuickThrowOnFailure.WithMaxTest(caseCount).WithReplay(
-        Seed?.Split(',') is [string seed, string gamma]
+        Seed?.Split(',') is [string seed, string gamma, ..]
             ? new Replay(new Rnd(Number(seed), Number(gamma)), null)
             : null);
 
@@ -38,5 +41,7 @@ internal static class GeneratedValues
         string seed => (int)(Number(seed.Split(',')[0]) % MaxSeeds),
     };
 
-    private static ulong Number(string text) => ulong.Parse(text, CultureInfo.InvariantCulture);
+    private static ulong Number(string text) => ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong number)
+        ? number
+        : throw new FormatException($"KRAFTSHARP_SEED must be 'fresh' or a seed that a test printed, not '{Wanted}'");
 }

@@ -53,8 +53,9 @@ public sealed class ReconciliationTests
                 members[i], what % 5 == 2 ? null : owned[i], targets[i], epoch,
                 partition => members.Any(other => other.Id != members[i].Id && other.Holds(partition)));
             Assert.True(members[i].Epoch >= before);
-            owned[i] = members[i].Assigned.Union(
-                what % 5 == 3 ? owned[i].Intersect(members[i].PendingRevocation) : []);
+
+            // A slow member keeps what it had, whether or not the coordinator waits for it.
+            owned[i] = members[i].Assigned.Union(what % 5 == 3 ? owned[i] : []);
             TopicIdPartition[] all = [.. owned.SelectMany(partitions => partitions)];
             Assert.Equal(all.Length, all.Distinct().Count());
         }

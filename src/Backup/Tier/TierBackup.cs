@@ -55,9 +55,11 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
         long time = logs.SelectMany(one => one.Log.Manifests).DefaultIfEmpty(logs[0].Log.Objects[0])
             .Max(entry => entry.WrittenAt.ToUnixTimeMilliseconds());
         ILookup<string, LogPieces> read = logs.Zip(found).ToLookup(one => one.First.Topic, one => one.Second);
+        IEnumerable<StoredTopic> ambiguous =
+            contents.Topics.Except(topics).Where(topic => topic.IsMeantBy(options.Topics.Matches));
         return new TierBackup(
             new BackupArchive(new PointView(store.Name, contents.Owner ?? "", Math.Max(time, 0), read), services),
-            [.. TierGaps.Of(read, contents.Deleted.Where(options.Topics.Matches))]);
+            [.. TierGaps.Of(read, contents.Deleted.Where(options.Topics.Matches), ambiguous)]);
     }
 
     /// <summary>Names the chosen topics that a place has in tiered storage, beside a backup.</summary>
@@ -66,7 +68,7 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
         !await BackupOwner.HasTierAsync(store, layout.KeyPrefix, cancellation) ? [] :
         [
             .. from topic in (await TierContents.ListAsync(store, layout.KeyPrefix, cancellation)).Topics
-               where options.Topics.Matches(topic.Label)
+               where topic.IsMeantBy(options.Topics.Matches)
                select PlanItem.Lost(
                    PlanKinds.Topic, topic.Label, "the URL has it in tiered storage, and also has a backup",
                    "Choose with --from backup or --from tier"),

@@ -20,6 +20,9 @@ internal sealed record StoredTopic(string Label, StoredLog[] Logs)
     public string Name => Logs[0].Partition.Topic;
 
     public Uuid Id => Logs[0].Partition.TopicId;
+
+    /// <summary>True if the label matches, or the name, which may be all that the user knows.</summary>
+    public bool IsMeantBy(Func<string, bool> matches) => matches(Label) || matches(Name);
 }
 
 /// <summary>The topics in the store of tiered storage, as the names of its objects show them.</summary>

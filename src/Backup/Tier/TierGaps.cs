@@ -10,13 +10,18 @@ internal static class TierGaps
     private const string ProduceAgain = "Produce them again, if you have their source";
     private const string DumpThem = "'kraftsharp dump' prints a .log object that is not encrypted or compressed";
 
-    public static IEnumerable<PlanItem> Of(ILookup<string, LogPieces> topics, IEnumerable<string> deleted) =>
+    public static IEnumerable<PlanItem> Of(
+        ILookup<string, LogPieces> topics, IEnumerable<string> deleted, IEnumerable<StoredTopic> ambiguous) =>
     [
         PlanItem.LeftOut(
             PlanKinds.Cluster, "", "the store has no groups, schemas, ACLs or users, and only the tiered topics",
             "Take them from a backup, or create them again"),
         .. deleted.Select(name => LeftOut(
             name, "objects of this name were being deleted, and are not restored", "Take them from a backup")),
+        .. ambiguous.Select(topic => PlanItem.Lost(
+            PlanKinds.Topic, topic.Label,
+            $"the store has several topics named {topic.Name}, and --topics does not choose this one by its id",
+            $"Add {topic.Label} to --topics")),
         .. topics.SelectMany(OfTopic),
         .. topics.SelectMany(topic => topic.SelectMany(log => OfLog(topic.Key, log)
             .Select(item => item with { Detail = $"partition {log.Survey.Partition.Index}: {item.Detail}" }))),

@@ -45,8 +45,7 @@ internal sealed class TierStrays(BackupArchive store, TierContents contents, Kaf
     public async Task<StrayTopic[]> FindAsync(string name, CancellationToken cancellation)
     {
         StrayTopic[] chosen = Array.FindAll(
-            await FindAsync(cancellation),
-            one => name == one.Topic.Name || name == one.Topic.Label || name == $"{one.Topic.Id}");
+            await FindAsync(cancellation), one => one.Topic.IsMeantBy(name.Equals) || name == $"{one.Topic.Id}");
         return chosen.Select(one => one.Topic.Id).Distinct().ToArray() switch
         {
             [_] => chosen,

@@ -1,9 +1,14 @@
 using System.Text;
+using KRaftSharp.Backup.Archive;
 using KRaftSharp.Backup.Format;
+using KRaftSharp.Backup.Running;
+using KRaftSharp.Backup.Tier;
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
@@ -151,6 +156,29 @@ public sealed class TierBackupTests
         Assert.Equal([0], OffsetsOf(TierPoint.Read(_store, $"orders-{_partition.TopicId}")));
         _store[Own.DeletionOf(_partition.TopicId)] = [];
         Assert.Equal([0, 1], OffsetsOf(Read()));
+    }
+
+    [Fact]
+    public async Task Pattern_MatchesOnlyTheNameThatTwoTopicsShare_NamesBothAsLost()
+    {
+        RemotePartition[] namesakes = [_partition, _partition with { TopicId = new Uuid(2, 2) }];
+        foreach (RemotePartition partition in namesakes.Append(new("offers", new Uuid(3, 3), 0)))
+        {
+            _partition = partition;
+            Upload(0, "p");
+        }
+
+        _store[Own.ClusterIdKey] = [.. "cluster"u8];
+        BackupArchive store = new(_store, new BackupServices(new ManualTime(), _random, _ => { }));
+
+        PlanItem[] gaps = TierPoint.Read(_store, ".*ers").Gaps;
+        PlanItem[] beside = await TierBackup.FindBesideAsync(store, new(), new(new TopicPattern("orders")), default);
+
+        string[] labels = Array.ConvertAll(namesakes, one => $"orders-{one.TopicId}");
+        Assert.All([gaps, beside], items =>
+            Assert.Equal(labels, items.Where(item => item.Result == PlanResults.Lost).Select(item => item.Name)));
+        Assert.Empty(TierPoint.Read(_store, "offers").Losses);
+        Assert.Empty(TierPoint.Read(_store, labels[0]).Losses);
     }
 
     [Fact]

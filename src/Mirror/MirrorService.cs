@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
@@ -39,7 +40,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
             }
 
             return message == command.Message
-                ? await RunAsync(command, caller)
+                ? await RunAndTellAsync(command, caller, context.Actor)
                 : new MirrorResult(ErrorCode.ClusterAuthorizationFailed, "The command needs ALTER on the cluster");
         });
         return MirrorJson.Encode(result);
@@ -52,7 +53,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
         bool needsLead = command.Action
             is MirrorAction.Create or MirrorAction.Alter or MirrorAction.Promote or MirrorAction.Verify;
         MirrorResult result = await GuardAsync(() => needsLead ? RunAtLeadAsync(command) : RunHereAsync(command));
-        if (result is { Change: { } change, Error: not ErrorCode.PolicyViolation } && !command.IsDryRun)
+        if (result.ChangeMadeBy(command) is { } change)
         {
             LogChange(logger, change.Mirror, command.Action, caller.Name, change.Topics.Count, change.Aborted.Count);
         }
@@ -83,6 +84,18 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
 
     private static MirrorResult NoLead() => new(
         ErrorCode.BrokerNotAvailable, "The broker that runs the mirrors does not respond. The command may have run");
+
+    // The admin endpoint tells the events of its routes itself.
+    private async Task<MirrorResult> RunAndTellAsync(MirrorCommand command, MirrorCaller caller, Actor author)
+    {
+        MirrorResult result = await RunAsync(command, caller);
+        if (MirrorEvent.Of(command, result) is { } done)
+        {
+            node.Watching.Events.Add(done.By(author));
+        }
+
+        return result;
+    }
 
     // There, a promotion and the rounds take turns, and each command of a comparison finds its run.
     private async Task<MirrorResult> RunAtLeadAsync(MirrorCommand command)

@@ -11,4 +11,8 @@ internal sealed record MirrorResult(ErrorCode Error = ErrorCode.None, string? Me
     public ChangedMirror? Change { get; init; }
 
     public VerifyReport? Verification { get; init; }
+
+    /// <summary>Returns null if the change is only a plan.</summary>
+    public ChangedMirror? ChangeMadeBy(MirrorCommand command) =>
+        command.IsDryRun || Error == ErrorCode.PolicyViolation ? null : Change;
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
@@ -26,7 +27,7 @@ internal sealed class MirrorPart : IBrokerPart
             _leaders = new MirrorLeaders(services, broker.Replicas);
             broker.Replicas.Observe(_leaders);
             broker.Repairs.Origins = new TopicOrigins(services);
-            Serve(core.OwnHandlers, _leaders);
+            Serve(core.OwnHandlers, _leaders, core.Watching.Events);
         }
 
         Operations = new MirrorOperations(services, _leaders);
@@ -47,11 +48,11 @@ internal sealed class MirrorPart : IBrokerPart
         return Task.CompletedTask;
     }
 
-    private static void Serve(OwnHandlers own, MirrorLeaders leaders)
+    private static void Serve(OwnHandlers own, MirrorLeaders leaders, EventLog events)
     {
         own.Serve(ListenerKind.Broker, OwnMessages.CopyQuery, async (query, _) => await leaders.RespondAsync(query));
-        own.Serve(ListenerKind.Broker, OwnMessages.Restore, async (step, _) =>
-            await new RestoreSteps(step, leaders).RunAsync());
+        own.Serve(ListenerKind.Broker, OwnMessages.Restore, async (step, context) =>
+            await new RestoreSteps(step, leaders, events, context.Actor).RunAsync());
         own.Amend(ListenerKind.Broker, OwnMessages.CopyOrigin, (_, response) => AddOrigins(response, leaders));
     }
 

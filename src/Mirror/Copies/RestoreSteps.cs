@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Mirror.Writing;
@@ -9,7 +10,7 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Mirror.Copies;
 
 /// <summary>Runs one <see cref="RestoreStep"/> on a broker.</summary>
-internal sealed class RestoreSteps(RestoreData request, MirrorLeaders broker)
+internal sealed class RestoreSteps(RestoreData request, MirrorLeaders broker, EventLog events, Actor author)
 {
     private const int MaxTimeoutMs = 120_000;
 
@@ -46,8 +47,12 @@ internal sealed class RestoreSteps(RestoreData request, MirrorLeaders broker)
 
     private async Task<RestoreResultData> BeginAsync(CreateTopicsRequest creation)
     {
+        // A step that is repeated asks for its topics again.
+        string[] added = [.. creation.Topics.Select(one => one.Name).Except(Describe().Topics.Select(one => one.Name))];
         await _services.Store.CreateTopicsAsync(_owner, creation, sourceIds: []);
-        return Describe();
+        RestoreResultData result = Describe();
+        Tell(result.Topics.Select(one => one.Name).Intersect(added), "created by a restore");
+        return result;
     }
 
     private async Task<RestoreResultData> FinishAsync()
@@ -61,7 +66,21 @@ internal sealed class RestoreSteps(RestoreData request, MirrorLeaders broker)
         }
 
         SwitchResult finished = await new Failover(_owner, _services, new(_services)).RunAsync(_ => true, _timeoutMs);
-        return finished.Error is { } error ? throw new MirrorException(ErrorCode.RequestTimedOut, error) : result;
+        if (finished.Error is { } error)
+        {
+            throw new MirrorException(ErrorCode.RequestTimedOut, error);
+        }
+
+        Tell(result.Topics.Select(one => one.Name), "restored, and opened for writes");
+        return result;
+    }
+
+    private void Tell(IEnumerable<string> topics, string what)
+    {
+        foreach (string topic in topics)
+        {
+            events.Add(NodeEvent.OfTopic(EventKinds.Change, topic, what).By(author));
+        }
     }
 
     private async Task<RestoreResultData.AppendResult> AppendAsync(RestoreData.Append piece)

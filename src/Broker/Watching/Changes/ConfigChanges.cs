@@ -124,7 +124,8 @@ internal static class ConfigChanges
             string? inherited = Resource.Type == ConfigResourceType.Topic && TopicConfigs.All.TryGet(name, out _)
                 ? effective.TopicValue(Image.Configs, Resource.Name, name)
                 : null;
-            string from = Shown(Resource, name, before) ?? (inherited is null ? Default : $"{inherited} ({Default})");
+            string from = Shown(Resource, name, before)
+                ?? (inherited is null ? Default : $"{Shown(Resource, name, inherited)} ({Default})");
             string to = Shown(Resource, name, after) ?? Default;
             string detail = operation switch
             {

@@ -46,6 +46,14 @@ public sealed class ChangeEventTests
     }
 
     [Fact]
+    public void Config_WithAnEmptyDefault_ShowsItInQuotes()
+    {
+        Cluster.As(Job).Call(Alteration(2, Orders.Name, ("leader.replication.throttled.replicas", "*")));
+
+        Assert.EndsWith("from '' (the default) to *", Assert.Single(Cluster.LinesOf(Job)));
+    }
+
+    [Fact]
     public void Records_OneOfTwoPartitionsIsRefused_GiveTwoEvents()
     {
         Cluster.Connect().Produce().Await();

@@ -196,8 +196,10 @@ internal sealed class ListenerTls : IRenewedTls
             var (old, fresh) when !_allowsOtherSubject && old.Subject != fresh.Subject =>
                 $"the subject changes from {old.Subject} to {fresh.Subject}, and ssl.allow.dn.changes is false",
             var (old, fresh) when !_allowsFewerNames
-                && !TlsStores.AlternativeNames(fresh).IsSupersetOf(TlsStores.AlternativeNames(old)) =>
-                "the new certificate lacks a subject alternative name, and ssl.allow.san.changes is false",
+                && TlsStores.AlternativeNames(old).Except(TlsStores.AlternativeNames(fresh)).ToArray()
+                    is [_, ..] missing =>
+                $"the new certificate lacks a subject alternative name ({string.Join(", ", missing)}), and "
+                + "ssl.allow.san.changes is false",
             _ => null,
         };
 

@@ -1,4 +1,5 @@
 using System.Formats.Asn1;
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -115,11 +116,20 @@ internal sealed class TlsStores
         {
             for (AsnReader all = new AsnReader(extension.RawData, AsnEncodingRules.BER).ReadSequence(); all.HasData;)
             {
-                names.Add(Convert.ToHexString(all.ReadEncodedValue().Span));
+                names.Add(TextOf(all.PeekTag(), all.PeekContentBytes().Span));
+                all.ReadEncodedValue();
             }
         }
 
         return names;
+
+        // The tags are those of GeneralName in RFC 5280.
+        static string TextOf(Asn1Tag tag, ReadOnlySpan<byte> name) => (tag.TagValue, name.Length) switch
+        {
+            (2, _) => $"DNS:{Encoding.Latin1.GetString(name)}",
+            (7, 4 or 16) => $"IP:{new IPAddress(name)}",
+            _ => $"[{tag.TagValue}]:{Convert.ToHexString(name)}",
+        };
     }
 
     /// <summary>Returns the reason why the trust store rejects a certificate, or null.</summary>

@@ -161,23 +161,29 @@ public sealed class ListenerTlsTests : IDisposable
         Assert.Equal("CN=New", Assert.Single(security.HttpsStores()!.Trusted!).Subject);
     }
 
-    [Fact]
-    public async Task Renewal_HasAnotherSubject_IsAConditionUntilTheFileIsRight()
+    [Theory]
+    [InlineData("CN=other", "the subject changes from CN=kafka to CN=other")]
+    [InlineData("CN=kafka", "lacks a subject alternative name (DNS:kafka.test, IP:192.0.2.1)")]
+    public async Task Renewal_HasOtherNames_IsAConditionUntilTheFileIsRight(string subject, string cause)
     {
-        string file = Write(KeyAndPem(Leaf("CN=kafka")));
+        SubjectAlternativeNameBuilder names = new();
+        names.AddDnsName("kafka.test");
+        names.AddIpAddress(IPAddress.Parse("192.0.2.1"));
+        TestCertificate right = new("CN=kafka") { Extension = names.Build() };
+        string file = Write(KeyAndPem(right.Create()));
         ManualTime time = new();
         ConditionBoard board = ConditionLog.NewBoard(time, NullLogger.Instance);
         using NodeSecurity security =
             NewNode($"{Listener}ssl.keystore.type=PEM~ssl.keystore.location={file}", time, board);
         await security.StartAsync();
 
-        File.WriteAllText(file, KeyAndPem(Leaf("CN=other")));
+        File.WriteAllText(file, KeyAndPem(Leaf(subject)));
         time.Advance(4000);
         Assert.Empty(board.Read());
         time.Advance(6000);
-        Assert.Contains("the subject changes from CN=kafka to CN=other", Assert.Single(board.Read()).Cause);
+        Assert.Contains(cause, Assert.Single(board.Read()).Cause);
 
-        File.WriteAllText(file, KeyAndPem(Leaf("CN=kafka")));
+        File.WriteAllText(file, KeyAndPem(right.Create()));
         time.Advance(2000);
         Assert.Empty(board.Read());
 

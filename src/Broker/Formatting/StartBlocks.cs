@@ -32,7 +32,7 @@ public static class StartBlocks
         catch (Exception error) when (error is InvalidDataException or StorageException or InvariantViolationException)
         {
             blocks.Add($"The metadata in {layout.Metadata.Path} cannot be checked: {error.Message}. "
-                + "If the node runs, try again. Otherwise see \"Damaged metadata\" in docs/troubleshoot/disks.md.");
+                + "If the node runs, try again. Otherwise see \"Corrupt metadata\" in docs/troubleshoot/disks.md.");
         }
 
         return blocks;

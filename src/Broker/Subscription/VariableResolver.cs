@@ -12,7 +12,8 @@ internal sealed class VariableResolver(NodeConfig config, DynamicVariables varia
 {
     private static readonly ConditionKind NotApplied = new(
         "config-not-applied", "A node cannot apply a dynamic setting",
-        "Correct or delete it. Until then the node uses the previous value or, after a restart, the default.")
+        "Correct or delete it. Until then the node uses the previous value or, after a restart, the one that "
+        + "applies without it.")
     {
         PatienceMs = 0,
     };

@@ -48,8 +48,10 @@ internal sealed class NodeWatch(
         _errors.AddOrUpdate((api, error), 1, static (_, count) => count + 1);
 
     public void OnLoginFailed(ConnectionContext connection, string reason) => events.Add(
-        new NodeEvent(EventKinds.Refusal, $"listener {connection.ListenerName}", "refused a login") { Why = reason }
-            .By(new Actor(null, connection.ClientHost, connection.ClientId ?? "")),
+        new NodeEvent(EventKinds.Refusal, $"listener {connection.ListenerName}", "refused to authenticate")
+        {
+            Why = reason,
+        }.By(new Actor(null, connection.ClientHost, connection.ClientId ?? "")),
         LoginPace, $"{connection.ClientHost} {connection.ClientId} {reason}");
 
     /// <summary>Returns the refusal. Only the first of a client, API, resource and error is told in full.</summary>

@@ -46,7 +46,7 @@ internal static class BackupCommand
                 if (result.Damage.Count > 0)
                 {
                     throw new ToolException(
-                        $"{session.Archive.Name} has {Amounts.Of(result.Damage.Count, "damaged or missing file")}",
+                        $"{session.Archive.Name} has {Amounts.Of(result.Damage.Count, "corrupt or missing file")}",
                         "take them from a copy, or begin a new backup at another URL: new restore points can need "
                         + "these files");
                 }

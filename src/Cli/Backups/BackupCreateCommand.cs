@@ -154,7 +154,7 @@ internal sealed class BackupCreateCommand
         if (point.Number == 1)
         {
             session.Note($"began a new backup in {session.Archive.Name}");
-            session.Note("a hosted registry is not part of it; 'kraftsharp schemas copy' copies one");
+            session.Note("a hosted schema registry is not part of a backup; 'kraftsharp schemas copy' copies one");
         }
 
         if (context.Screen.IsTsv)

@@ -163,7 +163,7 @@ internal sealed class VerifyCommand(ClusterOptions options)
         if (damaged + unverified + uncompared > 0)
         {
             throw new ToolException(
-                $"of {replicas}: {damaged} damaged, {unverified} not verified"
+                $"of {replicas}: {damaged} corrupt, {unverified} not verified"
                 + (uncompared > 0 ? $", {uncompared} not compared" : ""),
                 damaged > 0
                     ? "a replica is repaired if an intact one exists; follow it with 'kraftsharp cluster health'"

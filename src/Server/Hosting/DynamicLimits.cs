@@ -21,7 +21,8 @@ internal sealed class DynamicLimits(
 
     private static readonly ConditionKind NotResolved = new(
         "config-not-applied", "A node cannot apply a dynamic setting",
-        "Correct the name, or set the limit again. Until then it applies only to the host's earlier addresses.")
+        "If the host of a connection limit cannot be resolved, correct its name, or set the limit again. Until then "
+        + "the limit applies only to the host's earlier addresses.")
     {
         PatienceMs = 0,
     };

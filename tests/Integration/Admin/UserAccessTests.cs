@@ -35,7 +35,7 @@ public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFi
 
         string seen = await node.ExpectAsync(200, admin, "GET /v1/activity/events?kind=refusal");
 
-        Assert.Contains("refused a login", seen, StringComparison.Ordinal);
+        Assert.Contains("refused to authenticate", seen, StringComparison.Ordinal);
         Assert.Contains("User:curious needs DELETE on Topic classified", seen, StringComparison.Ordinal);
         Assert.DoesNotContain(
             "refused", await node.ExpectAsync(200, user, "GET /v1/activity/events"), StringComparison.Ordinal);

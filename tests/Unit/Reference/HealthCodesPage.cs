@@ -22,7 +22,10 @@ internal static class HealthCodesPage
         ("partition-limit", "[The partition limit](../operate/sizing.md#the-partition-limit)"),
         ("too-few-brokers|internal-topic-refused", "[Groups](../concepts/groups.md)"),
         ("unsigned-tokens|token-keys-stale|certificate-.*|tls-.*", "[Authentication](../operate/authentication.md)"),
-        (".*disk-(nearly-)?full|offline-dirs", "[A disk is full](symptoms.md#a-disk-is-full)"),
+        (".*disk-(nearly-)?full", "[A disk is full](symptoms.md#a-disk-is-full)"),
+        ("offline-dirs",
+            "[A disk that fails](disks.md#a-disk-that-fails) and [A disk is full](symptoms.md#a-disk-is-full)"),
+        ("quorum-lag", "[Replace a disk or a machine](../operate/scale.md#replace-a-disk-or-a-machine)"),
         ("disk-hanging", "[A disk that hangs](disks.md#a-disk-that-hangs)"),
         ("damaged-logs", "[Corrupt segments](disks.md#corrupt-segments)"),
         ("scan-incomplete", "[Scrubbing](disks.md#scrubbing)"),
@@ -66,7 +69,7 @@ internal static class HealthCodesPage
     private static HealthCode CodeOf(IGrouping<string, ConditionKind> same) => new(
         same.Key, same.All(kind => kind.IsRed) ? HealthStatus.Red : HealthStatus.Yellow,
         Sentence(same.Select(kind => kind.Title).Distinct().Single()),
-        string.Join(" Or: ", same.Select(kind => kind.Remedy).Distinct().Order(StringComparer.Ordinal)))
+        string.Join(' ', same.Select(kind => kind.Remedy).Distinct().Order(StringComparer.Ordinal)))
     {
         RedIf = same.DistinctBy(kind => kind.IsRed).Count() > 1 ? "it makes a part of the cluster unavailable" : null,
     };

@@ -18,13 +18,15 @@ internal sealed partial class PageWriter(string title, string introduction)
 
     public static string Codes(IEnumerable<string> texts) => string.Join(", ", texts.Select(Code));
 
-    public static string Link(string text, string heading) =>
-        $"[{text}](#{new MarkdownPage("", $"# {heading}").Anchors.Single()})";
+    public static string Link(string text, string heading, string page = "") =>
+        $"[{text}]({page}#{new MarkdownPage("", $"# {heading}").Anchors.Single()})";
 
     /// <summary>Turns a plain text of the product into Markdown: commands, names and paths become code.</summary>
     public static string Prose(string text) => Literal().Replace(text, match => match switch
     {
         _ when match.Groups["command"] is { Success: true } command => Code(command.Value),
+        _ when match.Groups["heading"] is { Success: true } heading =>
+            Link(heading.Value, heading.Value, $"../{match.Groups["page"].Value}"),
         _ when match.Groups["page"] is { Success: true } page => $"[{page.Value}](../{page.Value})",
         _ => Code(match.Value),
     });
@@ -75,7 +77,8 @@ internal sealed partial class PageWriter(string title, string introduction)
 
     // A quoted command, a page, or a word that is an option, a dotted name, or has a sign that Markdown could read.
     [GeneratedRegex("""
-        '(?<command>kraftsharp\ [^']+)' | docs/(?<page>[\w/-]+\.md)
+        '(?<command>kraftsharp\ [^']+)' | ulimit\ -\w
+        | (?:['"](?<heading>[\w\ ]+)['"]\ in\ )? docs/(?<page>[\w/-]+\.md)
         | (?<=^|[\s('"]) (?=--\w | -[a-z]\b | [a-z]{2,}\.[a-z] | [^\s'"(]*(?:[_<>*$\\{\[=@~]|://))
           [^\s'"(]+? (?=[.,;:)'"]*(?:\s|$))
         """, RegexOptions.IgnorePatternWhitespace)]

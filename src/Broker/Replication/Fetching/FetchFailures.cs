@@ -11,10 +11,11 @@ internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Fun
 
     private static readonly ConditionKind OfLeader = new(
         "replication-failing", Title,
-        "Check the network to that address, the credentials for it, and that broker's advertised.listeners.");
+        "Check the network to the leader, the credentials for it, and its advertised.listeners.");
 
     private static readonly ConditionKind OfPartition = new(
-        "replication-failing", Title, "Read the server log of the leader, and check the disks of both brokers.");
+        "replication-failing", Title,
+        "If the leader responds, read its server log, and check the disks of both brokers.");
 
     private readonly string _leader = $"broker {leaderId}";
 

@@ -19,7 +19,7 @@ internal static partial class ClientLines
             Users (SCRAM or PLAIN):
               admin  {{secrets.PasswordOf(ClusterSecrets.Admin)}}  super user
               alice  {{password}}  topics, groups and transactional ids that start with "demo"; not the topic "secret"
-            The tool:
+            The CLI:
               {{export}}KRAFTSHARP_COMMAND_CONFIG={{FileOf("admin.properties")}}
               {{tool}} acls list
             kcat:

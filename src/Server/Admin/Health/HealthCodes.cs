@@ -61,7 +61,8 @@ internal static class HealthCodes
     public static readonly HealthCode QuorumLag = new(
         "quorum-lag", Yellow,
         "A voter has not caught up with the metadata log for ten seconds.",
-        "Start the voter, or check its disk and its network.");
+        "Start the voter, or check its disk and its network. In a dynamic quorum, a voter with a new disk must be "
+        + "removed and added again.");
 
     public static readonly HealthCode UnknownState = new(
         "unknown-state", Yellow,

@@ -36,7 +36,7 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
         if (http.Request.Headers.Authorization.Count > 0 || route is { IsChange: true, Role: AdminRole.None })
         {
             Actor sender = ActorOf(http, user: null);
-            NodeEvent told = new(EventKinds.Refusal, "admin endpoint", "refused a login") { Why = "HTTP 401" };
+            NodeEvent told = new(EventKinds.Refusal, "admin endpoint", "refused to authenticate") { Why = "HTTP 401" };
             events.Add(told.By(sender), RefusalPace, $"401 {sender.Host} {sender.Client}");
         }
     }

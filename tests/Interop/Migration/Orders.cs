@@ -77,6 +77,9 @@ internal sealed class Orders : IDisposable
             IsolationLevel = IsolationLevel.ReadCommitted,
             CheckCrcs = true,
             ReconnectBackoffMaxMs = 1000,
+
+            // Otherwise Close commits the offset of a fetched transaction marker, past records that were not read.
+            EnableAutoOffsetStore = false,
         }).SetLogHandler((_, _) => { }).Build();
         consumer.Subscribe(Topic);
         return consumer;
@@ -89,7 +92,9 @@ internal sealed class Orders : IDisposable
             await await Task.WhenAny([.. _running, Task.Delay(200)]);
             return condition();
         },
-        () => $"{_committed.Count} committed, {_consumed.Count} consumed", wanted);
+        () => $"{_committed.Count} committed, {_consumed.Count} consumed; the first unread are "
+            + string.Join(", ", _committed.Except(_consumed).Take(PerTransaction)),
+        wanted);
 
     private void Produce(string bootstrap)
     {
@@ -130,6 +135,7 @@ internal sealed class Orders : IDisposable
             if (consumer.Consume(100) is { } record)
             {
                 _consumed.Enqueue(record.Message.Value);
+                consumer.StoreOffset(record);
             }
         }
 

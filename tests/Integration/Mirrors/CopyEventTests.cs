@@ -1,5 +1,5 @@
 using KRaftSharp.Testing;
-using KRaftSharp.Tests.Integration.Tool;
+using static KRaftSharp.Tests.Integration.Mirrors.CheckedTool;
 
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
@@ -49,14 +49,6 @@ public sealed class CopyEventTests : IAsyncLifetime
         await RunAsync(_target, "mirror delete m");
 
         Assert.Equal(["created for 1 topic", "altered", "promoted 1 topic", "deleted"], await ChangesAsync("mirror m"));
-    }
-
-    private static async Task<string> RunAsync(KafkaTestCluster cluster, string line, int code = 0)
-    {
-        ToolRun run =
-            await ToolCluster.RunAsync($"{line} --timeout-ms 60000".Split(' '), cluster.BootstrapServers, "", null);
-        Assert.True(run.Code == code, $"{line}: {run.Output}{run.Error}");
-        return run.Output;
     }
 
     private async Task<string[]> ChangesAsync(string subject)

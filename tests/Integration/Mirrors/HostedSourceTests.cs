@@ -8,6 +8,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
+using static KRaftSharp.Tests.Integration.Mirrors.CheckedTool;
 
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
@@ -182,14 +183,6 @@ public sealed class HostedSourceTests : IAsyncLifetime
         await using KafkaAdmin there = _hosted.CreateAdmin();
         Assert.Contains(
             await there.Configs.DescribeAsync(ConfigResource.Topic("keyless")), entry => entry.Value == "compact");
-    }
-
-    private static async Task<string> RunAsync(KafkaTestCluster cluster, string line, int code = 0)
-    {
-        ToolRun run =
-            await ToolCluster.RunAsync($"{line} --timeout-ms 60000".Split(' '), cluster.BootstrapServers, "", null);
-        Assert.True(run.Code == code, $"{line}: {run.Output}{run.Error}");
-        return run.Output + run.Error;
     }
 
     private void Change(Action<IApiMessage, IApiMessage?> change) =>

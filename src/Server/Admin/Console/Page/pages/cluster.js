@@ -121,7 +121,7 @@ function quorum({ quorum, time_ms, nodes, health, is_quorum_dynamic }) {
   const latency = nodes.find(row => row.node === quorum.leader)?.commit_ms;
   return [table('Quorum', [
     ['Node', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Node ${row.id}`)],
-    ['Role', row => row.id === quorum.leader ? 'Leader' : isVoter(row) ? 'Voter' : 'Observer'],
+    ['Role', row => row.id === quorum.leader ? 'Leader' : isVoter(row) ? 'Follower' : 'Observer'],
     ['Log end', row => row.log_end_offset < 0 ? '–' : exact(row.log_end_offset), 'num.wide'],
     ['Lag', row => row.log_end_offset < 0 ? '–' : exact(Math.max(0, row.lag)), 'num.wide'],
     ['Last fetch', ({ id, last_fetch_ms: ms }) => id === quorum.leader ? '–' : !ms ? 'never'

@@ -61,15 +61,28 @@ internal static class GroupReads
         List<OriginalGroup> found = [];
         foreach (GroupListing[] some in groups.Chunk(GroupsPerRequest))
         {
-            // A broker that tells no types is from before KIP-848, and does not know a group as a resource.
-            var results = await admin.Configs.DescribeAsync(
-                some.Where(group => group.Type != GroupType.Unknown).Select(ResourceOf), new(), cancellation);
+            GroupListing[] asked = await WithConfigsAsync(admin, some, cancellation);
+            var results = await admin.Configs.DescribeAsync(asked.Select(ResourceOf), new(), cancellation);
             found.AddRange(some.Select(group => new OriginalGroup(
                 group.Id, group.Type == GroupType.Share,
-                group.Type == GroupType.Unknown ? [] : ConfigsOf(group, results[ResourceOf(group)]))));
+                results.TryGetValue(ResourceOf(group), out var result) ? ConfigsOf(group, result) : [])));
         }
 
         return found;
+    }
+
+    /// <summary>Returns the groups that can have configs. A broker without them logs an error for each question.
+    /// </summary>
+    /// <remarks>Types came with Kafka 3.8, and configs with 4.0, as did version 1 of ConsumerGroupHeartbeat. A proxy
+    /// can hide that version, so it decides only for classic groups, on which no config has an effect.</remarks>
+    private static async Task<GroupListing[]> WithConfigsAsync(
+        KafkaAdmin admin, GroupListing[] groups, CancellationToken cancellation)
+    {
+        bool asksClassic = groups.Any(group => group.Type == GroupType.Classic)
+            && (await admin.Cluster.DescribeApisAsync(cancellation))
+                .Any(api => api is { Key: ApiKey.ConsumerGroupHeartbeat, Highest: >= 1 });
+        return Array.FindAll(
+            groups, group => group.Type == GroupType.Classic ? asksClassic : group.Type != GroupType.Unknown);
     }
 
     private static Outcome<GroupOffsets> Choose(

@@ -8,10 +8,10 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
-/// <summary>A source that offers the mirror only the API versions of Kafka 2.1, and so no topic ids.</summary>
+/// <summary>A source that offers the mirror only the API versions of an older Kafka.</summary>
 public sealed class OldSourceTests
 {
-    // All of these only read.
+    // Kafka 2.1 has no topic ids. All of these only read.
     private static readonly Dictionary<ApiKey, short> Versions = new()
     {
         [ApiKey.ApiVersions] = 2,
@@ -35,7 +35,8 @@ public sealed class OldSourceTests
         await using KafkaTestCluster ours = await KafkaTestCluster.StartAsync();
         await using KafkaAdmin there = source.CreateAdmin(), here = ours.CreateAdmin();
         using MirrorTool tool = new(ours);
-        source.Nodes[0].Node!.Listeners[0].Processor.Intercept = AsOldKafkaAsync;
+        source.Nodes[0].Node!.Listeners[0].Processor.Intercept =
+            (context, request, handler) => AsOldKafkaAsync(Versions, context, request, handler);
         await source.CreateTopicAsync("orders");
         await source.ProduceAsync("orders", "k", "v");
 
@@ -55,8 +56,34 @@ public sealed class OldSourceTests
         Assert.Equal(Versions.Keys.Order(), _requests.Select(request => request.Key).Distinct().Order());
     }
 
+    // Version 0 is Kafka 3.9, or a proxy before a newer one. Only the latter has a share group.
+    [Theory]
+    [InlineData(0, "share")]
+    [InlineData(1, "classic share")]
+    public async Task Mirror_ByTheHeartbeatVersion_AsksOnlyForGroupsThatCanHaveConfigs(short version, string asked)
+    {
+        await using KafkaTestCluster source = await KafkaTestCluster.StartAsync();
+        await using KafkaTestCluster ours = await KafkaTestCluster.StartAsync();
+        await using KafkaAdmin there = source.CreateAdmin();
+        using MirrorTool tool = new(ours);
+        source.Nodes[0].Node!.Listeners[0].Processor.Intercept = (context, request, handler) =>
+            AsOldKafkaAsync(new() { [ApiKey.ConsumerGroupHeartbeat] = version }, context, request, handler);
+        await source.CreateTopicAsync("orders");
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [new("orders", 0)] = new(0) };
+        Dictionary<TopicPartition, long> starts = new() { [new("orders", 0)] = 0 };
+        (await there.Groups.AlterOffsetsAsync("classic", offsets)).ThrowIfAnyFailed();
+        (await there.ShareGroups.AlterOffsetsAsync("share", starts)).ThrowIfAnyFailed();
+
+        await tool.DoAsync($"create old --source {source.BootstrapServers}");
+        await tool.DoAsync("promote old");
+
+        IEnumerable<string> groups = _requests.OfType<DescribeConfigsRequest>().SelectMany(one => one.Resources)
+            .Where(one => one.ResourceType == (sbyte)ConfigResourceType.Group).Select(one => one.ResourceName);
+        Assert.Equal(asked.Split(' '), groups.Distinct().Order());
+    }
+
     private async ValueTask<IApiMessage?> AsOldKafkaAsync(
-        RequestContext context, IApiMessage request, IRequestHandler handler)
+        Dictionary<ApiKey, short> versions, RequestContext context, IApiMessage request, IRequestHandler handler)
     {
         if (context.ClientId != "kraftsharp-mirror")
         {
@@ -69,7 +96,7 @@ public sealed class OldSourceTests
             ApiKeys = [.. ApiTable.All.Select(api => new ApiVersionsResponse.ApiVersion
             {
                 ApiKey = (short)api.Key,
-                MaxVersion = Versions.GetValueOrDefault(api.Key, api.HighestVersion),
+                MaxVersion = versions.GetValueOrDefault(api.Key, api.HighestVersion),
             })],
         };
     }

@@ -132,7 +132,7 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
                 }
                 catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Damaged)
                 {
-                    throw new DamagedFileException(key, "damaged: the store's own checksum is wrong");
+                    throw DamagedFileException.Corrupt(key, "the store's own checksum is wrong");
                 }
                 catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Archived)
                 {

@@ -95,7 +95,7 @@ internal sealed class EarlierFiles
         {
             false => DamagedFileException.Missing(key),
             true when file.IsArchived => DamagedFileException.Archived(key),
-            true when size is not null && file.Size != size => new(key, "damaged: its size is wrong"),
+            true when size is not null && file.Size != size => DamagedFileException.Corrupt(key, "its size is wrong"),
             true => null,
         };
 

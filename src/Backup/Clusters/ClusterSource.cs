@@ -257,7 +257,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     {
         bool lacksRight = refusal.Error is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
             or ErrorCode.TopicAuthorizationFailed;
-        Skip($"{part} are not saved: {(lacksRight ? $"the login lacks {right}" : Refusals.TextOf(request, refusal))}");
+        Skip($"{part} are not saved: {(lacksRight ? $"the user lacks {right}" : Refusals.TextOf(request, refusal))}");
     }
 
     /// <summary>Notes a part that the point lacks.</summary>

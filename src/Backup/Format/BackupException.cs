@@ -8,6 +8,7 @@ internal class BackupException(string message, string hint) : Exception(message)
 }
 
 /// <summary>A file of a backup that is missing or does not hold what was written.</summary>
+/// <param name="damage">The end of a sentence that begins with "the file is".</param>
 internal sealed class DamagedFileException(string key, string damage) : BackupException(
     $"the file {key} is {damage}",
     "'kraftsharp backup verify' names all such files. Take them from a copy of the backup, or choose an earlier "
@@ -15,8 +16,11 @@ internal sealed class DamagedFileException(string key, string damage) : BackupEx
 {
     public string Key => key;
 
-    /// <summary>The end of a sentence that begins with "the file is".</summary>
-    public string Damage => damage;
+    /// <summary>The value in the table of <c>backup verify</c>. Scripts read it, so its words must stay.</summary>
+    public string State { get; private init; } = damage;
+
+    public static DamagedFileException Corrupt(string key, string cause) =>
+        new(key, $"corrupt: {cause}") { State = $"damaged: {cause}" };
 
     public static DamagedFileException Missing(string key) => new(key, "missing");
 
@@ -27,7 +31,7 @@ internal sealed class DamagedFileException(string key, string damage) : BackupEx
     {
         if (!condition)
         {
-            throw new DamagedFileException(key, $"damaged: {otherwise}");
+            throw Corrupt(key, otherwise);
         }
     }
 }

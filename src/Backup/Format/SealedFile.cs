@@ -61,7 +61,7 @@ internal static class SealedFile
         }
         catch (Exception error) when (error is JsonException or InvalidDataException or EndOfStreamException)
         {
-            throw new DamagedFileException(key, "damaged: its contents cannot be read");
+            throw Corrupt(key, "its contents cannot be read");
         }
     }
 

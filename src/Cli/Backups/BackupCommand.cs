@@ -40,7 +40,7 @@ internal static class BackupCommand
                 if (result.Damage.Count > 0 || context.Screen.IsJson || context.Screen.IsTsv)
                 {
                     context.Screen.Show(new Report("file", "state").AddRange(result.Damage.Select(
-                        Cell[] (file) => [file.Key, ((Cell)file.Damage).As(Tone.Bad)])));
+                        Cell[] (file) => [file.Key, ((Cell)file.State).As(Tone.Bad)])));
                 }
 
                 if (result.Damage.Count > 0)

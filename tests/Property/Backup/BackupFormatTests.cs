@@ -53,7 +53,10 @@ public sealed class BackupFormatTests
                 BackupWorld world = Load();
                 world.Store[key] = damaged;
 
-                Assert.Equal(key, Assert.Single(world.Verify().Damage).Key);
+                DamagedFileException found = Assert.Single(world.Verify().Damage);
+                Assert.Equal(key, found.Key);
+                Assert.Matches("^(damaged: .+|missing)$", found.State);
+                Assert.Equal($"the file {key} is {found.State.Replace("damaged", "corrupt")}", found.Message);
                 Exception? error = Record.Exception(() => Assert.Equal(whole, RestoreAll(world)));
                 LazyAssert.True(error is null || (error as DamagedFileException)?.Key == key, () => $"{key}: {error}");
             }

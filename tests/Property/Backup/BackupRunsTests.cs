@@ -190,7 +190,7 @@ public sealed class BackupRunsTests
         BackupWorld world = Started();
         Refuse(world, ObjectStoreError.Archived, (_, key) => key == BackupKeys.Point(1));
 
-        Assert.Equal("archived by the store", Assert.Single(world.Verify().Damage).Damage);
+        Assert.Equal("archived by the store", Assert.Single(world.Verify().Damage).State);
     }
 
     [Fact]

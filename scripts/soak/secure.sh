@@ -6,7 +6,7 @@
 #   GSSAPI      the same without KafkaJS, which has no Kerberos. Needs krb5-admin-server and libsasl2-modules-gssapi-mit.
 #   tools       kafka-configs, kafka-acls and kafka-delegation-tokens
 #   mixed       the clients again, with Apache Kafka as node 3
-#   migration   the commands of docs/operate/security.md that close an open cluster, under load
+#   migration   the commands of docs/operate/security.md that close an open cluster, under load, and replace a lost password
 # Needs Linux on x64, curl, kcat, node, KafkaJS (scripts/lib/install-clients.sh), Java and KRAFTSHARP_KAFKA_HOME.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -202,6 +202,10 @@ load_as() {
   producer=$!
 }
 
+commands_of() {
+  awk -v title="$1" '/^## / { on = $0 ~ title } on && /^```/ { code = !code; next } on && code' "$root/docs/operate/security.md"
+}
+
 # The page uses the default ports.
 migration() (
   cluster down
@@ -213,14 +217,18 @@ migration() (
   cluster up --fresh --nodes 3
   scripts/kraftsharp topics create orders --partitions 3 >/dev/null
   load_as -b "$(node_addresses 3)"
-  awk '/^## / { on = /open cluster/ } on && /^```/ { code = !code; next }
-    on && code { if (/^# 8/) print "load_as --command-config data/admin.properties"; print }' "$root/docs/operate/security.md" >steps
+  commands_of 'open cluster' | sed '/^# 8/i load_as --command-config data/admin.properties' >steps
   # shellcheck disable=SC1091
   source ./steps >steps.log
   load_as
   scripts/kraftsharp consume orders --from-beginning -e | sort | cmp - <(sort sent)
   expect refused scripts/kraftsharp topics list -b "$(node_addresses 3)"
   echo "migration: $(wc -l <sent) records sent during nine restarts, each read once; the plaintext ports are closed"
+  sed -i s/admin-secret/new-secret/ data/admin.properties
+  expect SASL_AUTHENTICATION_FAILED scripts/kraftsharp topics list
+  echo new-secret | bash -ec "$(commands_of 'lost password')" >>steps.log
+  await scripts/kraftsharp topics describe orders >>steps.log
+  echo "migration: a node's certificate has replaced the administrator's password"
 )
 
 finish() {

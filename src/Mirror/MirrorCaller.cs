@@ -1,10 +1,12 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Mirror.Commands;
 
 namespace KRaftSharp.Mirror;
 
 /// <summary>The sender of a command.</summary>
+/// <param name="Author">The author of its events, if it is known.</param>
 /// <param name="MayDescribe">True for a topic on which the sender has DESCRIBE.</param>
-internal sealed record MirrorCaller(string Name, Func<string, bool> MayDescribe)
+internal sealed record MirrorCaller(Actor? Author, Func<string, bool> MayDescribe)
 {
     /// <summary>Omits the topics that are hidden from the sender, and with them the warnings, which may name one.
     /// </summary>

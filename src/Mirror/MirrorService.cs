@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Mirror;
 
 /// <summary>Runs the commands for mirrors, of the tool and of the routes alike. Thread-safe.</summary>
-internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins, TimeProvider time, ILogger logger)
+internal sealed class MirrorService(KafkaNode node, MirrorLogins logins, TimeProvider time, ILogger logger)
     : IDisposable
 {
     private readonly MirrorLead _lead = new(node, logins, time, logger);
@@ -29,7 +29,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
     public async Task<byte[]?> RespondAsync(OwnMessage message, byte[] json, RequestContext context)
     {
         var filter = context.TopicFilter;
-        MirrorCaller caller = new(context.Principal, topic => filter?.Invoke(topic, 1) != false);
+        MirrorCaller caller = new(context.Actor, topic => filter?.Invoke(topic, 1) != false);
         await node.Environment.OtherThread;
         MirrorResult result = await GuardAsync(async () =>
         {
@@ -40,7 +40,7 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
             }
 
             return message == command.Message
-                ? await RunAndTellAsync(command, caller, context.Actor)
+                ? await RunAsync(command, caller)
                 : new MirrorResult(ErrorCode.ClusterAuthorizationFailed, "The command needs ALTER on the cluster");
         });
         return MirrorJson.Encode(result);
@@ -53,18 +53,13 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
         bool needsLead = command.Action
             is MirrorAction.Create or MirrorAction.Alter or MirrorAction.Promote or MirrorAction.Verify;
         MirrorResult result = await GuardAsync(() => needsLead ? RunAtLeadAsync(command) : RunHereAsync(command));
-        if (result.ChangeMadeBy(command) is { } change)
+        foreach (NodeEvent done in MirrorEvent.Of(command, result))
         {
-            LogChange(logger, change.Mirror, command.Action, caller.Name, change.Topics.Count, change.Aborted.Count);
+            node.Watching.Events.Add(done.By(caller.Author));
         }
 
         return result with { Mirrors = result.Mirrors?.ConvertAll(caller.ViewOf) };
     }
-
-    [LoggerMessage(5152, LogLevel.Information,
-        "mirror {Mirror}: {Action} by {Sender}, with {Topics} topics and {Aborted} aborted transactions")]
-    private static partial void LogChange(
-        ILogger logger, string mirror, MirrorAction action, string sender, int topics, int aborted);
 
     private static async Task<MirrorResult> GuardAsync(Func<Task<MirrorResult>> run)
     {
@@ -84,18 +79,6 @@ internal sealed partial class MirrorService(KafkaNode node, MirrorLogins logins,
 
     private static MirrorResult NoLead() => new(
         ErrorCode.BrokerNotAvailable, "The broker that runs the mirrors does not respond. The command may have run");
-
-    // The admin endpoint tells the events of its routes itself.
-    private async Task<MirrorResult> RunAndTellAsync(MirrorCommand command, MirrorCaller caller, Actor author)
-    {
-        MirrorResult result = await RunAsync(command, caller);
-        if (MirrorEvent.Of(command, result) is { } done)
-        {
-            node.Watching.Events.Add(done.By(author));
-        }
-
-        return result;
-    }
 
     // There, a promotion and the rounds take turns, and each command of a comparison finds its run.
     private async Task<MirrorResult> RunAtLeadAsync(MirrorCommand command)

@@ -14,7 +14,11 @@ public sealed class CopyEventTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _source = await KafkaTestCluster.StartAsync();
-        _target = await KafkaTestCluster.StartAsync(nodes: 3);
+        _target = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Nodes = 3,
+            Properties = new Dictionary<string, string> { ["kraftsharp.admin.listeners"] = "http://127.0.0.1:0" },
+        });
         await _source.CreateTopicAsync("orders");
         await _source.ProduceAsync("orders", "alice", "tea");
     }
@@ -49,6 +53,23 @@ public sealed class CopyEventTests : IAsyncLifetime
         await RunAsync(_target, "mirror delete m");
 
         Assert.Equal(["created for 1 topic", "altered", "promoted 1 topic", "deleted"], await ChangesAsync("mirror m"));
+        Assert.Contains("topic orders: promoted, and opened", await RunAsync(_target, "events --topic orders"));
+    }
+
+    [Fact]
+    public async Task Failover_OverHttp_HasTheEventsOfTheCli()
+    {
+        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
+        await RunAsync(_target, $"mirror create m --source {_source.BootstrapServers}");
+        await RunAsync(_target, "mirror status m --watch");
+
+        using HttpResponseMessage response = await http.PostAsync(
+            $"{_target.Nodes[0].Server!.AdminAddresses[0]}/v1/mirrors/m:failover?timeout_ms=60000", null);
+
+        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+        Assert.Equal(["failed over, and opened for writes"], await ChangesAsync("topic orders"));
+        Assert.Equal("failed over 1 topic with 0 open transactions", (await ChangesAsync("mirror m"))[^1]);
+        Assert.Empty(await ChangesAsync("cluster"));
     }
 
     private async Task<string[]> ChangesAsync(string subject)

@@ -19,7 +19,7 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
     public Actor Actor { get; } = ActorOf(call.Http, call.Caller.User?.Principal
         ?? (call.Caller.Method == "open" ? AdminCaller.Anonymous : $"Token:{call.Caller.Role}"));
 
-    /// <summary>True once a Kafka request has told a change for it.</summary>
+    /// <summary>True once a Kafka request or a mirror has told a change for it.</summary>
     public bool HasTold { get; set; }
 
     /// <summary>Returns null for a request that reads, writes records, or logs in.</summary>

@@ -96,7 +96,7 @@ internal sealed class ChainSite
     {
         TaskCompletionSource<Task<MirrorResult>> started = new();
         _client.World.Scheduler.Schedule(_machine.Context!, TimeSpan.Zero, () =>
-            started.SetResult((_mirrors ??= StartMirrors()).RunAsync(command, new("operator", _ => true))));
+            started.SetResult((_mirrors ??= StartMirrors()).RunAsync(command, new(null, _ => true))));
         return started.Task.Unwrap();
     }
 

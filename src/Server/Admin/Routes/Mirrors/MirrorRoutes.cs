@@ -137,7 +137,8 @@ internal sealed class MirrorRoutes(AdminServices services)
     private async Task<MirrorResult> RunAsync(AdminCall call, MirrorCommand command)
     {
         MirrorResult result =
-            await services.Mirrors.RunAsync(command, new(call.Caller.ToString(), call.Caller.MayDescribeTopic));
+            await services.Mirrors.RunAsync(command, new(HttpChange.Current?.Actor, call.Caller.MayDescribeTopic));
+        HttpChange.Current?.HasTold = result.ChangeMadeBy(command) is not null;
         string aborted = string.Concat(
             from one in result.Change?.Aborted ?? []
             select $" Aborted: {one.Topic}-{one.Partition} from offset {one.FirstOffset}.");

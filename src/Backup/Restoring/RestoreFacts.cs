@@ -60,7 +60,8 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
                 PlanKinds.Cluster, "", $"in this restore point, {part}", "Check if your applications need them")),
             .. choice.Lacks.Select(one => LackText.ItemOf(one.Topic, one.Lack)),
             .. PlanItem.Unmatched(
-                options.Topics, Array.ConvertAll(point.Topics, topic => topic.Name), "Check --topics and --until"),
+                options.Topics, Array.ConvertAll(point.Topics, topic => topic.Name),
+                options.IsFromTier ? "Check --topics" : "Check --topics and --until"),
             .. (cut?.Broken ?? []).Select(topic => new PlanItem(
                 PlanKinds.Topic, topic, IsRefilled(topic) ? PlanResults.LeftOut : PlanResults.Lost,
                 "the records end at the restore point, since the next one does not continue them. A transaction "

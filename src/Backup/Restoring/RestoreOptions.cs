@@ -23,9 +23,9 @@ internal sealed record RestoreOptions(TopicPattern Topics)
     /// <summary>The known gaps of the archive, with the saved names of the topics.</summary>
     public IReadOnlyList<PlanItem> Gaps { get; init; } = [];
 
-    /// <summary>True if the caller has read all records of the archive, so that the plan need not look for them.
+    /// <summary>True for tiered storage. It has no earlier points and no groups, and its records have all been read.
     /// </summary>
-    public bool HasReadFiles { get; init; }
+    public bool IsFromTier { get; init; }
 
     public string NameOf(string topic) => Renames.GetValueOrDefault(topic, topic);
 

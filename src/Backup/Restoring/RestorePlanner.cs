@@ -42,7 +42,7 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         RestoredPartition[][] partitions = Array.ConvertAll(saved, PartitionsOf);
         RestoredRecords records =
             await RestoredRecords.FindAsync(archive, [.. partitions.SelectMany(all => all)], cut, cancellation);
-        if (!options.HasReadFiles
+        if (!options.IsFromTier
             && await records.Files.FindDamageAsync(archive, readsAll: _ => false, cancellation) is [var damage, ..])
         {
             throw damage;
@@ -115,9 +115,10 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
     {
         IEnumerable<string> known = choice.Point.Topics.Take(MaxNamedTopics).Select(topic => topic.Name);
         string hint =
-            $"the restore point has {Amounts.Of(choice.Point.Topics.Length, "topic")} ({string.Join(", ", known)}"
-            + $"{(choice.Point.Topics.Length > MaxNamedTopics ? " and more" : "")}). "
-            + "A topic that was deleted is in an earlier restore point: choose it with --until";
+            $"{(options.IsFromTier ? "your choice" : "the restore point")} has "
+            + $"{Amounts.Of(choice.Point.Topics.Length, "topic")} ({string.Join(", ", known)}"
+            + $"{(choice.Point.Topics.Length > MaxNamedTopics ? " and more" : "")})"
+            + (options.IsFromTier ? "" : ". A deleted topic is in an earlier restore point: choose it with --until");
         if (saved.Length == 0 && options.Gaps.Concat(choice.Lacks.Select(one => LackText.ItemOf(one.Topic, one.Lack)))
             .FirstOrDefault(gap => gap.Kind == PlanKinds.Topic) is { } elsewhere)
         {

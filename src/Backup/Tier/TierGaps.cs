@@ -76,7 +76,8 @@ internal static class TierGaps
         string known = survey.Description is { } described && described.End >= log.End
             ? $"; there were {described.End - log.End} at {PointTime.TextOf(described.Time)}"
             : "";
-        yield return LeftOut(name, $"records from offset {log.End} on were only on the brokers{known}", ProduceAgain);
+        yield return LeftOut(
+            name, $"any records from offset {log.End} on were only on the brokers{known}", ProduceAgain);
         if (survey.Description is null)
         {
             yield return LeftOut(

@@ -25,7 +25,7 @@ internal sealed class RestoreCommand
 
     private readonly Option<string?> _topics = new("--topics")
     {
-        Description = "Only the topics whose whole old name matches this regular expression",
+        Description = "Only the topics whose whole old name matches this regular expression, or a list with commas",
         HelpName = "regex",
     };
 
@@ -79,7 +79,7 @@ internal sealed class RestoreCommand
             plan.ThrowIfRefused();
             if (!context.Value(_execute))
             {
-                if (!options.HasReadFiles)
+                if (!options.IsFromTier)
                 {
                     // A download of the whole backup would make the plan as slow as the restore.
                     context.Warn("not checked: the checksums of the records. Each file exists and has its size; "
@@ -131,7 +131,7 @@ internal sealed class RestoreCommand
 
         return await session.Display.DuringAsync(() => TierBackup.TryOpenAsync(store, layout, options, cancellation))
             is { } tier
-            ? (tier.Archive, options with { Gaps = tier.Gaps, HasReadFiles = true })
+            ? (tier.Archive, options with { Gaps = tier.Gaps, IsFromTier = true })
             : throw (from is null ? store.NoPoint() : new BackupException(
                 $"{store.Name} has no topic in tiered storage", "check the URL, and the key prefix in --store-config"));
     }
@@ -181,10 +181,13 @@ internal sealed class RestoreCommand
         context.Screen.Show(TopicsOf(plan, context.Screen.IsJson));
         PlanText.Lines(plan.Copy.With(PlanResults.Copied)).ForEach(context.Screen.PrintNote);
         string point = PointTime.TextOf(plan.Point.Time);
-        session.Note(plan.UsesNext
-            ? $"records until {PointTime.TextOf(options.Until!.Value)}; "
-                + $"topics and group offsets of the restore point {point}"
-            : $"records, topics and group offsets of the restore point {point}");
+        session.Note((options.IsFromTier, plan.UsesNext) switch
+        {
+            (true, _) => $"records and topics of tiered storage, whose last upload was at {point}",
+            (_, true) => $"records until {PointTime.TextOf(options.Until!.Value)}; "
+                + $"topics and group offsets of the restore point {point}",
+            _ => $"records, topics and group offsets of the restore point {point}",
+        });
         if (plan.IsResumed)
         {
             session.Note("this continues a restore that was stopped");

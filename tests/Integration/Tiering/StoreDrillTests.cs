@@ -53,6 +53,12 @@ public sealed class StoreDrillTests : IAsyncLifetime
         Assert.Contains("are lost", holed.Output + holed.Error);
         Assert.DoesNotContain("holed", string.Concat(await RunAsync(_fresh, "topics list")));
         await RunAsync(_fresh, $"restore {_store} --rename orders=holed --accept-loss --execute");
+        foreach (string mistake in (string[])["--topics orders,typo", "--rename typo=other"])
+        {
+            ToolRun plan = await _fresh.ToolAsync($"restore {_store} --rename orders=plan {mistake}");
+            Assert.Contains("typo", plan.Error);
+            Assert.DoesNotMatch("--until|restore point", plan.Output + plan.Error);
+        }
     }
 
     [Fact]

@@ -104,7 +104,7 @@ internal sealed class ChainTool(SimClient client, Action<string> name)
             return false;
         }
 
-        await RestoreAsync(tier.Archive, to, Everything with { Gaps = tier.Gaps, HasReadFiles = true });
+        await RestoreAsync(tier.Archive, to, Everything with { Gaps = tier.Gaps, IsFromTier = true });
         return true;
     }
 

@@ -37,6 +37,12 @@ internal static class Hints
             return "check the spelling of the host, and that this machine's DNS knows it";
         }
 
+        // Kafka has no code for a failed handshake, so it shares that of a wrong password.
+        if (error == ErrorCode.SaslAuthenticationFailed && message.Contains(": TLS: ", StringComparison.Ordinal))
+        {
+            return "check the address, and the ssl.* settings in --command-config";
+        }
+
         if (message.Contains("this is an HTTP port", StringComparison.Ordinal))
         {
             return "name the port for Kafka clients with -b HOST:PORT, such as 9092";

@@ -124,10 +124,7 @@ internal static class TlsStreams
             return null;
         }
 
-        IEnumerable<string> names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(one => one.EnumerateDnsNames().Concat(one.EnumerateIPAddresses().Select(ip => $"{ip}")));
-        return $"the broker's certificate is for {string.Join(", ", names.DefaultIfEmpty(certificate.Subject))}, not "
-            + $"for {host}; use such a name in bootstrap.servers and the broker's advertised.listeners, or give the "
-            + $"broker a certificate for {host}";
+        return $"the broker's certificate {HostNames.DescribeMismatch(host, certificate)}; use such a name in "
+            + $"bootstrap.servers and the broker's advertised.listeners, or give the broker a certificate for {host}";
     }
 }

@@ -28,6 +28,14 @@ public static class HostNames
         }
     }
 
+    /// <summary>Returns the end of a sentence that begins with "the certificate".</summary>
+    public static string DescribeMismatch(string host, X509Certificate2 certificate)
+    {
+        IEnumerable<string> names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(one => one.EnumerateDnsNames().Concat(one.EnumerateIPAddresses().Select(ip => $"{ip}")));
+        return $"is for {string.Join(", ", names.DefaultIfEmpty(certificate.Subject))}, not for {host}";
+    }
+
     private static bool Match(string[] host, string[] name) =>
         host.Length == name.Length && !name[^1].Contains('*') && host.Zip(name).All(static label =>
             !label.Second.AsSpan().ContainsAny('?', '\\')

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
 namespace KRaftSharp.Protocol.Security;
@@ -14,9 +15,31 @@ public static class HttpsClients
             CertificateChainPolicy = CertificateTrust.PolicyOf(trusted),
             ClientCertificateContext =
                 TlsIdentity.Rank(keys, CertificateUsage.Client, trusted) is [var own, ..] ? own.NewContext() : null,
+
+            // For a false, .NET names only the callback as the cause.
             RemoteCertificateValidationCallback = (stream, certificate, chain, errors) =>
-                certificate is X509Certificate2 server && chain is not null
-                && CertificateTrust.Check(server, chain, trusted, CertificateUsage.Server) is null
-                && HostNames.Match((stream as SslStream)?.TargetHostName ?? "", server, errors, trusted),
+                Check((stream as SslStream)?.TargetHostName ?? "", certificate, chain, errors, trusted) is { } reason
+                    ? throw new AuthenticationException(reason)
+                    : true,
         };
+
+    /// <summary>Returns null for a valid certificate.</summary>
+    private static string? Check(
+        string host, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors,
+        X509Certificate2Collection? trusted)
+    {
+        if (certificate is not X509Certificate2 server || chain is null)
+        {
+            return "the server sent no certificate";
+        }
+
+        if (CertificateTrust.Check(server, chain, trusted, CertificateUsage.Server) is { } reason)
+        {
+            return $"the client rejects the server: {reason}";
+        }
+
+        return HostNames.Match(host, server, errors, trusted)
+            ? null
+            : $"the server's certificate {HostNames.DescribeMismatch(host, server)}";
+    }
 }

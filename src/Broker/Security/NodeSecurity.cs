@@ -166,7 +166,7 @@ internal sealed class NodeSecurity : IDisposable
         return _sasl.StartAsync();
     }
 
-    public bool HasPlainUser(string user) => _sasl.PlainServers.Exists(plain => plain.Has(user));
+    public IEnumerable<string> PlainUsers => _sasl.PlainServers.SelectMany(plain => plain.Users).Distinct();
 
     public bool AcceptsPasswords(TrustedCertificate? certificate) => PasswordChecks(certificate).Any();
 

@@ -81,6 +81,8 @@ internal static class UsersCommand
                 wanted = [.. known.Value.Select(credential => credential.Mechanism).Union(wanted)];
             }
 
+            NodeFacts node = await new ChangeFacts(context, admin, cancellation).NodeAsync();
+            Confirmation.Tell(context, UserEffects.OfChange(user, node));
             int code = await AlterAsync(
                 context, admin, user,
                 wanted.Select(one => ScramChange.Set(user, one, password, context.Value(iterations))),

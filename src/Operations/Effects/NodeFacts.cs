@@ -9,7 +9,8 @@ namespace KRaftSharp.Operations.Effects;
 /// <param name="AllowsWithoutAcl">True if a resource to which no ACL applies is open to all.</param>
 /// <param name="LacksLogins">True if no listener can tell one user from another.</param>
 /// <param name="IgnoredKeys">The reason for each of the requested broker keys whose dynamic value is not used.</param>
+/// <param name="PlainUsers">The users with a PLAIN password. Told like <paramref name="SuperUsers"/>.</param>
 internal sealed record NodeFacts(
     string? Caller = null, string? Address = null, IReadOnlyList<string>? SuperUsers = null,
     IReadOnlyList<string>? NodeUsers = null, bool AllowsWithoutAcl = false, bool LacksLogins = false,
-    IReadOnlyDictionary<string, string>? IgnoredKeys = null);
+    IReadOnlyDictionary<string, string>? IgnoredKeys = null, IReadOnlyList<string>? PlainUsers = null);

@@ -3,17 +3,29 @@ namespace KRaftSharp.Operations.Effects;
 /// <summary>The effects of a change of SCRAM credentials.</summary>
 internal static class UserEffects
 {
+    /// <summary>Whoever replaces or deletes a password expects that the old one stops working.</summary>
+    public static IEnumerable<Effect> OfChange(string user, NodeFacts node)
+    {
+        if (node.PlainUsers?.Contains(user) == true)
+        {
+            yield return Effect.Notice(
+                $"The PLAIN password of {user} stays valid. Change or delete user_{user} in the JAAS config of each "
+                + "node, and restart it.");
+        }
+    }
+
     /// <param name="keepsOne">True if the user keeps a credential for another mechanism.</param>
     public static IEnumerable<Effect> OfDeletion(string user, bool keepsOne, NodeFacts node)
     {
         EffectKind kind = keepsOne ? EffectKind.Loss : EffectKind.Harm;
         const string Result = "Authentication with the deleted password fails.";
-        return $"User:{user}" switch
+        Effect[] lockout = $"User:{user}" switch
         {
             var principal when node.NodeUsers?.Contains(principal) == true =>
                 [new(kind, $"The nodes authenticate as {principal}. {Result}")],
             var principal when principal == node.Caller => [new(kind, $"{principal} is your own user. {Result}")],
             _ => [],
         };
+        return [.. lockout, .. OfChange(user, node)];
     }
 }

@@ -21,7 +21,7 @@ internal sealed class NodeLogins(
         {
             User = user,
             IsNodeLogin = user == ConnectionContext.Anonymous || user == sessions.Security.BrokerLogin?.User,
-            HasPlainPassword = sessions.Security.HasPlainUser(user),
+            HasPlainPassword = sessions.Security.PlainUsers.Contains(user),
             OtherLogins = [.. OtherLogins()],
         };
         bool ends = !request.IsDryRun && !found.IsNodeLogin;

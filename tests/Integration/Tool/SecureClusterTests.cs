@@ -18,6 +18,7 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
     [InlineData("sasl.mechanism=GSSAPI", "sasl.enabled.mechanisms")]
     [InlineData("ssl.cipher.suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "ssl.cipher.suites")]
     [InlineData("ssl.ca.pem=", "client's ssl.truststore.location")]
+    [InlineData("ssl.ca.pem=", "hint: check the address")]
     public async Task Login_WrongConfig_NamesWhatToChange(string config, string advice)
     {
         ToolRun run = await RunAsync(node.Cluster, "topics list", config: config);
@@ -68,6 +69,7 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
     {
         LocalAuthority authority = LocalAuthority.Create();
         (string certificate, string key) = authority.Issue("node", ["kafka.example"], 1);
+        string url = $"https://127.0.0.1:{TestServer.FreePort()}";
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
             Secure = true,
@@ -76,6 +78,7 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
                 ["listener.name.sasl_ssl.ssl.keystore.key"] = key,
                 ["listener.name.sasl_ssl.ssl.keystore.certificate.chain"] = certificate,
                 ["listener.name.sasl_ssl.ssl.truststore.certificates"] = authority.CertificatePem,
+                ["kraftsharp.admin.listeners"] = url,
             },
         });
         string trust = $"ssl.ca.pem={authority.CertificatePem.Replace('\n', ' ')}\n";
@@ -83,6 +86,10 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         Assert.Contains("is for kafka.example, not for 127.0.0.1", (await ListAsync(trust)).Error);
         Assert.Equal(0, (await ListAsync(trust + "ssl.endpoint.identification.algorithm=")).Code);
         Assert.Equal(0, (await ListAsync("enable.ssl.certificate.verification=false")).Code);
+        Assert.Contains("server's certificate is for kafka.example, not for", (await HealthAsync(trust)).Error);
+        Assert.Contains("the client rejects the server: ", (await HealthAsync("")).Error);
+
+        Task<ToolRun> HealthAsync(string config) => RunAsync(cluster, $"cluster health --admin {url}", config: config);
 
         Task<ToolRun> ListAsync(string config) => RunAsync(cluster, "topics list", config: config);
     }
@@ -109,6 +116,17 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         Assert.Contains("describe-configs", (await SucceedAsync($"acls remove {Acl} --execute")).Output);
         await SucceedAsync("users delete bob");
         await Wait.UntilAsync(async () => (await RunAsync(node.Cluster, "topics list", bob)).Code == 1);
+    }
+
+    [Fact]
+    public async Task Password_OfAUserWithPlain_IsChangedWithAWarning()
+    {
+        const string Warning = "The PLAIN password of node stays valid";
+
+        Assert.DoesNotContain("PLAIN", (await SucceedAsync("users set carol")).Error);
+        Assert.Contains(Warning, (await SucceedAsync("users set node")).Error);
+        await Wait.UntilAsync(async () => (await SucceedAsync("users list")).Output.Contains("node"));
+        Assert.Contains(Warning, (await SucceedAsync("users delete node --yes")).Error);
     }
 
     [Fact]

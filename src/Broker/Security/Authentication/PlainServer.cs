@@ -7,11 +7,14 @@ namespace KRaftSharp.Broker.Security.Authentication;
 /// <summary>SASL/PLAIN (RFC 4616) for the user_NAME options of a JAAS entry. Thread-safe.</summary>
 internal sealed class PlainServer(JaasEntry entry) : ISaslServer
 {
-    public bool Has(string user) => entry.Options.ContainsKey($"user_{user}");
+    private const string Prefix = "user_";
+
+    public IEnumerable<string> Users => entry.Options.Keys
+        .Where(key => key.StartsWith(Prefix, StringComparison.Ordinal)).Select(key => key[Prefix.Length..]);
 
     // Comparing hashes takes the same time for every user and password length.
     public bool Accepts(string user, string password) =>
-        entry.Options.TryGetValue($"user_{user}", out string? expected) & password.Length > 0
+        entry.Options.TryGetValue(Prefix + user, out string? expected) & password.Length > 0
         & CryptographicOperations.FixedTimeEquals(Hash(expected ?? ""), Hash(password));
 
     public ValueTask<SaslResult> EvaluateAsync(ReadOnlyMemory<byte> token) =>

@@ -71,6 +71,8 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
         call.Review(effects.Of(entity, values, stored));
     }
 
+    public void ReviewPassword(string user) => call.Review(UserEffects.OfChange(user, Facts()));
+
     public void ReviewDeletion(string user, bool keepsOne) =>
         call.Review(UserEffects.OfDeletion(user, keepsOne, Facts()));
 

@@ -26,6 +26,7 @@ internal sealed class LocalFacts(KafkaNode node, NodeSecurity security)
             {
                 SuperUsers = options.SuperUsers,
                 NodeUsers = NodeUsers(),
+                PlainUsers = [.. security.PlainUsers],
                 AllowsWithoutAcl = options.AllowsWithoutAcl,
             };
         }

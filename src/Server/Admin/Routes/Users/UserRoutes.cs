@@ -60,6 +60,8 @@ internal sealed class UserRoutes(AdminServices services)
                 "The password must not be empty, and iterations must be from 4096 to 16384");
         }
 
+        services.Guards(call).ReviewPassword(user);
+
         // One request may change only one credential of a user.
         foreach (ScramAlgorithm algorithm in Named(body.Mechanism))
         {

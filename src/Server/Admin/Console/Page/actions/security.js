@@ -53,7 +53,7 @@ function showLogin({ name, generated, listeners }) {
 
 export const setPassword = user => ({
   title: user ? `Set the password of ${user}` : 'Create a user',
-  about: 'Sets the credentials for SCRAM-SHA-256 and SCRAM-SHA-512.',
+  about: 'Sets the credentials for SCRAM-SHA-256 and SCRAM-SHA-512. A PLAIN password of this user stays valid.',
   fields: [!user && field('name', 'Name'), field('password', 'Password',
     { type: 'password', autocomplete: 'new-password', optional: true, placeholder: 'Leave empty to generate one' })],
   run: async ({ name = user, password }) => {

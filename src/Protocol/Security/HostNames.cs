@@ -33,7 +33,15 @@ public static class HostNames
     {
         IEnumerable<string> names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
             .SelectMany(one => one.EnumerateDnsNames().Concat(one.EnumerateIPAddresses().Select(ip => $"{ip}")));
-        return $"is for {string.Join(", ", names.DefaultIfEmpty(certificate.Subject))}, not for {host}";
+        try
+        {
+            return $"is for {string.Join(", ", names.DefaultIfEmpty(certificate.Subject))}, not for {host}";
+        }
+        catch (CryptographicException)
+        {
+            // OpenSSL writes a name with letters outside ASCII as it is typed, and .NET then reads none of the names.
+            return $"has a malformed list of names, and is not for {host}";
+        }
     }
 
     private static bool Match(string[] host, string[] name) =>

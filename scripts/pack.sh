@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # pack.sh [client] [DIR]: builds the NuGet packages of the libraries and the CLI (default: artifacts/packages).
 # With client, only KRaftSharp.Client, its extensions and their dependencies, which need no build of the server.
-# The version is 0.4.N, where N is the number of commits. Uncommitted changes add a fourth number.
+# The version is 0.5.N, where N is the number of commits. Uncommitted changes add a fourth number.
 # The build is deterministic: the same commit gives the same assemblies in any directory.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -25,13 +25,15 @@ cd "$root"
 is_tracked || echo "no git history here: the version does not change; remove older packages from NuGet's cache" >&2
 find_version
 
-# A solution filter lets one build make all packages, in parallel.
-work=$(mktemp -d)
+# A solution filter lets one build make all packages, in parallel. Its path to the solution is relative, because Git Bash
+# converts paths only in arguments.
+mkdir -p artifacts
+work=$(mktemp -d artifacts/pack.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 projects=$(for folder in "${folders[@]}"; do printf '"%s",' src/$folder/*.csproj; done)
-printf '{ "solution": { "path": "%s", "projects": [%s] } }\n' "$PWD/KRaftSharp.sln" "${projects%,}" >"$work/pack.slnf"
+printf '{ "solution": { "path": "../../KRaftSharp.sln", "projects": [%s] } }\n' "${projects%,}" >"$work/pack.slnf"
 echo "packing KRaftSharp $package_version"
 retrying "pack" dotnet pack "$work/pack.slnf" -c Release -o "$out" -v q --nologo -p:RunAnalyzers=false \
-  -p:ContinuousIntegrationBuild=true "-p:PathMap=$PWD/=/_/" "-p:Version=$version" "-p:PackageVersion=$package_version" ||
+  -p:ContinuousIntegrationBuild=true "-p:Version=$version" "-p:PackageVersion=$package_version" ||
   fail "packing failed"
 ls "$out"

@@ -23,8 +23,8 @@ require_sdk
 command -v clang >/dev/null 2>&1 || command -v gcc >/dev/null 2>&1 ||
   fail "a C linker is missing: install clang or gcc, and zlib's headers"
 
-linker=()
-command -v clang >/dev/null 2>&1 || linker=(-p:CppCompilerAndLinker=gcc)
+linker=clang
+command -v clang >/dev/null 2>&1 || linker=gcc
 rid_option=(--use-current-runtime)
 [ -n "$rid" ] && rid_option=(-r "$rid")
 
@@ -39,7 +39,8 @@ cd "$root"
 DOTNET_TieredPGO=0 retrying "publish" dotnet publish src/Cli/KRaftSharp.Cli.csproj -c Release "${rid_option[@]}" \
   --artifacts-path "$artifacts/aot" -p:NuGetLockFilePath=obj/native.lock.json -p:RunAnalyzers=false "-p:Version=$version" \
   -p:DebugType=none -p:GenerateDocumentationFile=false -p:Nullable=annotations \
-  -p:Native=true -p:StripSymbols=true "${linker[@]}" -o "$artifacts/native.new" || fail "the native build failed"
+  -p:Native=true -p:StripSymbols=true "-p:CppCompilerAndLinker=$linker" -o "$artifacts/native.new" ||
+  fail "the native build failed"
 [ -x "$artifacts/native.new/kraftsharp" ] || fail "the native build made no binary"
 rm -f "$artifacts/native.new"/*.dbg "$artifacts/native.new"/*.pdb "$artifacts/native.new"/*.xml
 replace_directory "$artifacts/native.new" "$artifacts/native"

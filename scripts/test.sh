@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Builds with the analyzers, runs all tests, and checks the format and the newer scripts: scripts/test.sh [OPTIONS]
-#   --quick         only the unit tests and the fast properties
-#   --filter TEXT   only the tests whose full name contains TEXT; a theory runs with all its arguments
-# With an option, it builds only the projects of those tests, without the analyzers.
+# Runs the default tier of the tests, which needs only the SDK and takes a few minutes: scripts/test.sh [OPTIONS]
+#   --all           all tests with all their seeds, the analyzers, the format and the linters
+#   --rest          what --all adds to the default tier
+#   --quick         only the fast unit tests and properties
+#   --filter TEXT   only the tests whose full name contains TEXT, of both tiers; a theory runs with all its arguments
 # Tests and checks whose program is missing are left out, and named. With CI=true, the script installs those
 # programs, and one that is still missing fails the run.
 # It shows its progress every 20 seconds, and a failure at once. artifacts/tests has each test's result and duration.
@@ -13,7 +14,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 # shellcheck source=scripts/lib/results.sh
 source "$root/scripts/lib/results.sh"
 
-filter='' quick=''
+filter='' tier=''
 while [ $# -gt 0 ]; do
   case $1 in
     --filter)
@@ -22,11 +23,17 @@ while [ $# -gt 0 ]; do
       need_value --filter "$filter"
       [[ $filter != *'*'* ]] || fail "--filter takes a part of a name, without *"
       shift 2 ;;
-    --quick) quick=1; shift ;;
+    --all | --rest | --quick)
+      [ "${tier:-${1#--}}" = "${1#--}" ] || fail "give only one of --all, --rest and --quick"
+      tier=${1#--}
+      shift ;;
     -h | --help) usage; exit 0 ;;
-    *) fail "unknown option $1 (known: --quick, --filter TEXT)" ;;
+    *) fail "unknown option $1 (known: --all, --rest, --quick, --filter TEXT)" ;;
   esac
 done
+[ -n "$tier$filter" ] || tier=default
+export KRAFTSHARP_TEST_TIER=$tier
+with_checks() { [ -z "$filter" ] && [[ $tier == all || $tier == rest ]]; }
 require_sdk
 cd "$root"
 export KRAFTSHARP_PRECOMPILE=${KRAFTSHARP_PRECOMPILE:-wait} # no compiler may outlive the tests
@@ -71,70 +78,80 @@ may_match() (
 
 # A part is one test runner. Some tests in tests/Interop mostly wait, as for session timeouts, so a full run has
 # them beside the others.
-parts=()
-if [ -z "$quick$filter" ]; then
-  parts=(Unit Property Integration Interop Interop.Waiting)
+parts=''
+if with_checks; then
+  parts='Unit Property Integration Interop Interop.Waiting'
 else
-  candidates=(Unit Property)
-  [ -n "$quick" ] || candidates+=(Integration Interop)
-  for part in "${candidates[@]}"; do
-    if may_match "$part"; then parts+=("$part"); fi
+  for part in Unit Property $([ "$tier" = quick ] || echo Integration Interop); do
+    if may_match "$part"; then parts+=" $part"; fi
   done
 fi
-has_part() { [[ " ${parts[*]} " == *" $1 "* ]]; }
+has_part() { [[ " $parts " == *" $1 "* ]]; }
 
-# choose_tests PART: sets selection to the runner's options.
+# choose_tests PART: sets selection to the runner's options. tests/default.runsettings has the same default tier.
 choose_tests() {
-  selection=()
-  [ -z "$filter" ] || selection=(-method "*$filter*")
-  if [ -n "$quick" ]; then
-    selection+=(-trait- Category=Slow)
-  elif [ "$1" = Interop.Waiting ]; then
+  selection=(-noColor)
+  [ -z "$filter" ] || selection+=(-method "*$filter*")
+  if [ "$1" = Interop.Waiting ]; then
     selection+=(-trait Category=Waiting)
-  elif [ "$1" = Interop ] && has_part Interop.Waiting; then
-    selection+=(-trait- Category=Waiting)
+    return
   fi
+  case $tier in
+    default) selection+=(-filter '/[Category!=Slow]' -filter '/[Category=Smoke]') ;;
+    quick) selection+=(-trait- Category=Slow) ;;
+    rest) selection+=(-trait Category=Slow) ;;
+  esac
+  if [ "$1" = Interop ] && has_part Interop.Waiting; then selection+=(-trait- Category=Waiting); fi
 }
+
+runner_of() { echo "tests/${1%.*}/bin/Release/$build/KRaftSharp.Tests.${1%.*}.dll"; }
 
 # run PART [PREFIX...]: leaves the runner's results, its output and its exit code in $results.
 run() {
-  local part=$1 name=${1%.*} code=0 selection begun=$SECONDS
+  local part=$1 code=0 selection begun=$SECONDS
   has_part "$part" || return 0
   shift
   choose_tests "$part"
   { # with the shell's own line about a crash
-    KRAFTSHARP_TEST_RESULTS=$results/$part.log KRAFTSHARP_TEST_NOTES=$results/$part.notes "$@" \
-      dotnet "tests/$name/bin/Release/$build/KRaftSharp.Tests.$name.dll" -reporter lines -noColor "${selection[@]}"
+    KRAFTSHARP_TEST_RESULTS=$results/$part.log KRAFTSHARP_TEST_NOTES=$results/$part.notes MSYS2_ARG_CONV_EXCL='/[' \
+      "$@" dotnet "$(runner_of "$part")" -reporter lines "${selection[@]}"
   } >"$results/$part.out" 2>&1 || code=$?
   echo "$code" >"$results/$part.code"
   step "tests/$part, $((SECONDS - begun)) s: $(grep -E '^[0-9]+ passed, ' "$results/$part.log" || echo aborted)"
 }
 
-build_all() {
-  local locked=() # in CI exactly the packages that were committed
-  [ "${CI:-}" != true ] || locked=(-p:RestoreLockedMode=true)
-  stage "restore"
-  retrying "restore" dotnet restore KRaftSharp.sln "${locked[@]}" || fail "the restore failed"
-  stage "build"
-  source_list >"$work/sources"
-  build_log=$work/build retrying "build" dotnet build KRaftSharp.sln -c Release --no-restore -v m -tl:off ||
-    fail "the build failed"
-  compile_tool "$work/sources"
+# Lists the tests that the default tier leaves out.
+list_rest() {
+  local part
+  for part in $parts; do
+    dotnet "$(runner_of "$part")" -noLogo -noColor -preEnumerateTheories -list tests \
+      -trait Category=Slow -trait- Category=Smoke
+  done >"$work/rest"
 }
 
 build_parts() {
   local part
-  for part in "${parts[@]}"; do
-    stage "build tests/$part"
-    build_project "tests/$part" || exit 1
-  done
+  if with_checks; then
+    stage "build"
+    build_log=$work/build build_solution
+  elif [ "$tier" = default ]; then
+    stage "build"
+    build_project tests/Tests.slnf
+  else
+    for part in $parts; do
+      stage "build tests/$part"
+      build_project "tests/$part" || exit 1
+    done
+  fi
 }
 
 # Gives each runner a copy of its folder with the precompiled product, which it would otherwise compile for itself.
 share_precompiled() {
   local name file folder
-  is_precompiled || return 0
+  # The precompiled assemblies contain code of one another, so they must all be of this build.
+  is_precompiled && is_current "$artifacts/tool/.sources" || return 0
   build=precompiled
+  export KRAFTSHARP_TEST_TOOL=$artifacts/tool-precompiled/kraftsharp.dll
   for name in Unit Property Integration Interop; do
     folder=tests/$name/bin/Release
     rm -rf "$folder/$build"
@@ -169,44 +186,47 @@ awaited() {
 
 # Prints each failure at once, and every 20 seconds how far the run is. It ends when the file "ended" appears.
 report() {
-  local shown=$SECONDS last='' seen=() at lines_read detail
+  local shown=$SECONDS last='' seen=() at part lines_read detail
   until [ -n "$last" ]; do
     if [ -f "$work/ended" ]; then last=1; else sleep 1; fi
-    for at in "${!parts[@]}"; do
-      new_failures "$results/${parts[at]}.log" "${seen[at]:-0}"
+    at=0
+    for part in $parts; do
+      new_failures "$results/$part.log" "${seen[at]:-0}"
       seen[at]=$lines_read
+      at=$((at + 1))
     done
     [ $((SECONDS - shown)) -ge 20 ] || continue
-    shown=$SECONDS detail=$(progress_of "$results" "${parts[@]}")
+    shown=$SECONDS detail=$(progress_of "$results" $parts)
     [ ! -f "$work/build" ] || detail="$(grep -c ' -> ' "$work/build" || true) of $(grep -c '\.csproj"' KRaftSharp.sln) projects"
     step "  $(cat "$work/stage")${detail:+: $detail}"
   done
 }
 
-for part in "${parts[@]}"; do : >"$results/$part.log"; done
+for part in $parts; do : >"$results/$part.log"; done
 beside report
 reporter=$!
 
+with_clients() { [ "$tier" != default ] && has_part Interop; }
 installing=''
-if has_part Interop; then
+if with_clients; then
   scripts/lib/install-clients.sh >"$work/missing" 2>"$work/install" &
   installing=$!
 fi
-build=net10.0 jobs=()
-if [ -z "$quick$filter" ]; then awaited build_all; else awaited build_parts; fi
+build=net10.0 jobs=''
+awaited build_parts
 if [ -n "$installing" ] && ! wait "$installing"; then
   tail -20 "$work/install"
   cat "$work/missing"
   fail "a client or checker could not be installed"
 fi
-if [ -z "$quick$filter" ]; then beside check_text; jobs+=($!); fi
-if has_part Interop; then
+if with_checks; then beside check_text; jobs+=" $!"; fi
+if with_clients; then
   stage "precompile"
   awaited build_tool
   choose_built_tool
   export KRAFTSHARP_TEST_TOOL=${tool_command[1]}
 fi
-[ -n "$quick$filter" ] || share_precompiled
+if [ -z "$filter" ] && [ "$tier" != quick ]; then share_precompiled; fi
 
 stage "tests"
 # Most processes of the tests live for seconds, and would spend a fifth of their CPU time on compiling methods again.
@@ -220,24 +240,29 @@ compute() {
 communicate() {
   run Integration
   run Interop
+  [ "$tier" != default ] || list_rest
 }
 for job in compute communicate 'run Interop.Waiting'; do
   beside $job
-  jobs+=($!)
+  jobs+=" $!"
 done
-wait "${jobs[@]}" || true
+wait $jobs || true
 touch "$work/ended"
 wait "$reporter" || true
 
 passed=0 failed=0 skipped=0
-for part in "${parts[@]}"; do count_results "$results" "$part"; done
+for part in $parts; do count_results "$results" "$part"; done
 cat "$results"/*.notes 2>/dev/null | sort -u || true
 [ ! -f "$work/missing" ] || sed 's/^/left out: /' "$work/missing"
-[ ${#parts[@]} -eq 0 ] || list_results "$results"
+[ -z "$parts" ] || list_results "$results"
 if [ -f "$work/failed-checks" ]; then
   sed 's/^/failed: the check of /' "$work/failed-checks"
   failed=$((failed + $(wc -l <"$work/failed-checks")))
 fi
 [ "$((passed + failed + skipped))" -gt 0 ] || echo "no test ran${filter:+: no full name contains '$filter'}"
+if [ "$tier" = default ]; then
+  list_slow_classes "$results"
+  echo "left to --all: $(grep -c '^KRaftSharp\.' "$work/rest" || true) tests, most seeds of the simulations, the analyzers and the linters"
+fi
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

@@ -49,9 +49,32 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - run: dotnet test tests/Unit -c Release
-      - run: dotnet test tests/Integration -c Release
-        if: ${{ !cancelled() }}
+      - name: The README's commands, with the bash of macOS
+        if: runner.os == 'macOS'
+        run: |
+          export PATH=/bin:$PATH
+          scripts/cluster.sh up
+          scripts/test.sh
+          scripts/cluster.sh down
+      - name: The README's commands for PowerShell
+        if: runner.os == 'Windows'
+        shell: pwsh
+        run: |
+          $PSNativeCommandUseErrorActionPreference = $true
+          dotnet run --project src/Cli -c Release -- dev up
+          dotnet test
+          dotnet run --project src/Cli -c Release --no-build -- dev down
+      - name: Install without bash
+        shell: pwsh
+        run: |
+          $PSNativeCommandUseErrorActionPreference = $true
+          dotnet pack -o artifacts/packages
+          dotnet tool install --global kraftsharp --source artifacts/packages
+          kraftsharp --version
+      - run: scripts/pack.sh client
+        shell: bash

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Mirrors a running Apache Kafka, and restores a backup of it, with Java clients. Then follows docs/recover/mirror.md.
-# These tests are part of a full test.sh.
+# These tests are part of test.sh --all.
 #   check.sh copies
 # It needs Java, kcat, SeaweedFS (which it installs with micromamba) and KRAFTSHARP_KAFKA_HOME.
 set -euo pipefail

@@ -7,6 +7,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
 no_options "$@"
+if [ "${BASH_VERSINFO[0]}" -lt 4 ]; then echo "left out: the linters need bash 4 or later"; exit 0; fi
 PATH=$PATH:$artifacts/shellcheck/bin:$artifacts/typescript/node_modules/.bin
 list=scripts/check/unchecked.txt
 work=$(mktemp -d)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Audits the console's pages in each theme and width, and follows docs/operate/scale.md. A full test.sh includes this.
+# Audits the console's pages in each theme and width, and follows docs/operate/scale.md. test.sh --all includes this.
 #   check.sh pages
 # It needs Chromium.
 set -euo pipefail

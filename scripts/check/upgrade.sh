@@ -6,7 +6,7 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-from=3694d3b7 # release 0.3
+from=2bfc4172 # release 0.4
 rest=()
 while [ $# -gt 0 ]; do
   case $1 in

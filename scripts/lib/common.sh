@@ -147,7 +147,20 @@ replace_directory() {
   rm -rf "$2.old"
 }
 
-# build_project FOLDER: a Release build without analyzers, which prints each project when it is done.
+# A Release build of everything, with the analyzers. CI takes exactly the packages that were committed.
+build_solution() (
+  cd "$root"
+  sources=$(mktemp)
+  trap 'rm -f "$sources"' EXIT
+  source_list >"$sources"
+  locked=false
+  [ "${CI:-}" != true ] || locked=true
+  retrying "build" dotnet build KRaftSharp.sln -c Release "-p:RestoreLockedMode=$locked" -v m -tl:off ||
+    fail "the build failed"
+  compile_tool "$sources"
+)
+
+# build_project FOLDER_OR_FILTER: a Release build without analyzers, which prints each project when it is done.
 build_project() (
   require_sdk
   cd "$root"
@@ -160,10 +173,12 @@ build_project() (
   [ "$code" = 0 ] || fail "the build failed"
 )
 
-# A build that gets SIGTERM exits with 0, and its old output would count as current. So its log must name the project.
+# A build that gets SIGTERM exits with 0, and its old output would count as current. So its log must name each project.
 build_whole() {
-  dotnet build "$1" -c Release -p:RunAnalyzers=false -v m -tl:off --nologo &&
-    grep -qE -- " -> .*[/\\]${1##*/}[/\\]bin[/\\]" "$build_log"
+  local name names=${1##*/}
+  [[ $1 != *.slnf ]] || names=$(sed -n 's|.*/\([^/]*\)/[^/]*\.csproj.*|\1|p' "$1")
+  dotnet build "$1" -c Release -p:RunAnalyzers=false -v m -tl:off --nologo || return 1
+  for name in $names; do grep -qE -- " -> .*[/\\]${name}[/\\]bin[/\\]" "$build_log" || return 1; done
 }
 
 # show_progress LOG: follows the output of a build until the file is removed.
@@ -221,7 +236,7 @@ compile_tool() {
     if [ $# -gt 0 ]; then
       cp -p "$1" "$new/.sources"
     else
-      echo "building kraftsharp$([ -d "$artifacts/tool" ] || echo ' (about a minute the first time)')" >&2
+      echo "building kraftsharp$([ -d "$artifacts/tool" ] || echo ' (a minute or two the first time)')" >&2
       source_list >"$new/.sources"
       # The compiler server outlives the build and must not inherit the lock.
       build_project src/Cli 9>&- || exit 1

@@ -49,3 +49,11 @@ list_results() {
     "$1"/*.log | sort -k2,2nr -k4
   awk -F'\t' '$1 == "failed" { print "failed: " $3 }' "$1"/*.log
 }
+
+# list_slow_classes FOLDER: names the classes that make the default tier slow. Durations depend on the machine, so the
+# limit is a share of the run.
+list_slow_classes() {
+  awk -F'\t' '$1 == "passed" { sub(/\(.*/, "", $3); sub(/\.[^.]*$/, "", $3); took[$3] += $2; all += $2 }
+    END { for (name in took) if (took[name] > 10 && took[name] > all / 10) printf "slow: %s, %d s\n", name, took[name] }' \
+    "$1"/*.log
+}

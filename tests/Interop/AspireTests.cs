@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Config;
 namespace KRaftSharp.Tests.Interop;
 
 /// <summary>The application model. scripts/check.sh install runs it with Aspire's orchestrator.</summary>
+[Trait("Category", "Smoke")]
 public sealed class AspireTests
 {
     private readonly IDistributedApplicationBuilder _builder =

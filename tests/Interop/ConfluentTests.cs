@@ -7,6 +7,7 @@ namespace KRaftSharp.Tests.Interop;
 
 /// <summary>Confluent.Kafka from NuGet: the newest librdkafka, which asks for topic ids and leader epochs.</summary>
 [Collection(ThreeNodesGroup.Name)]
+[Trait("Category", "Smoke")]
 public sealed class ConfluentTests(ThreeNodes cluster)
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(20);

@@ -12,6 +12,7 @@ public sealed class FailoverTests(ThreeNodes cluster) : IClassFixture<ThreeNodes
     private static readonly TimeSpan BetweenLines = TimeSpan.FromMilliseconds(4);
 
     [Fact]
+    [Trait("Category", "Smoke")]
     public async Task KillMinusNine_OfEachNodeInTurn_LosesNothingAcknowledgedAndKeepsOrder()
     {
         const string topic = "failover";

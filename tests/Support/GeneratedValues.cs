@@ -28,8 +28,9 @@ internal static class GeneratedValues
     };
 
     /// <summary>Returns the configuration for checks without the attribute <c>[Property]</c>.</summary>
-    public static Config Config(int caseCount) => FsCheck.Config.QuickThrowOnFailure.WithMaxTest(caseCount).WithReplay(
-        Seed?.Split(',') is [string seed, string gamma, ..]
+    public static Config Config(int caseCount) => FsCheck.Config.QuickThrowOnFailure
+        .WithMaxTest(Count(caseCount))
+        .WithReplay(Seed?.Split(',') is [string seed, string gamma, ..]
             ? new Replay(new Rnd(Number(seed), Number(gamma)), null)
             : null);
 
@@ -40,6 +41,14 @@ internal static class GeneratedValues
         "fresh" => Random.Shared.Next(MaxSeeds),
         string seed => (int)(Number(seed.Split(',')[0]) % MaxSeeds),
     };
+
+    /// <summary>Returns how many of a test's seeds or cases to run. The default tier takes a tenth, but only of a
+    /// test that the other tier runs again with all of them.</summary>
+    public static int Count(int all) =>
+        Environment.GetEnvironmentVariable("KRAFTSHARP_TEST_TIER") == "default"
+        && TestContext.Current.Test?.Traits.GetValueOrDefault("Category")?.Contains("Slow") == true
+            ? Math.Max(Math.Min(all, 2), all / 10)
+            : all;
 
     private static ulong Number(string text) => ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong number)
         ? number

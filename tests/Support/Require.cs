@@ -18,6 +18,8 @@ internal static class Require
 
     public static void Linux() => Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
 
+    public static void Links() => Assert.SkipWhen(OperatingSystem.IsWindows(), "symbolic links need a privilege");
+
     public static void Rsa() =>
         Assert.SkipWhen(AppContext.TryGetSwitch(WithoutRsaSwitch, out bool isOn) && isOn, "needs RSA keys");
 }

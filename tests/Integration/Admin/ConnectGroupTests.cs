@@ -9,6 +9,7 @@ using KRaftSharp.Tests.Integration.Tool;
 namespace KRaftSharp.Tests.Integration.Admin;
 
 /// <summary>The groups of Kafka Connect: that of the workers, and a sink behind an exactly-once source.</summary>
+[Trait("Category", "Slow")]
 public sealed class ConnectGroupTests(AdminFixture admin) : IClassFixture<AdminFixture>
 {
     [Fact]

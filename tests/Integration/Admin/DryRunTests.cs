@@ -6,6 +6,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Admin;
 
 /// <summary>Requests that the cluster refuses, each sent as a dry run and then for real.</summary>
+[Trait("Category", "Slow")]
 public sealed class DryRunTests(SecureFixture secure) : IClassFixture<SecureFixture>
 {
     private const string Record = "'value':{'type':'STRING','data':'v'}";

@@ -10,6 +10,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Admin;
 
 /// <summary>The limits of a login, a right and a request at the admin endpoint.</summary>
+[Trait("Category", "Slow")]
 public sealed class EndpointLimitTests(SecureFixture node) : IClassFixture<SecureFixture>
 {
     private TestSecurity Security => node.Cluster.Security;

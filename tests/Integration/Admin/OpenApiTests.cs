@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace KRaftSharp.Tests.Integration.Admin;
 
 /// <summary>Calls every route in the OpenAPI document with valid and invalid input.</summary>
+[Trait("Category", "Slow")]
 public sealed class OpenApiTests(AdminFixture admin) : IClassFixture<AdminFixture>
 {
     private static readonly string[] Tricks =

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Tests.Integration.Admin;
 
 /// <summary>The export of metrics to an OTLP collector over HTTP.</summary>
+[Trait("Category", "Slow")]
 public sealed class OtlpTests
 {
     [Fact]

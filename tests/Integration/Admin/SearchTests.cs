@@ -6,6 +6,7 @@ using KRaftSharp.Tests.Integration.Tool;
 
 namespace KRaftSharp.Tests.Integration.Admin;
 
+[Trait("Category", "Slow")]
 public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchCluster>
 {
     [Theory]

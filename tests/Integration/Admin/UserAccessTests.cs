@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Http;
 namespace KRaftSharp.Tests.Integration.Admin;
 
 /// <summary>The admin endpoint of a cluster with users and ACLs.</summary>
+[Trait("Category", "Slow")]
 public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFixture>
 {
     private static readonly string[] Open = ["/healthz", "/readyz", "/openapi/v1.json", "/v1/session"];

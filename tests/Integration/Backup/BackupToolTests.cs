@@ -14,6 +14,7 @@ using static KRaftSharp.Tests.Integration.Backup.BackupClusters;
 namespace KRaftSharp.Tests.Integration.Backup;
 
 /// <summary>The commands of backup and restore, between two clusters of three nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<BackupClusters>
 {
     private KafkaTestCluster Source => clusters.Source;

@@ -5,6 +5,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>The batches of a worker, and the offsets at which it starts.</summary>
+[Trait("Category", "Slow")]
 public sealed class BatchWorkerTests : WorkerHost
 {
     private const string LongWait = "MaxBatchWait=01:00:00";

@@ -14,6 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>A wrong bootstrap address fails every client long before its timeout; a restart fails none.</summary>
+[Trait("Category", "Slow")]
 public sealed class BootstrapTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

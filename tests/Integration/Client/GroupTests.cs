@@ -10,6 +10,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>Consumer groups against a KRaftSharp node, over sockets.</summary>
+[Trait("Category", "Slow")]
 public sealed class GroupTests
 {
     private const string Topic = "in";

@@ -7,6 +7,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>Topics that are created or deleted after a client has started.</summary>
+[Trait("Category", "Slow")]
 public sealed class LateTopicTests
 {
     private static readonly ConsumerOptions Options = new()

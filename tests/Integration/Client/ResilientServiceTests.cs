@@ -11,6 +11,7 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Client;
 
+[Trait("Category", "Slow")]
 public sealed class ResilientServiceTests : IAsyncLifetime
 {
     private readonly ConcurrentQueue<string> _done = [];

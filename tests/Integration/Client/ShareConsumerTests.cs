@@ -11,6 +11,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>Share consumers against KRaftSharp nodes, over sockets.</summary>
+[Trait("Category", "Slow")]
 public sealed class ShareConsumerTests : IAsyncLifetime
 {
     private const string Topic = "orders";

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>Trouble that passes neither stops a worker nor counts against a record.</summary>
+[Trait("Category", "Slow")]
 public sealed class WorkerOutageTests : WorkerHost
 {
     [Theory]

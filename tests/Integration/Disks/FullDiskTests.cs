@@ -11,6 +11,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Disks;
 
 /// <summary>A real disk fills up. Without a reserve, the node continues without its directory (KIP-112).</summary>
+[Trait("Category", "Slow")]
 public sealed class FullDiskTests
 {
     private const string Topic = "filling";

@@ -6,6 +6,7 @@ using KRaftSharp.Client.Producer;
 namespace KRaftSharp.Tests.Integration.Disks;
 
 /// <summary>A server process whose only socket thread is blocked in a write.</summary>
+[Trait("Category", "Slow")]
 public sealed class HangingWriteTests : IDisposable
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(2);
@@ -33,6 +34,7 @@ public sealed class HangingWriteTests : IDisposable
     [Fact]
     public async Task Server_SocketThreadBlocked_ServesOldAndNewConnectionsAndHttp()
     {
+        Require.Linux();
         _server = Start();
         await ReadUntilAsync("Kafka Server started");
         await using KafkaAdmin admin = KafkaAdmin.Create(new AdminOptions { BootstrapServers = Address });

@@ -15,6 +15,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Tests.Integration.Hosting;
 
 /// <summary>Three nodes from the variables of a Compose file for the bitnami/kafka image.</summary>
+[Trait("Category", "Slow")]
 public sealed class BitnamiClusterTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kraftsharp-test-").FullName;

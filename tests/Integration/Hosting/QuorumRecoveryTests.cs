@@ -14,6 +14,7 @@ namespace KRaftSharp.Tests.Integration.Hosting;
 
 /// <summary>The procedure for a majority that is lost for good. Nodes 1 to 3 are controllers, and 4 is a broker.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class QuorumRecoveryTests : IAsyncLifetime
 {
     private const string ClusterId = "MkU3OEVBNTcwNTJENDM2Qk";

@@ -16,6 +16,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Integration.Hosting;
 
+[Trait("Category", "Slow")]
 public sealed class ServerStartTests : IDisposable
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(2);
@@ -103,6 +104,7 @@ public sealed class ServerStartTests : IDisposable
     [Fact]
     public async Task Process_ConfiguredByVariables_SurvivesQuitAndShutsDownOnHangUp()
     {
+        Require.Linux();
         // env resets the signals, which the tests may have inherited as ignored (nohup).
         string tool = typeof(Cli.Tool).Assembly.Location;
         using Process process = Process.Start(

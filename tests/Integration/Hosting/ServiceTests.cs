@@ -10,13 +10,20 @@ using KRaftSharp.Server.Hosting;
 namespace KRaftSharp.Tests.Integration.Hosting;
 
 /// <summary>The server as systemd and Testcontainers see it.</summary>
+[Trait("Category", "Slow")]
 public sealed class ServiceTests : IDisposable
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(2);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("kraftsharp-test-").FullName;
-    private readonly Socket _systemd = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+    private readonly Socket _systemd;
     private Process? _server;
+
+    public ServiceTests()
+    {
+        Require.Linux();
+        _systemd = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+    }
 
     public void Dispose()
     {

@@ -8,6 +8,7 @@ using KRaftSharp.Tests.Integration.Tool;
 namespace KRaftSharp.Tests.Integration.KafkaCommands;
 
 /// <summary>The behaviour that no recording shows: links, the server, and random input.</summary>
+[Trait("Category", "Slow")]
 public sealed class CommandLineTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-commands-").FullName;
@@ -22,6 +23,7 @@ public sealed class CommandLineTests : IDisposable
     [Fact]
     public async Task ServerStart_ThroughALink_ServesTheFormattedUserUntilServerStop()
     {
+        Require.Linux();
         // No other node on this machine has this id.
         int id = 1_000_000_000 + Environment.ProcessId;
         (int port, int controller) = (TestServer.FreePort(), TestServer.FreePort());

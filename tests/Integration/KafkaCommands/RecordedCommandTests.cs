@@ -3,6 +3,7 @@ using KRaftSharp.Tests.Integration.Tool;
 namespace KRaftSharp.Tests.Integration.KafkaCommands;
 
 /// <summary>Compares the commands with recordings of Kafka's tools. <c>check.sh commands</c> runs all.</summary>
+[Trait("Category", "Slow")]
 public sealed class RecordedCommandTests(CommandCluster cluster) : IClassFixture<CommandCluster>
 {
     // These scenarios depend on timeouts or start another cluster.

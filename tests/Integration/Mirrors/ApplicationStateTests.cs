@@ -8,6 +8,7 @@ using static KRaftSharp.Tests.Integration.Backup.BackupClusters;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>The offsets, transactions and forgotten producers of applications that move between three nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class ApplicationStateTests(BackupClusters clusters) : IClassFixture<BackupClusters>, IAsyncLifetime
 {
     private readonly KafkaAdmin _there = clusters.Source.CreateAdmin();

@@ -3,6 +3,7 @@ using KRaftSharp.Tests.Integration.Tool;
 
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
+[Trait("Category", "Slow")]
 public sealed class ApplyOnCopyTests
 {
     [Fact]

@@ -5,6 +5,7 @@ namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>Mirrors and restores change a cluster through our own messages, and have events like other changes.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class CopyEventTests : IAsyncLifetime
 {
     private readonly DirectoryInfo _backup = Directory.CreateTempSubdirectory("kraftsharp-events-");

@@ -13,6 +13,7 @@ using static KRaftSharp.Tests.Integration.Mirrors.CheckedTool;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>Mirrors, backups and restores with a cluster that responds as hosted services do.</summary>
+[Trait("Category", "Slow")]
 public sealed class HostedSourceTests : IAsyncLifetime
 {
     private static readonly TopicPartition Orders = new("orders", 0);

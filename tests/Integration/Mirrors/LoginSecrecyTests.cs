@@ -11,6 +11,7 @@ using KRaftSharp.Tests.Unit.Client;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>Looks for the password of a mirror in all that a node or the tool shows.</summary>
+[Trait("Category", "Slow")]
 public sealed class LoginSecrecyTests : IAsyncLifetime
 {
     private static readonly string[] Paths =

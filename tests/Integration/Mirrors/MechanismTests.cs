@@ -7,6 +7,7 @@ using KRaftSharp.Tests.Integration.Security;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>The ways to log in to a source. <see cref="KerberosListenerTests"/> has GSSAPI.</summary>
+[Trait("Category", "Slow")]
 public sealed class MechanismTests
 {
     private const string Modules = SecureNode.Modules;

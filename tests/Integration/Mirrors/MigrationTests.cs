@@ -11,6 +11,7 @@ using KRaftSharp.Tests.Integration.Tool;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>A mirror into three nodes, from its creation to its deletion.</summary>
+[Trait("Category", "Slow")]
 public sealed class MigrationTests : IAsyncLifetime
 {
     private static readonly TopicPartition Orders = new("orders", 0);

@@ -9,6 +9,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>A source that offers the mirror only the API versions of an older Kafka.</summary>
+[Trait("Category", "Slow")]
 public sealed class OldSourceTests
 {
     // Kafka 2.1 has no topic ids. All of these only read.

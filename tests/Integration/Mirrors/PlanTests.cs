@@ -10,6 +10,7 @@ using static KRaftSharp.Tests.Integration.Backup.BackupClusters;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>A mirror and a restore of one topic, between two clusters of three nodes with different schemas.</summary>
+[Trait("Category", "Slow")]
 public sealed class PlanTests(BackupClusters clusters) : IClassFixture<BackupClusters>
 {
     private static readonly ConfigResource Workers = ConfigResource.Group("workers");

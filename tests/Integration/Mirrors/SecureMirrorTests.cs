@@ -7,6 +7,7 @@ using KRaftSharp.Tests.Integration.Admin;
 namespace KRaftSharp.Tests.Integration.Mirrors;
 
 /// <summary>A mirror between two clusters with users and ACLs.</summary>
+[Trait("Category", "Slow")]
 public sealed class SecureMirrorTests(SecureFixture ours) : IClassFixture<SecureFixture>, IAsyncLifetime
 {
     private readonly MirrorTool _tool = new(ours.Cluster);

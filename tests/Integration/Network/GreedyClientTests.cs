@@ -10,6 +10,7 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Tests.Integration.Network;
 
 /// <summary>The bounds on a client, through real sockets on both listeners.</summary>
+[Trait("Category", "Slow")]
 public sealed class GreedyClientTests
 {
     private static readonly DescribeConfigsRequest.DescribeConfigsResource Broker =

@@ -4,6 +4,7 @@ using KRaftSharp.Tests.Integration.Stores;
 namespace KRaftSharp.Tests.Integration.Registry;
 
 /// <summary>The client against a registry that responds with 429.</summary>
+[Trait("Category", "Slow")]
 public sealed class RateLimitTests
 {
     private int _requests;

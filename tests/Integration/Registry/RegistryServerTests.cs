@@ -13,6 +13,7 @@ using static KRaftSharp.Tests.Integration.Registry.RegistryFixture;
 namespace KRaftSharp.Tests.Integration.Registry;
 
 [Collection(nameof(RegistryGroup))]
+[Trait("Category", "Slow")]
 public sealed class RegistryServerTests(RegistryFixture three)
 {
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false });

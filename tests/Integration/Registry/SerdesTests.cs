@@ -15,6 +15,7 @@ using static KRaftSharp.Tests.Integration.Registry.RegistryFixture;
 namespace KRaftSharp.Tests.Integration.Registry;
 
 [Collection(nameof(RegistryGroup))]
+[Trait("Category", "Slow")]
 public sealed partial class SerdesTests(RegistryFixture three)
 {
     private readonly SchemaRegistryClient _registry = three.Client;

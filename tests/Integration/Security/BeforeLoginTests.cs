@@ -15,6 +15,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Tests.Integration.Security;
 
 /// <summary>The limits for connections that have not logged in.</summary>
+[Trait("Category", "Slow")]
 public sealed class BeforeLoginTests
 {
     private const int MaxPending = 8;

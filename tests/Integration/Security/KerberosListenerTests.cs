@@ -8,6 +8,7 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Security;
 
+[Trait("Category", "Slow")]
 public sealed class KerberosListenerTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-kdc-").FullName;

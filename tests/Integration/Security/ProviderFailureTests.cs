@@ -16,6 +16,7 @@ using Microsoft.IdentityModel.JsonWebTokens;
 namespace KRaftSharp.Tests.Integration.Security;
 
 /// <summary>Clients and nodes whose identity provider fails, rotates its key or issues large tokens.</summary>
+[Trait("Category", "Slow")]
 public sealed class ProviderFailureTests : IDisposable
 {
     private const string Module = $"{SecureNode.Modules}oauthbearer.OAuthBearerLoginModule required;";

@@ -6,6 +6,7 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Security;
 
+[Trait("Category", "Slow")]
 public sealed class SaslListenerTests
 {
     [Theory]

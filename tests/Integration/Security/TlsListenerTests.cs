@@ -10,6 +10,7 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Security;
 
+[Trait("Category", "Slow")]
 public sealed class TlsListenerTests : IDisposable
 {
     private const string Location = "listener.name.ssl.ssl.keystore.location";

@@ -12,6 +12,7 @@ using KRaftSharp.Tests.Integration.Tool;
 namespace KRaftSharp.Tests.Integration.Security;
 
 /// <summary>The removal of a user from three secure nodes, with the tool and over HTTP.</summary>
+[Trait("Category", "Slow")]
 public sealed class UserRemovalTests : IAsyncLifetime
 {
     private KafkaTestCluster _cluster = null!;

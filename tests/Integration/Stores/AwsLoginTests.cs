@@ -7,6 +7,7 @@ namespace KRaftSharp.Tests.Integration.Stores;
 
 /// <summary>A node finds its login in variables, profiles and roles. It is a process, because the SDK reads them from
 /// the environment. One mock on loopback gives out roles and refuses every request for an object.</summary>
+[Trait("Category", "Slow")]
 public sealed class AwsLoginTests : IDisposable
 {
     private const string Role = "arn:aws:iam::123456789012:role/tier";
@@ -75,6 +76,7 @@ public sealed class AwsLoginTests : IDisposable
     // Behind a link, as in a mounted Secret, a watcher of the folder sees no change of the file.
     private void WriteProfiles(string keyId)
     {
+        Require.Links();
         string target = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "mount")).FullName, "profiles");
         File.WriteAllText(target, $"""
             [profile keys]

@@ -6,6 +6,7 @@ using static KRaftSharp.Tests.Integration.Stores.StoreContract;
 namespace KRaftSharp.Tests.Integration.Stores;
 
 /// <summary>The drivers of S3 and Azure against real servers.</summary>
+[Trait("Category", "Slow")]
 public sealed class CloudStoreTests
 {
     [Fact]

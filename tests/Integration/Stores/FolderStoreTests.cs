@@ -6,6 +6,7 @@ using static KRaftSharp.Tests.Integration.Stores.StoreContract;
 
 namespace KRaftSharp.Tests.Integration.Stores;
 
+[Trait("Category", "Slow")]
 public sealed class FolderStoreTests : IDisposable
 {
     private readonly string _parent = Directory.CreateTempSubdirectory("kraftsharp-folder-").FullName;

@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Tests.Integration.Stores;
 
 /// <summary>The trial of the store at a node's start.</summary>
+[Trait("Category", "Slow")]
 public sealed class StoreStartTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-test-").FullName;

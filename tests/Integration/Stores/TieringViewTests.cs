@@ -9,6 +9,7 @@ namespace KRaftSharp.Tests.Integration.Stores;
 
 /// <summary>Tiered storage in routes, metrics, health and the tool. Node 1 is asked, and leads only partition 0.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class TieringViewTests : IAsyncLifetime
 {
     private const string Topic = "history";

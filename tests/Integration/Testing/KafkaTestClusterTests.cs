@@ -7,6 +7,7 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Testing;
 
+[Trait("Category", "Slow")]
 public sealed class KafkaTestClusterTests
 {
     [Theory]

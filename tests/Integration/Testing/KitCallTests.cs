@@ -6,6 +6,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Testing;
 
 /// <summary>The calls with which a test arranges and checks, and what they say when they fail.</summary>
+[Trait("Category", "Slow")]
 public sealed class KitCallTests
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace KRaftSharp.Tests.Integration.Tiering;
 /// <summary>Runs the commands of "All nodes are lost" in docs/troubleshoot/emergencies.md. Only the store's URL is
 /// replaced.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class StoreDrillTests : IAsyncLifetime
 {
     private const string Url = "s3://history/prod";

@@ -11,6 +11,7 @@ namespace KRaftSharp.Tests.Integration.Tiering;
 
 /// <summary>Each reader of records on a topic that is mostly in the store. Each test has a topic of its own, so that
 /// no cache hides the store.</summary>
+[Trait("Category", "Slow")]
 public sealed class WholeLogTests(HistoryCluster cluster) : IClassFixture<HistoryCluster>
 {
     private static readonly int[] Committed = [.. Enumerable.Range(0, Count).Where(id => !IsAborted(id))];

@@ -3,6 +3,7 @@ using KRaftSharp.Tests.Integration.Admin;
 
 namespace KRaftSharp.Tests.Integration.Tool;
 
+[Trait("Category", "Slow")]
 public sealed class ApplyTests(SecureFixture node) : IClassFixture<SecureFixture>
 {
     [Fact]

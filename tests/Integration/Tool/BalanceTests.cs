@@ -11,6 +11,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>The command, the routes and the automatic mode on brokers 2 to 4. Node 1 is a dedicated controller that
 /// knows none of their listeners.</summary>
+[Trait("Category", "Slow")]
 public sealed class BalanceTests : IAsyncLifetime
 {
     private const int Partitions = 12;

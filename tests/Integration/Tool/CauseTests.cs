@@ -3,6 +3,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>A command names the address or the cluster behind its error.</summary>
+[Trait("Category", "Slow")]
 public sealed class CauseTests
 {
     [Fact]

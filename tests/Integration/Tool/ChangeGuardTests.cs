@@ -5,6 +5,7 @@ using KRaftSharp.Tests.Integration.Admin;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>Takes each harmful change to the tool, to <c>apply</c> and to the routes.</summary>
+[Trait("Category", "Slow")]
 public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureFixture>
 {
     private const string Offsets = "__consumer_offsets";

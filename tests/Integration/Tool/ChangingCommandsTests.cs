@@ -5,6 +5,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>Gives each command that changes a cluster a request that changes nothing. None may look like a success.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class ChangingCommandsTests
 {
     private static readonly string[] Reading =

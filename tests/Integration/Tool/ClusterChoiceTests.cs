@@ -4,6 +4,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>One command works on one cluster: with its profile, and with its registry.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterChoiceTests(TwoClusters two) : IClassFixture<TwoClusters>, IDisposable
 {
     private const string Order = """{"type":"record","name":"O","fields":[{"name":"item","type":"string"}]}""";

@@ -4,6 +4,7 @@ using System.Text.Json;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 [Collection(ToolGroup.Name)]
+[Trait("Category", "Slow")]
 public sealed class ClusterTests(ToolCluster cluster)
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>The lists with their figures, and the messages for common slips.</summary>
 [Collection(ToolGroup.Name)]
+[Trait("Category", "Slow")]
 public sealed class DailyWorkTests(ToolCluster cluster)
 {
     [Fact]

@@ -4,6 +4,7 @@ using KRaftSharp.Testing;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>Units, the warnings before data is lost, and dry runs that refuse what the real run refuses.</summary>
+[Trait("Category", "Slow")]
 public sealed class DataProtectionTests : IAsyncLifetime
 {
     private KafkaTestCluster _cluster = null!;

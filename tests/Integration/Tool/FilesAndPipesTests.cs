@@ -4,6 +4,7 @@ using System.Text;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 [Collection(ToolGroup.Name)]
+[Trait("Category", "Slow")]
 public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
 {
     private readonly string _file = Path.GetTempFileName();
@@ -102,6 +103,7 @@ public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
     [Fact]
     public async Task Produce_WithoutStandardInput_Ends()
     {
+        Require.Linux();
         string[] arguments =
         [
             "-c", "exec dotnet \"$@\" <&-", "sh", typeof(Cli.Tool).Assembly.Location, "produce", "nothing", "-b",

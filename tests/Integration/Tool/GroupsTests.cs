@@ -5,6 +5,7 @@ using KRaftSharp.Client.Admin;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 [Collection(ToolGroup.Name)]
+[Trait("Category", "Slow")]
 public sealed class GroupsTests(ToolCluster cluster)
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>The output of the tool and the routes without a majority.</summary>
 /// <remarks>The commands have a timeout of an hour, so a command that waits for it fails its test.</remarks>
+[Trait("Category", "Slow")]
 public sealed class LostMajorityTests
 {
     private const string Hour = "--timeout-ms 3600000";

@@ -2,6 +2,7 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Tool;
 
+[Trait("Category", "Slow")]
 public sealed class OfflinePartitionTests
 {
     [Fact]

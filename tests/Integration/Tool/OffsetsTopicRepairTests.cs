@@ -9,6 +9,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>An offsets topic with one replica and no compaction, and its repair by the commands of the manual.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class OffsetsTopicRepairTests
 {
     private const string Offsets = "__consumer_offsets";

@@ -8,6 +8,7 @@ using KRaftSharp.Tests.Integration.KafkaCommands;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>The operations that the tool, the kafka-* commands and the routes have in common.</summary>
+[Trait("Category", "Slow")]
 public sealed class OperationsTests : IAsyncLifetime
 {
     private const string Cordoned = "includes broker 3, but all its log directories are cordoned.";

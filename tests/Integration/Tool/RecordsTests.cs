@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 [Collection(ToolGroup.Name)]
+[Trait("Category", "Slow")]
 public sealed class RecordsTests(ToolCluster cluster)
 {
     [Theory]

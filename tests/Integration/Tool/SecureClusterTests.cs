@@ -8,6 +8,7 @@ using KRaftSharp.Tests.Integration.Security;
 namespace KRaftSharp.Tests.Integration.Tool;
 
 /// <summary>The tool and the client against a secure test cluster.</summary>
+[Trait("Category", "Slow")]
 public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<SecureFixture>
 {
     [Theory]

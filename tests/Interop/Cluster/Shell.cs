@@ -11,6 +11,11 @@ internal static class Shell
         string program, IEnumerable<string> arguments, string? input = null, TimeSpan? timeout = null,
         IReadOnlyDictionary<string, string>? environment = null)
     {
+        if (program == "bash" || program.EndsWith(".sh", StringComparison.Ordinal))
+        {
+            Require.Linux(); // the tests' own scripts use GNU's tools
+        }
+
         ProcessStartInfo start = new(program, arguments)
         {
             RedirectStandardInput = true,

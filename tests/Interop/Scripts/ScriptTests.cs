@@ -27,10 +27,13 @@ public sealed class ScriptTests : IDisposable
         case $1 in
           build)
             [ ! -f ../killed ] || exit 0
-            mkdir -p $out; cp src/code $out/kraftsharp.dll; touch $out/a.json; echo "  ${2##*/} -> $PWD/$2/bin/a" ;;
+            mkdir -p $out; cp src/code $out/kraftsharp.dll; touch $out/a.json; echo "  ${2##*/} -> $PWD/$2/bin/a"
+            [[ $2 != *.slnf ]] || printf '  A -> /%s/bin/a\n' Unit Property Integration Interop ;;
           publish) mkdir "$4"; touch "$4/precompile.dll"; sed 's/^/fast /' "$4"/../tool/*.dll >"$4/kraftsharp.dll" ;;
           pack) cp "$2" "${0%/*}/filter" ;;
-          tests/*.dll) . "${0%/*}/runner" 3>&1 >>"$KRAFTSHARP_TEST_RESULTS" ;;
+          tests/*.dll)
+            [[ $* != *-list* ]] || exec echo KRaftSharp.Slow
+            . "${0%/*}/runner" 3>&1 >>"$KRAFTSHARP_TEST_RESULTS" ;;
           *.dll) cat "$1" ;;
         esac
         SDK
@@ -47,7 +50,7 @@ public sealed class ScriptTests : IDisposable
 
     [Fact]
     public async Task Pack_AfterEachChange_GivesANewVersion() => Assert.Matches(
-        @"^0\.4\.1\n0\.4\.1\.\d+\n0\.4\.2\n$", await RunAsync(FakeSdk + """
+        @"^0\.5\.1\n0\.5\.1\.\d+\n0\.5\.2\n$", await RunAsync(FakeSdk + """
             git init -q; commit; scripts/pack.sh >&2
             echo two >src/code; scripts/pack.sh >&2
             commit; scripts/pack.sh >&2
@@ -107,7 +110,7 @@ public sealed class ScriptTests : IDisposable
 
     [Fact]
     public async Task Scripts_InAWorktree_BuildThereAndCountTheCommits() => Assert.Equal(
-        "two\n0.4.2\n", await RunAsync(FakeSdk + """
+        "two\n0.5.2\n", await RunAsync(FakeSdk + """
             touch src/Cli/A.csproj; git init -q; commit
             git worktree add -q ../tree; cd ../tree; echo two >src/code; commit
             scripts/kraftsharp; scripts/pack.sh >&2
@@ -126,16 +129,31 @@ public sealed class ScriptTests : IDisposable
             """));
 
     [Theory]
-    [InlineData(0, 0, "8 passed, 0 failed, 2 skipped\nexit 0\n")]
-    [InlineData(0, 1, "7 passed, 1 failed, 2 skipped\nexit 1\n")]
-    [InlineData(1, 0, "7 passed, 1 failed, 2 skipped\nexit 1\n")]
-    public async Task Ci_TestsAndNativeBinary_BothDecideTheResult(int tests, int native, string end) => Assert.EndsWith(
-        end, await RunAsync($"""
+    [InlineData("none", 0, "4 passed, 0 failed, 1 skipped\nexit 0\n")]
+    [InlineData("none", 1, "3 passed, 1 failed, 1 skipped\nexit 1\n")]
+    [InlineData("", 0, "ran \nexit 1\n")]
+    [InlineData("--rest", 0, "ran --rest\nexit 1\n")]
+    public async Task Ci_BothTiersAndNativeBinary_AllDecideTheResult(string failing, int native, string end) =>
+        Assert.EndsWith(end, await RunAsync(FakeSdk + $$"""
             cp -R "$origin/.ci" .
-            echo 'echo 7 passed, {tests} failed, 2 skipped; exit {tests}' >scripts/test.sh
-            echo 'exit {native}' >scripts/check.sh
+            cat >scripts/test.sh <<'TESTS'
+            mkdir -p artifacts/tests; echo "ran $*"
+            printf 'passed\t1\tBoth\npassed\t1\tOnly%s\nskipped\twhy\tC\n' "$*" >artifacts/tests/A.log
+            [ "$*" != '{{failing}}' ]
+            TESTS
+            echo 'exit {{native}}' >scripts/check.sh; echo : >scripts/publish.sh
             bash .ci/run && echo exit 0 || echo exit $?
             """), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Test_WithoutOptions_BuildsOnceInstallsNothingAndCountsTheRest() => Assert.Matches(
+        "\nleft to --all: 4 tests.*\n4 passed, 0 failed, 0 skipped\nbuild tests/Tests.slnf .*Analyzers=false.*\n$",
+        await RunAsync(FakeSdk + """
+            mkdir -p tests/{Unit,Property,Integration,Interop}; cp "$origin/tests/Tests.slnf" tests
+            rm scripts/lib/install-clients.sh
+            scripts/test.sh
+            grep -E '^(build|publish|format)' ../bin/calls
+            """));
 
     [Theory]
     [InlineData("--quick", "Property -trait- Category=Slow\nUnit -trait- Category=Slow\n")]

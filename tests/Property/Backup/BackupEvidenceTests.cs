@@ -24,6 +24,7 @@ public sealed class BackupEvidenceTests
     private SortedDictionary<string, SourceTopicLogs> Topics => _world.Source.Load.Topics;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void NewestPoint_LacksAFile_StopsPruneAndPlanUntilALaterPointReplacesIt()
     {
         Save();

@@ -76,6 +76,7 @@ public sealed class BackupFormatTests
 
     /// <summary>The checksums are made right again, so that the changes reach the reader.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public void Read_FuzzedContentsWithRightChecksums_IsRefusedOrRestored()
     {
         int accepted = 0;

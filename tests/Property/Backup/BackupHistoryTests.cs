@@ -9,6 +9,7 @@ public sealed class BackupHistoryTests
     private const int Seeds = 150;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Restore_AtAnyTimeOfAnyHistory_EqualsTheModel()
     {
         foreach (int seed in Enumerable.Range(GeneratedValues.First(0), Seeds))

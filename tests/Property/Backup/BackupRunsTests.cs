@@ -15,6 +15,7 @@ public sealed class BackupRunsTests
     [InlineData("create")]
     [InlineData("prune that sees the run")]
     [InlineData("prune that takes the run for dead")]
+    [Trait("Category", "Slow")]
     public void Create_AnotherCommandAtEachCall_NeverLeavesDamage(string other)
     {
         int overtaken = 0;

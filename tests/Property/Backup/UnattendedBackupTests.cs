@@ -13,6 +13,7 @@ namespace KRaftSharp.Tests.Property.Backup;
 public sealed class UnattendedBackupTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Create_EarlierFilesAreRemovedOrCut_AddsAPointThatRestores()
     {
         int mended = 0;

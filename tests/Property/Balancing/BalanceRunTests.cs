@@ -52,6 +52,7 @@ public sealed class BalanceRunTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Slow")]
     public async Task Run_FailsAtAnyChange_IsFinishedAndCleanedUp(bool isKilled)
     {
         for (int step = 1, changes = 1; step <= changes; step++)

@@ -10,6 +10,7 @@ namespace KRaftSharp.Tests.Property.Groups;
 public sealed class GroupHistoryTests
 {
     [Property(MaxTest = 40)]
+    [Trait("Category", "Slow")]
     public void Group_OverAnyHistory_HasOneOwnerAndConverges(DoNotSize<ulong> seed)
     {
         GroupHistory history = RunCase(seed.Item, keepsRevoked: false);

@@ -12,6 +12,7 @@ public sealed class StreamsGroupTests
     /// <summary>Under any faults, a task has at most one active owner, no process has a task twice, and epochs only
     /// grow. An undisturbed group converges, and a reload gives the same group.</summary>
     [Property(MaxTest = 120)]
+    [Trait("Category", "Slow")]
     public void Threads_OverAnyStory_NeverShareATaskAndConverge((byte Who, byte What)[] story)
     {
         StreamsWorld world = new();

@@ -9,6 +9,7 @@ public sealed class BalancePlannerTests
     private const int Seeds = 400;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Balance_AnyCluster_HasEveryProperty()
     {
         foreach (int seed in Enumerable.Range(GeneratedValues.First(1), Seeds))

@@ -10,6 +10,7 @@ public sealed class PlannerTests
     private const int Seeds = 2000;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Plan_AnySmallCluster_HasEveryProperty()
     {
         foreach (int seed in Enumerable.Range(GeneratedValues.First(1), Seeds))

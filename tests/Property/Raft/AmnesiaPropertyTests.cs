@@ -4,6 +4,7 @@ namespace KRaftSharp.Tests.Property.Raft;
 
 /// <summary>The quorum invariants while voters lose their disks, votes and records, among the other faults.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Smoke")]
 public sealed class AmnesiaPropertyTests
 {
     private const int Runs = 300;
@@ -14,7 +15,8 @@ public sealed class AmnesiaPropertyTests
     public void Voters_ForgetUnderFaults_QuorumKeepsItsInvariantsAndRecovers(bool isDynamic)
     {
         int losses = 0;
-        foreach (int seed in Enumerable.Range(GeneratedValues.First(1), Runs))
+        int runs = GeneratedValues.Count(Runs);
+        foreach (int seed in Enumerable.Range(GeneratedValues.First(1), runs))
         {
             RaftNet net = new(Plan(seed, isDynamic));
             Exception? violation = Record.Exception(net.RunPlan);
@@ -22,7 +24,7 @@ public sealed class AmnesiaPropertyTests
             losses += net.LossCount;
         }
 
-        Assert.True(losses > Runs, $"only {losses} losses");
+        Assert.True(losses > runs, $"only {losses} losses");
     }
 
     private static RaftPlan Plan(int seed, bool isDynamic)

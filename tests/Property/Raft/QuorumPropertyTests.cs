@@ -10,6 +10,7 @@ namespace KRaftSharp.Tests.Property.Raft;
 /// Planted faults prove that the checks can fail.</summary>
 [Properties(Arbitrary = [typeof(RaftPlans)])]
 [Trait("Category", "Slow")]
+[Trait("Category", "Smoke")]
 public sealed class QuorumPropertyTests
 {
     private const int MaxPlantedRuns = 4000;

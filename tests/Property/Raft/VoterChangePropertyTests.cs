@@ -17,10 +17,11 @@ public sealed class VoterChangePropertyTests
 
     /// <summary>Fixed plans in which half of the faults change the voters.</summary>
     [Fact]
+    [Trait("Category", "Smoke")]
     public void Voters_ChangeOften_QuorumKeepsItsInvariants()
     {
         Prng prng = new(853);
-        for (int run = 0; run < 300; run++)
+        for (int run = 0; run < GeneratedValues.Count(300); run++)
         {
             new RaftNet(RandomPlan(prng)).RunPlan();
         }

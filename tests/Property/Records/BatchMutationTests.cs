@@ -84,6 +84,7 @@ public sealed class BatchMutationTests
     [InlineData(CompressionCodec.Snappy)]
     [InlineData(CompressionCodec.Lz4)]
     [InlineData(CompressionCodec.Zstd)]
+    [Trait("Category", "Slow")]
     public void Bomb_ValidatedInPlace_IsNeverHeldInMemory(CompressionCodec codec)
     {
         byte[] bomb = Bomb(codec);

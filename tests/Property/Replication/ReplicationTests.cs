@@ -2,6 +2,7 @@ namespace KRaftSharp.Tests.Property.Replication;
 
 /// <summary>The partition invariants, with real replication code under a model controller.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Smoke")]
 public sealed class ReplicationTests
 {
     private const int Duration = 6000;
@@ -25,7 +26,7 @@ public sealed class ReplicationTests
     [InlineData(3)]
     public void Replicas_UnderFaults_LoseNothingAcknowledged(int group)
     {
-        for (ulong seed = (ulong)group * 25; seed < (ulong)(group + 1) * 25; seed++)
+        for (ulong seed = (ulong)group * 25; seed < (ulong)((group * 25) + GeneratedValues.Count(25)); seed++)
         {
             var run = new ReplicationRun(seed);
 

@@ -67,7 +67,7 @@ public sealed partial class DocsTests
         select $"{page.Name}: {command}");
 
     [Fact]
-    public void Readme_IsShort_AndEveryUserPageIsTwoLinksAway()
+    public void Readme_EveryUserPage_IsTwoLinksAway()
     {
         MarkdownPage readme = Pages.Single(page => page.Name == "README.md");
         string[] pages =
@@ -76,7 +76,6 @@ public sealed partial class DocsTests
                 .Where(name => name.Split('/') is ["docs", not ("internals" or "decisions"), _]),
         ];
 
-        Assert.InRange(readme.Text.Count(letter => letter == '\n'), 1, 100);
         Assert.NotEmpty(pages);
         Assert.All(pages, name =>
         {

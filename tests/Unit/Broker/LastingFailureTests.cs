@@ -22,6 +22,7 @@ public sealed class LastingFailureTests : IDisposable
     public void Dispose() => _log.Dispose();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Broker_IsFenced_RaisesNothing()
     {
         _cluster.WithOrders().Fill(3);

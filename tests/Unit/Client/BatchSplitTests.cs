@@ -22,6 +22,7 @@ public sealed class BatchSplitTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Category", "Slow")]
     public async Task Send_FaultyClusterWithLowLimit_OnlyOversizedRecordsFail(int seed)
     {
         ModelCluster cluster = new(seed, 1, faulty: true) { MaxMessageBytes = 500 };

@@ -5,6 +5,7 @@ namespace KRaftSharp.Tests.Unit.Client;
 public sealed class ContinuationThreadsTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Run_WhileCallersBlock_OthersContinue()
     {
         const int callers = 8;

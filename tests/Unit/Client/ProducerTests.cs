@@ -45,6 +45,7 @@ public sealed class ProducerTests
     /// <summary>The faults are lost requests and responses, leader changes and rejections.</summary>
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Category", "Slow")]
     public async Task Send_FaultyCluster_EachRecordOnceAndInOrder(int seed)
     {
         ModelCluster cluster = new(seed, Partitions, faulty: true);

@@ -55,6 +55,7 @@ public sealed class SilentClientTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Producer_WithoutAnId_NamesTheWaitUntilItEnds()
     {
         _model.Respond = (_, request) => request is InitProducerIdRequest

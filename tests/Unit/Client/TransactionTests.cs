@@ -40,6 +40,7 @@ public sealed class TransactionTests
     /// <summary>The faults are lost requests and responses, leader changes and abortable errors.</summary>
     [Theory]
     [MemberData(nameof(SeedsAndVersions))]
+    [Trait("Category", "Slow")]
     public async Task Transactions_FaultyCluster_CommittedOnceAndInOrderAbortedNever(int seed, int version)
     {
         ModelCluster cluster = new(seed, Partitions, faulty: true, version);

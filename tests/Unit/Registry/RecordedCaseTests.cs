@@ -17,6 +17,7 @@ public sealed class RecordedCaseTests
     [Theory]
     [InlineData("requests", 190)]
     [InlineData("pairs", 533)]
+    [Trait("Category", "Slow")]
     public async Task Cases_Replayed_GetTheRecordedResponses(string name, int count)
     {
         Assert.Equal(count, RecordedCase.Lines(name).Length);

@@ -65,6 +65,7 @@ public sealed class RegistryBudgetTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Registration_ThatRepeatsALongCheck_LetsOtherWritersPass()
     {
         _registry = new(time: TimeProvider.System);

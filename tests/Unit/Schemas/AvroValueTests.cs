@@ -18,10 +18,12 @@ public sealed class AvroValueTests
     private readonly Random _random = new(GeneratedValues.First(1));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Encode_GeneratedValue_IsReadByApacheAsThatValue() => ForGenerated((theirs, ours, datum, json) =>
         Assert.Equal(Write(theirs, datum), Write(theirs, Read(theirs, Encode(ours, json)))));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Decode_GeneratedValueOfApache_EncodesToTheSameBytes() => ForGenerated((theirs, ours, datum, _) =>
         Assert.Equal(Write(theirs, datum), Encode(ours, ours.Decode(Write(theirs, datum), []))));
 

@@ -31,6 +31,7 @@ public sealed class DerivedJsonSchemaTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Schema_OfGeneratedOptions_AcceptsAllThatIsWrittenAndReadsTheDeclaredOne()
     {
         int written = 0;

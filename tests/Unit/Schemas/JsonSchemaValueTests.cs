@@ -23,6 +23,7 @@ public sealed class JsonSchemaValueTests
     [Theory]
     [InlineData("http://json-schema.org/draft-07/schema#")]
     [InlineData("https://json-schema.org/draft/2020-12/schema")]
+    [Trait("Category", "Slow")]
     public void Encode_GeneratedValue_IsAcceptedExactlyIfValidAndStaysTheSame(string draft)
     {
         bool isModern = draft.Contains("2020", StringComparison.Ordinal);

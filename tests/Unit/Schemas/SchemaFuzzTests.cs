@@ -19,6 +19,7 @@ public sealed partial class SchemaFuzzTests
 
     [Theory]
     [MemberData(nameof(SampleSchemas.Types), MemberType = typeof(SampleSchemas))]
+    [Trait("Category", "Slow")]
     public void Schema_Mutated_IsRejectedOrPrintsStablyAndReadsItself(string type)
     {
         (string sample, string value) = SampleSchemas.ByType[type];
@@ -44,6 +45,7 @@ public sealed partial class SchemaFuzzTests
 
     [Theory]
     [MemberData(nameof(SampleSchemas.Types), MemberType = typeof(SampleSchemas))]
+    [Trait("Category", "Slow")]
     public void Data_Mutated_IsRejectedOrConverted(string type)
     {
         (string text, string value) = SampleSchemas.ByType[type];

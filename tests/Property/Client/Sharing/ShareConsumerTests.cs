@@ -8,6 +8,7 @@ namespace KRaftSharp.Tests.Property.Client.Sharing;
 public sealed class ShareConsumerTests
 {
     [Property(MaxTest = 150)]
+    [Trait("Category", "Slow")]
     public void Explicit_AnyStory_EachRecordEndsOnce(int seed, byte partitions, bool limits) =>
         RunCase(seed, 1 + (partitions % 4), AcknowledgementMode.Explicit, limits);
 

@@ -59,6 +59,7 @@ public sealed class BatchOrderTests
     }
 
     [Property(MaxTest = 200)]
+    [Trait("Category", "Slow")]
     public void EveryCaller_LogHasGaps_PassesAllOnWithoutAnAlarm(DoNotSize<ulong> seed)
     {
         Prng random = new(seed.Item);

@@ -13,9 +13,11 @@ public sealed class ClusterTests
     private readonly ClusterSimulation _simulation = new();
 
     [Fact]
+    [Trait("Category", "Smoke")]
     public void Cluster_FixedSeeds_BreakNoInvariant() => SimulationAssert.Seeds(_simulation, 1, FixedSeeds);
 
     [Fact]
+    [Trait("Category", "Smoke")]
     public void Cluster_GeneratedSchedules_BreakNoInvariant() =>
         SimulationAssert.Generated(_simulation, GeneratedSchedules);
 
@@ -25,6 +27,7 @@ public sealed class ClusterTests
         SimulationAssert.Seeds(new ClusterSimulation { Reassigns = true }, 500, ReassignmentSeeds);
 
     [Fact]
+    [Trait("Category", "Smoke")]
     public void Durable_AllMachinesLosePower_NothingAcknowledgedIsLost() =>
         SimulationAssert.Seeds(new DurableSimulation(), 1, FixedSeeds, minAcknowledged: 30);
 

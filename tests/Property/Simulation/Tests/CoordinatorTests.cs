@@ -17,6 +17,7 @@ public sealed class CoordinatorTests
     private readonly CoordinatorSimulation _simulation = new();
 
     [Fact]
+    [Trait("Category", "Smoke")]
     public void Coordinators_FixedSeeds_BreakNoInvariant() =>
         SimulationAssert.Seeds(_simulation, 1, FixedSeeds, minAcknowledged: 100);
 

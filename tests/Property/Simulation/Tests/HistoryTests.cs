@@ -17,6 +17,7 @@ public sealed class HistoryTests
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
+    [Trait("Category", "Slow")]
     public void TwoNewVolumes_OldNodeComesLate_BothSidesNameTheOther(bool isDynamic, bool deletesOldRecords)
     {
         OperatedCluster cluster = Start(new Chart(3, isDynamic, deletesOldRecords));

@@ -4,6 +4,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
 /// <summary>The quorum invariants, on the real replica and driver.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Smoke")]
 public sealed class QuorumTests
 {
     private const int FixedSeeds = 60;

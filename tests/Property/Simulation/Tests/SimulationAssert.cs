@@ -11,6 +11,7 @@ internal static class SimulationAssert
     /// <summary>Runs consecutive seeds and reports the first failure with its shortest schedule.</summary>
     public static void Seeds(ISimulation simulation, int first, int count, int minAcknowledged = 100)
     {
+        count = GeneratedValues.Count(count);
         long acknowledged = 0;
         foreach (int seed in Enumerable.Range(GeneratedValues.First(first), count))
         {

@@ -27,6 +27,7 @@ public sealed partial class AccessTableTests
     public AccessTableTests() => _secretId = _secured.CreateTopic("secret");
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void RecordedRequests_WithoutAcls_GetKafkasErrorsAfterKafkasChecks()
     {
         string[][] rows = [.. SourceTree.Lines("tests/Unit/Broker/Apis/Recorded/denied.tsv")
@@ -52,6 +53,7 @@ public sealed partial class AccessTableTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
+    [Trait("Category", "Slow")]
     public void EveryVersionOfEveryApi_WithoutAcls_IsCheckedAndGetsAResponse(int node)
     {
         ApiKey[] needNoAcl =

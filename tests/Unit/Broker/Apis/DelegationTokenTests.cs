@@ -40,6 +40,7 @@ public sealed class DelegationTokenTests
         Assert.Equal(ErrorCode.PolicyViolation, CreateLarge(SecuredCluster.Alice, renewers: 1000));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Create_BeyondTheShareOfOneUser_IsRefusedUntilItsTokensExpire()
     {
         SecuredCluster secured = new("delegation.token.expiry.time.ms=600000");

@@ -53,6 +53,7 @@ public sealed class WrongClockTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(365)]
+    [Trait("Category", "Slow")]
     public void Tombstones_OneClockJumps_Stay(int daysAheadAtFirstCleaning)
     {
         _cluster.WithOrders("cleanup.policy=compact internal.segment.bytes=100 min.cleanable.dirty.ratio=0");

@@ -31,6 +31,7 @@ public sealed class KeyEffectTests
     private static readonly ConfigKey[] Keys = [.. BrokerConfigs.All.All, .. OwnConfigs.All.All];
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void EveryKey_NotReadByCode_IsNamedOrRefused() => Assert.Empty(SilentKeys(ReadKeys()));
 
     [Fact]
@@ -55,6 +56,7 @@ public sealed class KeyEffectTests
     [InlineData("log.cleaner.backoff.ms", "log.cleaner.backoff.ms")]
     [InlineData("transaction.state.log.min.isr", "transaction.state.log.min.isr")]
     [InlineData("preallocate", "log.preallocate")]
+    [Trait("Category", "Slow")]
     public void SilentKeys_ReaderRemoved_FindsTheKey(string removed, string expected) =>
         Assert.Contains(expected, SilentKeys(ReadKeys(removed)));
 

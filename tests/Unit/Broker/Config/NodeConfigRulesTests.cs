@@ -80,6 +80,7 @@ public sealed class NodeConfigRulesTests
         "group.consumer.assignors=org.apache.kafka.coordinator.group.assignor.RangeAssignor")).ConsumerAssignors);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Parse_DamagedVariants_ThrowsOnlyConfigErrors()
     {
         string[] pieces = [":", ",", "@", "[", "]", "://", " ", "-", "0", "99999999999", "\0", "é", ""];

@@ -51,6 +51,7 @@ public sealed class HousekeepingTests
     [InlineData("group")]
     [InlineData("topic")]
     [InlineData("age")]
+    [Trait("Category", "Slow")]
     public void Offsets_MoreThanABatchAreDeleted_AllGo(string cause)
     {
         Commit(Many);

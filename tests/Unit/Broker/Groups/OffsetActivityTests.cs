@@ -14,6 +14,7 @@ public sealed class OffsetActivityTests
     [InlineData("reader", false, -1, 61_000, 0)]
     [InlineData("adminclient-1", false, -1, 1000, 0)]
     [InlineData("tool", true, 0, 1000, 0)]
+    [Trait("Category", "Slow")]
     public void Consumed_BySenderAndPause_LeavesOutResets(
         string clientId, bool isFlagged, int leaderEpoch, int pauseMs, long expected)
     {

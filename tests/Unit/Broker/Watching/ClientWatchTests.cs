@@ -98,6 +98,7 @@ public sealed class ClientWatchTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Clients_TenThousandWithRandomIds_NeitherGrowTheTablesNorFloodTheLog()
     {
         ManualConnection connection = _cluster.Connect();

@@ -142,6 +142,7 @@ public sealed class GroupStoryTests
     [InlineData("consumer")]
     [InlineData("share")]
     [InlineData("streams")]
+    [Trait("Category", "Slow")]
     public void Assigned_OneMemberLeavesAndOneDies_HaveTheirCauses(string type)
     {
         ManualConnection one = _cluster.As("one", _node), two = _cluster.As("two", _node, "User:bob");

@@ -16,6 +16,7 @@ public sealed class OutageRuleTests
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Worker_RandomOutageAndBadRecords_MovesOnlyTheBadAndKeepsTheOrder()
     {
         foreach (int seed in Enumerable.Range(GeneratedValues.First(1), 200))

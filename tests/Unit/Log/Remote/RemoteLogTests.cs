@@ -104,6 +104,7 @@ public sealed class RemoteLogTests
     /// <summary>The log has no gaps, because an offset that changes within one cannot be noticed.</summary>
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Category", "Slow")]
     public void Read_DamagedOrMissingObject_GivesOnlyRightRecordsAndNamesTheObject(int seed)
     {
         Prng random = new((ulong)(FirstSeed + seed));

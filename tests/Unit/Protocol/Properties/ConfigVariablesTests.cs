@@ -14,6 +14,7 @@ public sealed class ConfigVariablesTests : IDisposable
 
     public ConfigVariablesTests()
     {
+        Require.Links();
         Directory.CreateDirectory(In("d/sub"));
         File.WriteAllText(In("f.properties"), "rack=east\nother=a${file:x}\nsp = t \n");
         File.WriteAllText(In("d/rack"), "west");

@@ -17,6 +17,7 @@ public sealed class CertificateTrustTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public void Check_TwoAuthoritiesOfOneName_AcceptsBothAndNoThird(bool hasRsaKey)
     {
         TestCertificate root = new("CN=Root") { IsAuthority = true, HasRsaKey = hasRsaKey };

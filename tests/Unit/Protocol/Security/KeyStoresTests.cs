@@ -52,6 +52,7 @@ public sealed class KeyStoresTests
     [InlineData("slow.p12", 1)]
     [InlineData("two-keys.p12", 2)]
     [InlineData("two-keys.jks", 2)]
+    [Trait("Category", "Slow")]
     public void ReadKeys_FormThatJavaOrOpenSslReads_GivesEachKey(string file, int count) => Assert.Equal(
         count, KeyStores.ReadKeys(Store(file), "changeit", "keypw12").Count(key => key.Certificate.HasPrivateKey));
 
@@ -86,6 +87,7 @@ public sealed class KeyStoresTests
     [Theory]
     [InlineData("server.jks", 600)]
     [InlineData("server.jceks", 100)]
+    [Trait("Category", "Slow")]
     public void ReadKeys_FuzzedWithValidDigest_FailsCleanly(string file, int count)
     {
         byte[] prefix = [.. Encoding.BigEndianUnicode.GetBytes("changeit"), .. "Mighty Aphrodite"u8];

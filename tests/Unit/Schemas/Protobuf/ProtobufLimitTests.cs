@@ -63,6 +63,7 @@ public sealed class ProtobufLimitTests
     [InlineData("package @;message M{", "M a#=1;", "}")]
     [InlineData("message M{extensions ", "#,", "1[a='@'];}")]
     [InlineData("option @=[", "1,", "];")]
+    [Trait("Category", "Slow")]
     public void Parse_ManySmallParts_CountsTheirMemoryAndText(string start, string part, string end)
     {
         string text = ("syntax='proto3';" + start + string.Concat(

@@ -48,6 +48,7 @@ public sealed class UserRemovalTests : IUserCluster
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Remove_OwnedRequestedAndRenewedTokens_KeepsOnlyTheRenewedOne()
     {
         _secured.Allow(AclOperation.CreateTokens, AclResourceType.User, "User:job");
@@ -66,6 +67,7 @@ public sealed class UserRemovalTests : IUserCluster
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Create_AfterTheRemoval_IsRejectedUntilANewPasswordOrTheEndOfTheBar()
     {
         await RemoveAsync();

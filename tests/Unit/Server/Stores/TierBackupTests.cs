@@ -31,6 +31,7 @@ public sealed class TierBackupTests
     [InlineData(PluginVectors.Compressed)]
     [InlineData(PluginVectors.Encrypted)]
     [InlineData(PluginVectors.CompressedAndEncrypted)]
+    [Trait("Category", "Slow")]
     public void Objects_OfAivensPlugin_GiveTheSegment(int form)
     {
         TierPoint point = TierPoint.Read(PluginVectors.StoreOf(form), "flights", PluginVectors.Reading, 100);
@@ -193,6 +194,7 @@ public sealed class TierBackupTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Slow")]
     public void AnyByte_IsChanged_AllRecordsComeBackOrThePlanSaysMore(bool isDescribed)
     {
         Array.ForEach([0, 3, 5], start => Upload(start, "ppp"));
@@ -219,6 +221,7 @@ public sealed class TierBackupTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Description_WithAnyJsonUnderARightChecksum_IsReadOrRejected()
     {
         Describe(start: 1, tieredEnd: 4, new EpochEntry(0, 0));

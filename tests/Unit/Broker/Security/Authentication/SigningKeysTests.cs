@@ -70,6 +70,7 @@ public sealed class SigningKeysTests
     [InlineData(",'alg':'RS256'", 1, true)]
     [InlineData(",'alg':'RS256'", 2, false)]
     [InlineData(",'alg':'PS256'", 2, true)]
+    [Trait("Category", "Slow")]
     public async Task Verify_AlgorithmOfAKey_ChoosesOnlyAmongSeveral(string member, int count, bool isAccepted)
     {
         using var rsa = RSA.Create(2048);

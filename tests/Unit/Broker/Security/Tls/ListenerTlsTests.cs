@@ -49,6 +49,7 @@ public sealed class ListenerTlsTests : IDisposable
     [InlineData("ssl.cipher.suites=TLS_DHE_RSA_WITH_AES_256_GCM_SHA384", "add TLS_ECDHE_RSA_WITH")]
     [InlineData(Ecdsa12, "no suite of ssl.cipher.suites works with the RSA key")]
     [InlineData(Ecdsa12 + "~ssl.enabled.protocols=TLSv1.3", "belongs to a protocol of ssl.enabled.protocols")]
+    [Trait("Category", "Slow")]
     public void Start_SuitesThatServeNoClient_IsRefused(string lines, string cause)
     {
         string keys = Keys(new TestCertificate("CN=localhost") { HasRsaKey = true }.Create());

@@ -18,6 +18,7 @@ public sealed class TenureTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public void Clone_StartsAfterTheOriginal_NeverOwnsTheStoreUntilItTakesOver(bool isCopiedCold)
     {
         for (ulong seed = 1; seed <= Seeds; seed++)

@@ -60,6 +60,7 @@ public sealed class CopyTests : TieredCase
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Store_LosesResponsesAndWritesLate_EndsWithoutOrphans()
     {
         Create();

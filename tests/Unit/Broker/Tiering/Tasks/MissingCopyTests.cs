@@ -19,6 +19,7 @@ public sealed class MissingCopyTests : TieredCase
     [InlineData(ObjectNames.Indexes, true)]
     [InlineData(ObjectNames.Manifest, false)]
     [InlineData(ObjectNames.Manifest, true)]
+    [Trait("Category", "Slow")]
     public void Object_IsLostBetweenTwoListings_IsUploadedAgainBeforeItsSegmentGoes(string ending, bool isCut)
     {
         FillAndKeep();
@@ -35,6 +36,7 @@ public sealed class MissingCopyTests : TieredCase
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Objects_AreLostLongBeforeTheirSegmentsAreDue_AreUploadedAgainByOneReplica()
     {
         FillAndKeep();
@@ -72,6 +74,7 @@ public sealed class MissingCopyTests : TieredCase
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Object_IsLostAndNoReplicaHasItsSegment_IsNamedUntilItIsBack()
     {
         Create();
@@ -106,6 +109,7 @@ public sealed class MissingCopyTests : TieredCase
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void UnlistedObject_WhoseListedCopyIsLost_Stays()
     {
         Create();

@@ -46,6 +46,7 @@ public sealed class RemoteDeletionTests : TieredCase
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Catalog_HasForgottenSegmentsThatTheStoreHas_TheLogStartStays()
     {
         Fill();

@@ -33,6 +33,7 @@ public sealed class StoreOwnerTests : TieredCase
     [InlineData("topic")]
     [InlineData("retention")]
     [InlineData("switch")]
+    [Trait("Category", "Slow")]
     public void Store_HasATokenOfOtherMetadata_IsChangedOnlyAfterATakeover(string deletion)
     {
         Fill();

@@ -24,6 +24,7 @@ public sealed class ScanTests
     [InlineData(1, 200)]
     [InlineData(2, 4096)]
     [InlineData(3, int.MaxValue)]
+    [Trait("Category", "Slow")]
     public async Task Pages_RandomLogsLimitsAndLostRounds_EqualTheModel(int seed, int indexInterval)
     {
         Random random = new(seed);

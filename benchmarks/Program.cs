@@ -1,5 +1,6 @@
 using System.Globalization;
 using BenchmarkDotNet.Running;
+using KRaftSharp.Benchmarks;
 using KRaftSharp.Benchmarks.Backup;
 using KRaftSharp.Benchmarks.Balance;
 using KRaftSharp.Benchmarks.Clients;
@@ -124,6 +125,13 @@ if (args is ["idle", ..])
 if (args is ["tail", ..])
 {
     return await new TailBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
+}
+
+// "growth": the steps of a log at two sizes, for scripts/bench.sh growth.
+if (args is ["growth"])
+{
+    GrowthBench.Run();
+    return 0;
 }
 
 // "floor MB KEPT-MB BATCH-KB": the send cost of the operating system alone.

@@ -8,6 +8,7 @@
 #   client       our client compared with Confluent.Kafka and the Java client
 #   cost         CPU per GB beside the least possible or another checkout; flush.messages=1
 #   fetchers     one and four replica fetchers over a link with a delay
+#   growth       the CPU time of a log's steps with ten times the bytes, segments, transactions and so on
 #   http         a producer's p99 beside the heaviest HTTP requests, on a node with a heap of 256 MB
 #   idle         the CPU time, memory and start of nodes without clients, beside another checkout
 #   mirror       the first copy beside kcat and a producer; the lag; 1,000 and 10,000 partitions

@@ -355,8 +355,6 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
         {
             old.AddFinalTimeEntry();
             old.Seal();
-            log.Producers.AdvanceEndOffset(baseOffset);
-            log.Snapshots.Take(log.Producers);
         }
         catch (StorageException)
         {
@@ -365,6 +363,6 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
         }
 
         log.Segments.Add(next);
-        flusher.Start();
+        flusher.StartWithSnapshot(baseOffset);
     }
 }

@@ -55,7 +55,7 @@ public sealed class LogChunks(PartitionLog log, long from, long to, bool isBackw
     {
         for (int at = Math.Max(0, SegmentList.FindFloor(_segments, offset)); at < _segments.Length; at++)
         {
-            IReadOnlyList<AbortedTransaction> entries = _segments[at].Aborted.Entries;
+            AppendList<AbortedTransaction> entries = _segments[at].Aborted.Entries;
             for (int low = AbortedIndex.FirstFrom(entries, offset); low < entries.Count; low++)
             {
                 if (entries[low].ProducerId == producerId || entries[low].LastStableOffset > offset)

@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Epochs;
+using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 
@@ -8,6 +9,7 @@ namespace KRaftSharp.Log;
 internal sealed class LogFlusher(LogState log)
 {
     private Task _flush = Task.CompletedTask;
+    private bool _isClosing;
     private long _lastFlushMs = log.NowMs();
 
     /// <summary>True until a flush has covered partition.metadata and the directory's own name.</summary>
@@ -33,54 +35,73 @@ internal sealed class LogFlusher(LogState log)
     /// <summary>Starts a flush up to the current log end. Returns null if everything is flushed.</summary>
     /// <remarks>A failure also takes the log offline, so the task need not be awaited.</remarks>
     /// <param name="recordsOnly">True to skip the active segment's transaction index, which recovery rebuilds.</param>
-    public Task? Start(bool recordsOnly = false)
+    public Task? Start(bool recordsOnly = false, TakenSnapshot? snapshot = null)
     {
         // At a shutdown, the closing thread flushes too.
         lock (log.Recovery)
         {
-            return StartLocked(recordsOnly);
+            return StartLocked(recordsOnly, snapshot);
         }
     }
 
-    private Task? StartLocked(bool recordsOnly)
+    /// <summary>Starts a flush after which a recovery resumes at the current log end.</summary>
+    /// <param name="isLast">True if the log closes. That can be on another thread, so later calls do nothing.</param>
+    public Task SaveResumePoint(bool isLast)
     {
-        List<LogSegment>? dirty = null;
-        List<(LogSegment Segment, byte[] Bytes)>? aborted = null;
-        foreach (LogSegment segment in log.Segments.All)
+        lock (log.Recovery)
         {
-            if ((segment.IsDirty || segment.Aborted.IsChanged) && segment.TryAcquire())
+            if (_isClosing || log.IsClosed || log.Segments.All is not [.., var active])
             {
-                segment.IsDirty = false;
-                if ((segment.IsSealed || !recordsOnly) && segment.Aborted.TakeChanges() is { } entries)
-                {
-                    (aborted ??= []).Add((segment, entries));
-                }
-
-                (dirty ??= new List<LogSegment>(1)).Add(segment);
+                return _flush;
             }
+
+            if (isLast)
+            {
+                active.AddFinalTimeEntry();
+                active.Trim();
+                log.Segments.IsDirectoryDirty = _isClosing = true;
+            }
+
+            log.Segments.MakeManifestDue();
+            active.WriteIndexes();
+            active.SavedBytes = active.SizeBytes;
+            return StartWithSnapshot(log.EndOffset) ?? Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Starts a flush that ends with a producer snapshot. The indexes must be written.</summary>
+    public Task? StartWithSnapshot(long endOffset)
+    {
+        log.Snapshots.Prune(log.SettledOffset, offset => SegmentList.HasBaseOffset(log.Segments.All, offset));
+        log.Producers.AdvanceEndOffset(endOffset);
+        return Start(recordsOnly: false, log.Snapshots.Take(log.Producers));
+    }
+
+    private Task? StartLocked(bool recordsOnly, TakenSnapshot? snapshot)
+    {
+        FlushWork work = new(log.EndOffset, log.Recovery.Truncations, log.Segments.IsDirectoryDirty, IsIdentityDirty)
+        {
+            Epochs = log.Epochs.TakeChanges(),
+            Snapshot = snapshot,
+        };
+
+        // Only a start, a roll or a truncation leaves work in closed segments, and each of them marks the directory.
+        LogSegment[] segments = log.Segments.All;
+        foreach (LogSegment segment in segments.AsSpan(work.IsDirectoryDirty ? 0 : Math.Max(0, segments.Length - 1)))
+        {
+            work.Take(segment, withAborted: work.IsDirectoryDirty || !recordsOnly);
         }
 
-        byte[]? epochs = log.Epochs.TakeChanges();
-        if (dirty is null && epochs is null && !log.Segments.IsDirectoryDirty && _flush.IsCompletedSuccessfully
+        if (work is { Segments: null, HasSmallFiles: false } && _flush.IsCompletedSuccessfully
             && (log.Recovery.Point >= log.EndOffset || log.IsClosed))
         {
             return null;
         }
 
-        var work = new FlushWork(
-            dirty, aborted, epochs, log.Segments.IsDirectoryDirty, IsIdentityDirty, log.EndOffset,
-            log.Recovery.Truncations, SnapshotToFlush());
         IsIdentityDirty &= !log.Segments.IsDirectoryDirty;
         log.Segments.IsDirectoryDirty = false;
         return _flush = RunFlushAsync(_flush, work);
     }
-
-    /// <summary>Returns the offset of the last roll's snapshot. In a tiered log it outlives the batches before it, so
-    /// recovery could not rebuild it.</summary>
-    private long? SnapshotToFlush() =>
-        log.Options.IsTiered && log.Segments is { IsDirectoryDirty: true, All: [_, .., var active] }
-            ? active.BaseOffset
-            : null;
 
     private async Task RunFlushAsync(Task previous, FlushWork work)
     {
@@ -93,7 +114,7 @@ internal sealed class LogFlusher(LogState log)
 
             long start = log.OpenOptions.Time.GetTimestamp();
             await FlushFilesAsync(work.Segments);
-            if (work.Aborted is not null || work.Epochs is not null || work.IsDirectoryDirty)
+            if (work.HasSmallFiles)
             {
                 // Without a dirty segment, this is still the thread of the append.
                 await FlushSmallFilesAsync(work);
@@ -115,9 +136,10 @@ internal sealed class LogFlusher(LogState log)
 
     private Task FlushSmallFilesAsync(FlushWork work) => log.OpenOptions.Storage.RunFlushesAsync(() =>
     {
+        work.Indexes?.ForEach(log.OpenOptions.Storage.FlushIfPresent);
         if (work.Aborted is { } aborted)
         {
-            aborted.ForEach(index => log.Segments.WriteAborted(index.Segment, index.Bytes));
+            aborted.ForEach(index => log.Segments.WriteAborted(index.Segment, index.Changes));
             log.Segments.WriteAbortedChecksums();
         }
 
@@ -126,15 +148,15 @@ internal sealed class LogFlusher(LogState log)
             EpochFiles.Write(log.OpenOptions.Storage, log.Directory, epochs, log.Options.IsTiered);
         }
 
-        if (work.SnapshotOffset is { } offset && !log.IsClosed)
+        if (work.Snapshot is { } snapshot && !log.IsClosed)
         {
-            log.Snapshots.Flush(offset);
+            log.Snapshots.Publish(snapshot, () => log.IsClosed);
         }
 
         if (work.IsDirectoryDirty && !log.IsClosed)
         {
             SyncNames(log.Directory, work.IsIdentityDirty);
-            log.Segments.WriteManifest();
+            log.Segments.WriteManifestIfDue();
         }
     });
 
@@ -164,11 +186,9 @@ internal sealed class LogFlusher(LogState log)
     /// <param name="withIdentity">True to flush also partition.metadata and the parent directory.</param>
     private void SyncNames(string directory, bool withIdentity)
     {
-        string metadata = SegmentFiles.Path(directory, SegmentFiles.PartitionMetadata);
-        if (withIdentity && log.OpenOptions.Storage.FileExists(metadata))
+        if (withIdentity)
         {
-            using IStorageFile file = log.OpenOptions.Storage.Open(metadata, StorageOpenMode.Existing);
-            file.Flush();
+            log.OpenOptions.Storage.FlushIfPresent(SegmentFiles.Path(directory, SegmentFiles.PartitionMetadata));
         }
 
         log.OpenOptions.Storage.SyncDirectory(directory);
@@ -178,15 +198,4 @@ internal sealed class LogFlusher(LogState log)
             log.OpenOptions.Storage.SyncDirectory(directory[..slash]);
         }
     }
-
-    /// <summary>The work of one flush, captured on the owner's strand.</summary>
-    private sealed record FlushWork(
-        List<LogSegment>? Segments,
-        List<(LogSegment Segment, byte[] Bytes)>? Aborted,
-        byte[]? Epochs,
-        bool IsDirectoryDirty,
-        bool IsIdentityDirty,
-        long EndOffset,
-        int Truncations,
-        long? SnapshotOffset);
 }

@@ -1,5 +1,5 @@
+using System.Runtime.InteropServices;
 using KRaftSharp.Log.Epochs;
-using KRaftSharp.Log.Indexes;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
@@ -10,10 +10,10 @@ namespace KRaftSharp.Log;
 
 /// <summary>Loads and recovers a log, keeping its flushed segments and the valid prefix of the others.</summary>
 /// <remarks>
-/// After an unclean shutdown, all segments from the recovery point on are scanned for valid checksums and increasing
-/// offsets, and their indexes are rebuilt. The log is truncated at the first invalid batch. For all other segments only
-/// the tails of the file and its indexes are checked. A segment that fails this check is scanned too, and as in
-/// Kafka loses only its own invalid end.
+/// After an unclean shutdown, the batches after the last resume point are scanned for valid checksums and increasing
+/// offsets, and are indexed again. The log is truncated at the first invalid batch. Of the flushed segments, only the
+/// last one and suspect ones are read, and only at their ends. One that fails this check is scanned too, and as in
+/// Kafka loses only its own invalid end. See docs/internals/log.md.
 /// </remarks>
 internal sealed class LogLoader(LogOpenOptions openOptions)
 {
@@ -24,7 +24,13 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private readonly LogDamage _damage = new(openOptions);
     private readonly HashSet<LogSegment> _reindexedWithMarkers = [];
     private List<LogSegment> _segments = [];
+    private HashSet<string> _names = [];
     private (long Offset, int Epoch)? _lastFlushed;
+
+    // Takes the batches of the scan, so that they are read once. Null again if a segment is scanned twice.
+    private ProducerReplay? _replay;
+
+    private ProducerSnapshots Snapshots => field ??= new ProducerSnapshots(_storage, _directory, _names);
 
     private LossCheck Losses => field ??= new LossCheck(openOptions, _damage);
 
@@ -35,8 +41,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             long start = PrepareEnds();
             var none = new ProducerTable(openOptions.ProducerIdExpirationMs);
             none.Reset(start);
-            return new LoadedLog(
-                _segments, _epochs, none, new ProducerSnapshots(_storage, _directory, []), start, start, _damage);
+            return new LoadedLog(_segments, _epochs, none, Snapshots, start, start, _damage);
         }
 
         _storage.CreateDirectory(_directory);
@@ -57,82 +62,33 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
 
         Losses.CheckRemoved(_segments, names);
         int firstToRecover = openOptions.HadCleanShutdown ? _segments.Count : FirstToRecover();
+        CheckFlushed(firstToRecover);
+        bool resumes = firstToRecover < _segments.Count && TryResume(firstToRecover);
+        AbortedChecksums checksums = new(_storage, _directory);
+        LoadAborted(firstToRecover, resumes, checksums);
         if (firstToRecover < _segments.Count)
         {
-            _epochs.TruncateFromEnd(_segments[firstToRecover].BaseOffset + 1);
+            RecoverFrom(firstToRecover);
         }
 
-        CheckSegments(firstToRecover);
-        _segments.ForEach(DateByFile);
         long localStart = PrepareEnds();
         long logStart = openOptions.MayBeTiered || openOptions.Options.IsTiered
             ? Math.Clamp(openOptions.LogStartOffset, 0, localStart)
             : localStart;
         long logEnd = _segments[^1].NextOffset;
-        RestoreEpochs(logStart, logEnd, hasEpochs || (firstToRecover == 0 && !names.Contains(EpochFiles.CopyName)));
-        var snapshots = new ProducerSnapshots(_storage, _directory, names);
-        if (firstToRecover < _segments.Count)
-        {
-            snapshots.DeleteBeyond(_segments[firstToRecover].BaseOffset);
-        }
-
-        AbortedChecksums checksums = new(_storage, _directory);
-        LoadAborted(firstToRecover, snapshots, checksums);
-
-        ProducerTable producers = LoadProducers(snapshots, localStart, logEnd);
+        bool hasScannedAll = firstToRecover == 0 && !resumes && !names.Contains(EpochFiles.CopyName);
+        RestoreEpochs(logStart, logEnd, hasEpochs || hasScannedAll);
+        ProducerTable producers = (_replay ?? LoadProducers(_segments.Count)).Producers;
+        producers.AdvanceEndOffset(logEnd);
+        _segments[^1].SavedBytes = Snapshots.Latest == logEnd ? _segments[^1].SizeBytes : 0;
         WriteIndexes(firstToRecover);
         checksums.Update(_segments);
         long recoveryPoint = openOptions.HadCleanShutdown ? logEnd : Math.Min(openOptions.RecoveryPoint, logEnd);
         Losses.CheckEnd(_segments[^1]);
-        return new LoadedLog(_segments, _epochs, producers, snapshots, logStart, recoveryPoint, _damage)
+        return new LoadedLog(_segments, _epochs, producers, Snapshots, logStart, recoveryPoint, _damage)
         {
             IsMarkedFlushed = names.Contains(FlushMarker.FileName) && Losses.ConfirmFlushMarker(logEnd),
         };
-    }
-
-    /// <summary>Rebuilds the producer state from the latest snapshot and the batches after it.</summary>
-    public static void ReplayProducers(
-        ProducerTable producers, ProducerSnapshots snapshots, IReadOnlyList<LogSegment> segments, long logStart,
-        long logEnd, long nowMs, LogDamage damage, long highWatermark = long.MaxValue)
-    {
-        snapshots.DeleteBeyond(logEnd);
-        snapshots.LoadLatest(producers, logStart, nowMs, highWatermark);
-        foreach (LogSegment segment in segments)
-        {
-            Replay(producers, segment, damage);
-        }
-
-        producers.AdvanceEndOffset(logEnd);
-    }
-
-    /// <summary>Applies the batches of a segment that the producer state does not have yet.</summary>
-    public static void Replay(ProducerTable producers, LogSegment segment, LogDamage damage)
-    {
-        long from = producers.EndOffset;
-        if (segment.NextOffset <= from || segment.SizeBytes == 0)
-        {
-            return;
-        }
-
-        using BatchScanner scanner = SegmentReader.OpenBefore(segment, from, segment.SizeBytes, out BatchLocation at);
-        for (; scanner.MoveNext(); at = new BatchLocation((int)scanner.Position, scanner.LastOffset + 1))
-        {
-            ReadOnlySpan<byte> marker = scanner.IsControl ? scanner.ReadBatch() : default;
-            if (scanner.IsControl && !SegmentCheck.HasValidChecksum(marker))
-            {
-                damage.NoteUnreadable(segment, segment.Version, at);
-            }
-
-            if (scanner.LastOffset >= from)
-            {
-                segment.IndexIfAborted(producers.Append(ProducerHeader.Of(scanner.Header), marker));
-            }
-        }
-
-        if (scanner.IsTorn)
-        {
-            damage.NoteUnreadable(segment, segment.Version, at);
-        }
     }
 
     private List<string> RemoveLeftovers(IReadOnlyList<string> names)
@@ -156,11 +112,12 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
 
     private void OpenSegments(IReadOnlyList<string> names)
     {
+        _names = [.. names];
         foreach (string name in names)
         {
             if (!SegmentFiles.TryParse(name, SegmentFiles.Log, out long baseOffset))
             {
-                RemoveOrphan(name, names);
+                RemoveOrphan(name);
                 continue;
             }
 
@@ -174,18 +131,19 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         : random.Below((int)Math.Clamp(Math.Min(options.SegmentJitterMs, options.SegmentMs), 1, int.MaxValue));
 
     /// <summary>Deletes an index without a segment, which a later segment of that name would otherwise use.</summary>
-    private void RemoveOrphan(string name, IReadOnlyList<string> names)
+    private void RemoveOrphan(string name)
     {
         foreach (string suffix in (ReadOnlySpan<string>)
             [SegmentFiles.OffsetIndex, SegmentFiles.TimeIndex, SegmentFiles.TransactionIndex])
         {
-            if (SegmentFiles.TryParse(name, suffix, out _)
-                && !names.Contains(string.Concat(name.AsSpan(0, name.Length - suffix.Length), SegmentFiles.Log)))
+            if (SegmentFiles.TryParse(name, suffix, out long baseOffset) && !HadFile(baseOffset, SegmentFiles.Log))
             {
                 _storage.Delete(SegmentFiles.Path(_directory, name));
             }
         }
     }
+
+    private bool HadFile(long baseOffset, string suffix) => _names.Contains(SegmentFiles.Name(baseOffset, suffix));
 
     /// <summary>Moves the files that contradict the manifest to a stray log, and returns the remaining names.</summary>
     private IReadOnlyList<string> SetForeignAside(IReadOnlyList<string> names)
@@ -207,90 +165,155 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         return Math.Max(found, 0);
     }
 
-    private void CheckSegments(int firstToRecover)
+    private long LimitOf(int index) => index + 1 < _segments.Count ? _segments[index + 1].BaseOffset : long.MaxValue;
+
+    /// <summary>Repairs segments that no crash can have torn. Their damage says nothing about later ones.</summary>
+    private void CheckFlushed(int count)
     {
-        for (int i = 0; i < _segments.Count; i++)
+        Action<LogSegment> load = new DeferredSegments(openOptions, _damage).Load;
+
+        // The last flushed batch shows whether the epoch file is current.
+        int last = _segments.FindLastIndex(segment =>
+            segment.SizeBytes > 0 && (openOptions.HadCleanShutdown || segment.BaseOffset < openOptions.RecoveryPoint));
+        for (int i = 0; i < count; i++)
         {
-            bool isLast = i == _segments.Count - 1;
-            long limit = isLast ? long.MaxValue : _segments[i + 1].BaseOffset;
-            if (i < firstToRecover)
+            (LogSegment segment, long limit) = (_segments[i], LimitOf(i));
+            if (i < last && HadFile(segment.BaseOffset, SegmentFiles.OffsetIndex)
+                && HadFile(segment.BaseOffset, SegmentFiles.TimeIndex) && !Losses.Suspects(segment, limit))
             {
-                CheckFlushed(_segments[i], limit, isLast);
+                segment.Defer(load);
             }
-            else if (Recover(_segments[i], limit, isUnflushed: true) && !isLast)
+            else
             {
-                Discard(_segments[(i + 1)..]);
-                isLast = true;
+                if (!TryAccept(segment, limit) || Losses.IsShortened(segment))
+                {
+                    Recover(segment, limit, isUnflushed: false);
+                }
+
+                NoteFlushed(_segments[i]);
             }
 
-            LogSegment segment = _segments[i];
-            if (i < firstToRecover && segment.SizeBytes > 0)
-            {
-                _lastFlushed = (segment.NextOffset - 1, segment.LastEpoch);
-            }
-
-            if (!isLast)
-            {
-                segment.AddFinalTimeEntry();
-                segment.MarkSealed(limit);
-                Losses.RestoreOffsetSum(segment);
-            }
-        }
-    }
-
-    /// <summary>Repairs a segment that no crash can have torn. Its damage says nothing about later segments.</summary>
-    private void CheckFlushed(LogSegment segment, long limitOffset, bool isLast)
-    {
-        if (!TryAccept(segment, limitOffset, isLast) || Losses.IsShortened(segment))
-        {
-            Recover(segment, limitOffset, isUnflushed: false);
-        }
-        else if (segment is { SizeBytes: > 0, FirstTimestampMs: null })
-        {
-            _damage.NoteUnreadable(segment, segment.Version, new BatchLocation(0, segment.BaseOffset));
-        }
-    }
-
-    /// <summary>Gives a segment without timestamps the age of its file, as Kafka does. Otherwise each start would make
-    /// messages of format 0 young again.</summary>
-    private void DateByFile(LogSegment segment)
-    {
-        if (segment is { SizeBytes: > 0, MaxTimestampMs: < 0 }
-            && _storage.InfoOf(segment.File.Path).WrittenAt.ToUnixTimeMilliseconds() is > 0 and long writtenMs)
-        {
-            segment.CreatedMs = Math.Min(writtenMs, _nowMs);
+            Finish(i);
         }
     }
 
     /// <summary>Accepts a segment without a full scan if its tail and indexes are consistent.</summary>
-    private bool TryAccept(LogSegment segment, long limitOffset, bool isLast)
+    private bool TryAccept(LogSegment segment, long limitOffset)
     {
-        if (isLast && segment.SizeBytes == 0)
-        {
-            return true; // its indexes are irrelevant
-        }
-
-        bool hasIndexes = segment.Offsets.File.TryLoad(isSealed: !isLast)
-            & segment.Times.File.TryLoad(isSealed: !isLast);
-        return hasIndexes
-            && segment.File.Length == segment.SizeBytes
-            && IndexCheck.IsPlausible(
-                segment, limitOffset, openOptions.Options.IndexIntervalBytes, isThorough: !openOptions.HadCleanShutdown)
-            && segment.RestoreTail(openOptions.Options.IndexIntervalBytes)
-            && segment.NextOffset <= limitOffset
-            && !(isLast && Losses.MissesCleanEnd(segment));
+        bool isLast = limitOffset == long.MaxValue;
+        return (isLast && segment.SizeBytes == 0) // its indexes are irrelevant
+            || (TryAdopt(segment, IndexCheck.TryLoad(segment, limitOffset))
+                && segment.File.Length == segment.SizeBytes
+                && !(isLast && Losses.MissesCleanEnd(segment)));
     }
 
-    /// <summary>Scans a segment, truncates it at the first invalid batch and rebuilds its indexes.</summary>
-    /// <param name="isUnflushed">True if the checkpoint may lack its epochs, and damage ends the log.</param>
-    /// <returns>True if records are missing at the end, so later segments must be discarded.</returns>
+    private static bool TryAdopt(LogSegment segment, SegmentEnd? found)
+    {
+        if (found is { } end)
+        {
+            segment.Restore(end);
+            segment.Publish(segment.SizeBytes, end.NextOffset);
+            segment.OffsetSum = segment.SizeBytes == 0 ? 0 : null;
+        }
+
+        return found is not null;
+    }
+
+    private void NoteFlushed(LogSegment segment)
+    {
+        if (segment.SizeBytes > 0)
+        {
+            if (segment.FirstTimestampMs is null)
+            {
+                _damage.NoteUnreadable(segment, segment.Version, new BatchLocation(0, segment.BaseOffset));
+            }
+
+            _lastFlushed = segment.LastBatch;
+        }
+    }
+
+    private void Finish(int index)
+    {
+        LogSegment segment = _segments[index];
+        if (!segment.IsDeferred)
+        {
+            segment.DateByFile(_storage);
+        }
+
+        if (index + 1 < _segments.Count)
+        {
+            segment.AddFinalTimeEntry();
+            segment.MarkSealed(LimitOf(index));
+            Losses.RestoreOffsetSum(segment);
+        }
+    }
+
+    /// <summary>Accepts the part of a segment before its last resume point, or else resets the segment.</summary>
+    private bool TryResume(int index)
+    {
+        LogSegment segment = _segments[index];
+        if (Snapshots.Floor(openOptions.RecoveryPoint) is { } offset && offset > segment.BaseOffset
+            && TryAdopt(segment, IndexCheck.TryLoadUpTo(segment, offset)))
+        {
+            NoteFlushed(segment);
+            return true;
+        }
+
+        segment.Reset();
+        if (index > 0 && _segments[index - 1] is { IsDeferred: true } before)
+        {
+            NoteFlushed(before);
+        }
+
+        return false;
+    }
+
+    private void RecoverFrom(int first)
+    {
+        _epochs.TruncateFromEnd(_segments[first].NextOffset + 1);
+        _replay = LoadProducers(first + 1);
+        for (int i = first; i < _segments.Count; i++)
+        {
+            if (i > first)
+            {
+                _segments[i].Reset();
+            }
+
+            if (ScanRest(_segments[i], LimitOf(i), isUnflushed: true))
+            {
+                Discard(_segments[(i + 1)..]);
+            }
+
+            Finish(i);
+        }
+    }
+
+    /// <summary>Scans a whole segment.</summary>
+    /// <inheritdoc cref="ScanRest"/>
     private bool Recover(LogSegment segment, long limitOffset, bool isUnflushed)
     {
-        long length = segment.File.Length;
-        long indexedOffset = Math.Max(segment.Offsets.Last?.Offset ?? -1, segment.Times.Last?.Offset ?? -1);
+        long indexedOffset = segment.IndexedOffset;
         segment.Reset();
-        using var scanner = new BatchScanner(segment.File, 0, Math.Min(length, int.MaxValue), checksCrc: true);
-        long expected = segment.BaseOffset;
+        if (isUnflushed)
+        {
+            _replay = null;
+            ForgetAborted(segment);
+        }
+
+        return ScanRest(segment, limitOffset, isUnflushed, indexedOffset);
+    }
+
+    /// <summary>Indexes the batches that a segment does not have yet, and truncates it at the first invalid one.
+    /// </summary>
+    /// <param name="isUnflushed">True if the checkpoint may lack its epochs, and damage ends the log.</param>
+    /// <returns>True if records are missing at the end, so later segments must be discarded.</returns>
+    private bool ScanRest(LogSegment segment, long limitOffset, bool isUnflushed, long indexedOffset = -1)
+    {
+        long length = segment.File.Length;
+        using BatchScanner scanner = new(
+            segment.File, segment.SizeBytes, Math.Min(length, int.MaxValue), checksCrc: true);
+        long first = segment.NextOffset;
+        long expected = first;
         BatchLocation? afterGap = null;
         while (scanner.MoveNext())
         {
@@ -313,6 +336,11 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
                 _reindexedWithMarkers.Add(segment);
             }
 
+            if (_replay is { } replay && batch.LastOffset >= replay.Producers.EndOffset)
+            {
+                replay.Add(segment, scanner);
+            }
+
             expected = batch.LastOffset + 1;
         }
 
@@ -331,7 +359,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         }
 
         _damage.Forget(range => range.Kind is DamageKind.Unreadable or DamageKind.Hole
-            && range.Segment == segment.BaseOffset && range.FirstOffset < expected);
+            && range.Segment == segment.BaseOffset && range.FirstOffset >= first && range.FirstOffset < expected);
         if (!isTorn && !EndsEarly(segment, limitOffset))
         {
             return false;
@@ -413,27 +441,37 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private bool IsLastWithBatches(LogSegment segment) =>
         _segments.Skip(_segments.IndexOf(segment) + 1).All(static later => later.File.Length == 0);
 
-    /// <summary>Loads the transaction indexes of fully flushed segments. The others, and those that may be lost or
+    /// <summary>Loads the transaction indexes up to the resume point. The rest, and those that may be lost or
     /// damaged, are rebuilt by replaying batches from an earlier producer snapshot.</summary>
-    private void LoadAborted(int firstToRecover, ProducerSnapshots snapshots, AbortedChecksums checksums)
+    private void LoadAborted(int firstToRecover, bool resumes, AbortedChecksums checksums)
     {
         for (int i = 0; i < _segments.Count; i++)
         {
             LogSegment segment = _segments[i];
-            string path = SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.TransactionIndex);
-            if (i < firstToRecover
-                && segment.Aborted.TryLoad(_storage, path, segment.BaseOffset, segment.NextOffset)
+            long limit = i < firstToRecover ? segment.NextOffset : long.MaxValue;
+            if (i < firstToRecover + (resumes ? 1 : 0)
+                && (!HadFile(segment.BaseOffset, SegmentFiles.TransactionIndex)
+                    || segment.Aborted.TryLoad(_storage, AbortedPath(segment), segment.BaseOffset, limit))
                 && !checksums.Contradicts(segment)
                 && (segment.Aborted.Count > 0 || !_reindexedWithMarkers.Contains(segment)))
             {
-                continue;
+                segment.Aborted.TruncateTo(segment.NextOffset);
             }
-
-            segment.Aborted.Clear();
-            segment.IsDirty = true;
-            snapshots.DeleteBeyond(segment.BaseOffset);
+            else
+            {
+                ForgetAborted(segment);
+            }
         }
     }
+
+    private void ForgetAborted(LogSegment segment)
+    {
+        segment.Aborted.Clear();
+        Snapshots.DeleteBeyond(segment.BaseOffset);
+    }
+
+    private string AbortedPath(LogSegment segment) =>
+        SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.TransactionIndex);
 
     /// <summary>Writes the transaction indexes first. After a crash, the other indexes must not suggest that the
     /// rebuild was complete.</summary>
@@ -441,14 +479,10 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     {
         foreach (LogSegment segment in _segments.Take(firstToRecover))
         {
-            if (segment.Aborted.TakeChanges() is { } bytes)
-            {
-                AbortedIndex.Write(
-                    _storage, SegmentFiles.Path(_directory, segment.BaseOffset, SegmentFiles.TransactionIndex), bytes);
-            }
+            segment.Aborted.TakeChanges()?.WriteTo(_storage, AbortedPath(segment));
         }
 
-        _segments[..^1].ForEach(static segment => segment.Seal());
+        _segments[..^1].FindAll(static segment => !segment.IsDeferred).ForEach(static segment => segment.Seal());
     }
 
     private void Discard(List<LogSegment> segments)
@@ -478,6 +512,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
             }
 
             Discard(_segments);
+            _replay = null;
         }
 
         long start = Math.Max(openOptions.LogStartOffset, 0);
@@ -523,13 +558,17 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         && _lastFlushed is (long offset, >= 0 and int epoch) && offset >= logStart
         && Math.Abs((long)epoch - _epochs.EpochOf(offset)) is > 0 and < ushort.MaxValue;
 
-    private ProducerTable LoadProducers(ProducerSnapshots snapshots, long logStart, long logEnd)
+    /// <summary>Restores the producer state at the end of the first segments.</summary>
+    private ProducerReplay LoadProducers(int count)
     {
-        snapshots.DeleteBeyond(logEnd);
-        snapshots.RemoveStrays(_segments.Select(static segment => segment.BaseOffset).ToHashSet());
-        var producers = new ProducerTable(openOptions.ProducerIdExpirationMs);
+        long logStart = Math.Max(openOptions.LogStartOffset, _segments[0].BaseOffset);
         long highWatermark = openOptions.HighWatermark > logStart ? openOptions.HighWatermark : long.MaxValue;
-        ReplayProducers(producers, snapshots, _segments, logStart, logEnd, _nowMs, _damage, highWatermark);
-        return producers;
+        ProducerReplay replay = new(new(openOptions.ProducerIdExpirationMs), _damage, openOptions.HighWatermark);
+        Snapshots.DeleteBeyond(_segments[count - 1].NextOffset);
+        Snapshots.LoadLatest(replay.Producers, logStart, _nowMs, highWatermark);
+        Snapshots.Prune(
+            highWatermark, offset => SegmentList.HasBaseOffset(CollectionsMarshal.AsSpan(_segments), offset));
+        replay.Apply(CollectionsMarshal.AsSpan(_segments)[..count]);
+        return replay;
     }
 }

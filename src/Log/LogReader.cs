@@ -106,7 +106,7 @@ internal sealed class LogReader(LogState log)
         long logStart = log.StartOffset;
         foreach (LogSegment segment in log.Segments.All)
         {
-            if (segment.MaxTimestampMs < timestampMs || segment.NextOffset <= logStart || !segment.TryAcquire())
+            if (segment.NextOffset <= logStart || segment.MaxTimestampMs < timestampMs || !segment.TryAcquire())
             {
                 continue;
             }
@@ -333,26 +333,16 @@ internal sealed class LogReader(LogState log)
     {
         LogSegment[] segments = log.Segments.All;
         int at = SegmentList.FindFloor(segments, Math.Max(startOffset, read.SegmentBaseOffset));
-        List<AbortedTransaction>? found = null;
-        long? upper = null;
         for (int i = Math.Max(0, at); i < segments.Length; i++)
         {
-            foreach (AbortedTransaction aborted in segments[i].Aborted.Entries)
+            // The upper bound can cost reads, and most fetches need none.
+            if (segments[i].Aborted.Entries is [.., var last] && last.LastOffset >= startOffset)
             {
-                upper ??= UpperBoundOf(segments, read);
-                if (aborted.LastOffset >= startOffset && aborted.FirstOffset < upper)
-                {
-                    (found ??= []).Add(aborted);
-                }
-
-                if (aborted.LastStableOffset >= upper)
-                {
-                    return found ?? [];
-                }
+                return SegmentList.AbortedBetween(segments.AsSpan(i), startOffset, UpperBoundOf(segments, read));
             }
         }
 
-        return found ?? [];
+        return [];
     }
 
     private long UpperBoundOf(LogSegment[] segments, in LogReadResult read)

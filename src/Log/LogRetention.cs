@@ -146,6 +146,11 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
             count = Math.Max(0, SegmentList.FindFloor(segments.AsSpan(0, count + 1), log.Recovery.Point));
         }
 
+        while (count > 0 && log.Snapshots.IsUnwritten(segments[count].BaseOffset))
+        {
+            count--;
+        }
+
         if (count > 0)
         {
             TieredLog.SnapshotAt(log, segments[count].BaseOffset);

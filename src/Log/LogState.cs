@@ -92,6 +92,9 @@ internal sealed class LogState
 
     public long LastStableOffset => Math.Min(HighWatermark, Volatile.Read(ref _firstUnstableOffset));
 
+    /// <summary>The offset that the next start will know as both flushed and committed.</summary>
+    public long SettledOffset => Math.Min(HighWatermark, Math.Min(Recovery.Point, _owner.CheckpointedRecoveryPoint));
+
     public Uuid TopicId => _owner.TopicId;
 
     public string Directory => Segments.Directory;
@@ -144,7 +147,7 @@ internal sealed class LogState
     {
         long clamped = Math.Clamp(offset, LocalStartOffset, EndOffset);
         // The high watermark comes last: it tells other threads that a new leader's stable offset is current (KIP-207).
-        Producers.OnHighWatermark(clamped);
+        Producers.Unstable.OnHighWatermark(clamped);
         PublishFirstUnstableOffset();
         HighWatermark = clamped;
         return clamped;
@@ -154,7 +157,7 @@ internal sealed class LogState
 
     public void PublishFirstUnstableOffset() => Volatile.Write(
         ref _firstUnstableOffset,
-        Producers.FirstUnstableOffset is { } first ? Math.Max(first, StartOffset) : long.MaxValue);
+        Producers.Unstable.FirstOffset is { } first ? Math.Max(first, StartOffset) : long.MaxValue);
 
     public void Fail(StorageException error)
     {

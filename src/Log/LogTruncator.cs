@@ -70,7 +70,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
 
         EndAt(end);
         log.Segments.Drop(later, own is null ? log.DeleteDelayMs : 0);
-        segment.TruncateTo(position, end, log.Options.IndexIntervalBytes);
+        segment.TruncateTo(position, end);
         // Without this flush, a power loss could mix truncated bytes with the new ones.
         segment.File.Flush();
         flusher.SyncNamesIfDirty();
@@ -126,6 +126,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         flusher.SyncNamesIfDirty();
         log.Snapshots.DeleteBefore(offset);
         log.Snapshots.DeleteBeyond(offset);
+        log.Segments.IsDirectoryDirty = true;
         log.Producers.Load(ProducerSnapshotFile.TryParse(prefix.ProducerSnapshot)!, offset, log.NowMs());
         log.Recovery.Restart(offset);
         log.OnRecoveryPointLowered();
@@ -255,20 +256,24 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         log.CleanedTo = Math.Min(log.CleanedTo, end);
         log.Compaction = (Math.Min(log.Compaction.End, end), Math.Min(log.Compaction.HighWatermark, end));
         log.OnRecoveryPointLowered(); // for the other checkpoints
+
+        // The next flush must make this deletion durable, or a recovery could resume at a snapshot of the old records.
+        log.Snapshots.DeleteBeyond(end);
+        log.Segments.IsDirectoryDirty = true;
         if (log.Producers.WasUpdatedSince(end))
         {
-            IReadOnlyList<EndedTransaction> ended = log.Producers.Unreplicated();
-            LogLoader.ReplayProducers(
-                log.Producers, log.Snapshots, log.Segments.All, log.StartOffset, end, log.NowMs(), log.Damage);
-            log.Producers.RestoreUnreplicated(ended);
+            var ended = log.Producers.Unstable.Ended();
+            log.Snapshots.LoadLatest(log.Producers, log.StartOffset, log.NowMs(), highWatermark: long.MaxValue);
+            new ProducerReplay(log.Producers, log.Damage, log.HighWatermark).Apply(log.Segments.All);
+            log.Producers.AdvanceEndOffset(end);
+            log.Producers.Unstable.Restore(ended, end);
         }
         else
         {
-            log.Snapshots.DeleteBeyond(end);
             log.Producers.MoveEndBack(end);
         }
 
-        log.Producers.OnHighWatermark(log.HighWatermark);
+        log.Producers.Unstable.OnHighWatermark(log.HighWatermark);
         log.PublishFirstUnstableOffset();
     }
 }

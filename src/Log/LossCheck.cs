@@ -96,6 +96,16 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     public bool MissesCleanEnd(LogSegment last) => openOptions.HadCleanShutdown
         && openOptions.RecoveryPoint > last.BaseOffset && last.NextOffset != openOptions.RecoveryPoint;
 
+    /// <summary>True if an index has offsets between the last batch and the next segment. After a compaction, the
+    /// index could be the old file.</summary>
+    public static bool IndexShowsMore(long indexedOffset, long endOffset, long limitOffset, long cleanedTo) =>
+        indexedOffset >= endOffset && indexedOffset < limitOffset && limitOffset > cleanedTo;
+
+    /// <summary>True if the size of a closed segment, or known damage, is a reason to read it at the start.</summary>
+    public bool Suspects(LogSegment segment, long limitOffset) => segment.SizeBytes == 0
+        || (_listed.Closed.Count > 0 && ListedSize(segment) != segment.SizeBytes)
+        || Array.Exists(damage.Ranges, range => range.Overlaps(segment.BaseOffset, limitOffset));
+
     public bool IsShortened(LogSegment segment) => segment.SizeBytes < ListedSize(segment);
 
     /// <summary>Notes the size of a file that a shorter copy replaces, also if no manifest has it.</summary>
@@ -121,8 +131,7 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     public void CheckScanned(LogSegment segment, long limitOffset, long indexedOffset)
     {
         bool wasLonger = segment.SizeBytes < segment.File.Length || IsShortened(segment)
-            || (indexedOffset >= segment.NextOffset && indexedOffset < limitOffset
-                && limitOffset > openOptions.CleanedTo);
+            || IndexShowsMore(indexedOffset, segment.NextOffset, limitOffset, openOptions.CleanedTo);
         if (wasLonger && segment.NextOffset < limitOffset)
         {
             damage.NoteLoss(new DamagedRange(DamageKind.Hole, segment.BaseOffset, segment.NextOffset, limitOffset));

@@ -72,6 +72,11 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The offset below which all records are flushed.</summary>
     public long RecoveryPoint => _state.Recovery.Point;
 
+    /// <summary>About the size of the records after the last resume point; 0 if there are none. Any thread.</summary>
+    public long UnsavedBytes => Segments is [.., var active]
+        ? Math.Max(active.SizeBytes - active.SavedBytes, RecoveryPoint < LogEndOffset ? 1 : 0)
+        : 0;
+
     /// <summary>True when flush.messages is reached. The owner must flush before it acknowledges records beyond the
     /// <see cref="RecoveryPoint"/>.</summary>
     public bool IsFlushDue => LogEndOffset - RecoveryPoint >= Options.FlushMessages;
@@ -245,6 +250,14 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Like <see cref="FlushAsync"/>, but skips files that recovery rebuilds.</summary>
     public ValueTask FlushRecordsAsync() => _flusher.FlushAsync(recordsOnly: true);
 
+    /// <summary>Flushes, and lets a recovery after a crash begin at the current log end. On the owner's strand.
+    /// </summary>
+    /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
+    public Task SaveResumePointAsync() => _state.Guard(() =>
+        _state.OpenOptions.Space?.IsLow == true || _state.RestoreFolder()
+            ? Task.CompletedTask
+            : _flusher.SaveResumePoint(isLast: false));
+
     /// <summary>Returns null if the log cannot flush together with others now. On the owner's strand.</summary>
     public FlushShare? TryShareFlush() => _flusher.NeedsOnlyRecords ? new FlushShare(_state, _flusher) : null;
 
@@ -320,21 +333,7 @@ public sealed class PartitionLog : IDisposable
     {
         if (!IsOffline && !IsUntouched())
         {
-            try
-            {
-                _state.Producers.AdvanceEndOffset(_state.EndOffset);
-                _state.Snapshots.Take(_state.Producers);
-                _state.Segments.Active.AddFinalTimeEntry();
-                _state.Segments.Active.PersistIndexes();
-                _state.Segments.IsDirectoryDirty = true;
-            }
-            catch (StorageException error)
-            {
-                _state.Fail(error);
-                throw;
-            }
-
-            await FlushAsync();
+            await _state.Guard(() => _flusher.SaveResumePoint(isLast: true));
         }
 
         Dispose();

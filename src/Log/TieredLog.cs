@@ -44,14 +44,11 @@ public static class TieredLog
         (LogSegment segment, long next, int truncations) = (segments[at], segments[at + 1].BaseOffset, log.Truncations);
         EpochEntry[] epochs = [.. log.Epochs.Entries.Where(entry => entry.StartOffset < next)];
         byte[] snapshot = SnapshotAt(log.State, next);
-        (byte[] offsets, byte[] times) = (segment.Offsets.File.ToBytes(), segment.Times.File.ToBytes());
         int version = segment.Version;
         return !segment.TryAcquire() ? null : new SealedSegment(segment, () => log.Truncations != truncations)
         {
             EndOffset = next - 1,
             Epochs = LeaderEpochCache.From(epochs, segment.BaseOffset),
-            OffsetIndex = offsets,
-            TimeIndex = times,
             TransactionIndex = segment.Aborted.ToBytes(),
             ProducerSnapshot = snapshot,
             EpochFile = LeaderEpochCache.Format(epochs),
@@ -104,8 +101,7 @@ public static class TieredLog
 
         foreach (LogSegment segment in earlier.AsSpan(Math.Max(first, 0)))
         {
-            LogLoader.Replay(producers, segment, log.Damage);
-            producers.OnHighWatermark(offset);
+            new ProducerReplay(producers, log.Damage, offset).Apply(segment);
         }
 
         byte[] rebuilt = ProducerSnapshotFile.Format(producers.Entries);

@@ -50,6 +50,7 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories,
             Time = environment.Time,
             Random = environment.Random.Fork(),
             ForEach = environment.ForEach,
+            ForEachDirectory = environment.ForEachDirectory,
 
             // A log also drops old producers whenever it loads a snapshot, as at a start.
             ProducerIdExpirationMs = () => environment.Time.ExpiryClockMs() == TimeExtensions.NothingExpiresMs

@@ -48,6 +48,9 @@ public sealed record NodeEnvironment(
     /// <summary>Runs an action for each index below a count, possibly in parallel.</summary>
     public Action<int, Action<int>> ForEach { get; init; } = LogManagerOptions.RunSequentially;
 
+    /// <inheritdoc cref="LogManagerOptions.ForEachDirectory"/>
+    public Action<int, Action<int>> ForEachDirectory { get; init; } = LogManagerOptions.RunSequentially;
+
     /// <summary>Runs slow work on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
 

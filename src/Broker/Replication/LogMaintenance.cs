@@ -1,16 +1,19 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication;
 
-/// <summary>Periodic maintenance: high watermark checkpoints, retention, flushes and ISR checks.</summary>
+/// <summary>Periodic maintenance: checkpoints, resume points, retention, flushes and ISR checks.</summary>
 internal sealed class LogMaintenance : IDisposable
 {
     private readonly ReplicaManagerServices _services;
     private readonly Func<IEnumerable<Partition>> _partitions;
     private readonly List<ITimer> _timers = [];
+    private readonly ResumePoints _resumePoints = new();
     private readonly Strand _strand;
     private bool _isWriting;
 
@@ -21,7 +24,7 @@ internal sealed class LogMaintenance : IDisposable
         _partitions = partitions;
         _strand = new Strand { OnFatalError = settings.OnStorageError };
         ReplicationOptions options = settings.Options;
-        Every(options.CheckpointIntervalMs, Checkpoint + retry);
+        Every(options.CheckpointIntervalMs, Checkpoint + retry + SaveResumePoints);
         Every(options.RetentionCheckIntervalMs, ApplyRetention);
         Every(options.ProducerIdCheckIntervalMs, ExpireProducers);
         Every(options.FlushCheckIntervalMs, Flush);
@@ -73,6 +76,11 @@ internal sealed class LogMaintenance : IDisposable
             _strand.Post(() => _isWriting = false);
         }
     }
+
+    private void SaveResumePoints() => _resumePoints.RunRound(
+        from partition in _partitions()
+        where partition.Log.UnsavedBytes > 0
+        select new CleanerTarget(partition.Log, partition.Post));
 
     private void ApplyRetention() => OnEach(log => log.ApplyRetention(
         _services.Time.ExpiryClockMs(), (first, last, reason) => BrokerLogMessages.RetentionDeleted(

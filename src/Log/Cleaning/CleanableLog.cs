@@ -1,4 +1,3 @@
-using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 
 namespace KRaftSharp.Log.Cleaning;
@@ -65,29 +64,6 @@ internal static class CleanableLog
         log.State.Producers.Entries.ToDictionary(
             static entry => entry.ProducerId,
             static entry => new LastRecord(entry.LastBatch?.LastOffset ?? LastRecord.OnlyMarkers, entry.Epoch));
-
-    /// <summary>Returns the aborted transactions that may overlap an offset range.</summary>
-    public static List<AbortedTransaction> AbortedBetween(LogSegment[] segments, long start, long end)
-    {
-        List<AbortedTransaction> found = [];
-        for (int i = Math.Max(0, SegmentList.FindFloor(segments, start)); i < segments.Length; i++)
-        {
-            foreach (AbortedTransaction aborted in segments[i].Aborted.Entries)
-            {
-                if (aborted.LastOffset >= start && aborted.FirstOffset < end)
-                {
-                    found.Add(aborted);
-                }
-
-                if (aborted.LastStableOffset >= end)
-                {
-                    return found;
-                }
-            }
-        }
-
-        return found;
-    }
 
     /// <summary>Creates a segment under temporary names.</summary>
     public static CleanedSegment NewCleanedSegment(

@@ -32,6 +32,7 @@ internal sealed class CleanedSegment : IDisposable
         string path = SegmentFiles.Path(directory, baseOffset, SegmentFiles.Log) + SegmentFiles.Cleaned;
         IStorageFile file = storage.Open(path, StorageOpenMode.CreateOrTruncate);
         Segment = new LogSegment(storage, directory, baseOffset, file, createdMs);
+        Segment.DetachIndexes();
         _buffer = ArrayPool<byte>.Shared.Rent(bufferBytes);
     }
 
@@ -105,9 +106,9 @@ internal sealed class CleanedSegment : IDisposable
         Segment.Publish(_position, _nextOffset);
         WriteIndex(Segment.Offsets.File, SegmentFiles.OffsetIndex);
         WriteIndex(Segment.Times.File, SegmentFiles.TimeIndex);
-        if (Segment.Aborted.TakeChanges() is { Length: > 0 } aborted)
+        if (Segment.Aborted.TakeChanges() is { Entries.Count: > 0 })
         {
-            Write(SegmentFiles.TransactionIndex, aborted);
+            Write(SegmentFiles.TransactionIndex, Segment.Aborted.ToBytes());
         }
 
         await Segment.File.FlushAsync();
@@ -138,7 +139,7 @@ internal sealed class CleanedSegment : IDisposable
 
     private void WriteIndex(IndexFile index, string suffix)
     {
-        Write(suffix, index.Entries(index.Count));
+        Write(suffix, index.ToBytes());
         index.MarkWritten();
     }
 

@@ -61,7 +61,7 @@ internal sealed class CleaningPlan : IDisposable
     public long EndOf(LogSegment segment) => _all[Array.IndexOf(_all, segment) + 1].BaseOffset;
 
     public List<AbortedTransaction> AbortedBetween(long start, long end) =>
-        CleanableLog.AbortedBetween(_all, start, end);
+        SegmentList.AbortedBetween(_all, start, end);
 
     /// <summary>Lets go of the next segments. A deleted file takes its space as long as it is open.</summary>
     public void Release(int count)

@@ -1,5 +1,4 @@
 using KRaftSharp.Log.Checkpoints;
-using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
@@ -10,6 +9,8 @@ namespace KRaftSharp.Log.Directories;
 internal sealed class DirectoryLoader(
     LogManager manager, LogManagerOptions openOptions, IDictionary<TopicPartition, LogDirectory> interruptedMoves)
 {
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
+
     private readonly IStorage _storage = manager.Storage;
     private readonly List<DirectoryScan> _scans = [];
     private StorageException? _failure;
@@ -23,7 +24,7 @@ internal sealed class DirectoryLoader(
             Attempt(path, () => Scan(path));
         }
 
-        _scans.ForEach(scan => Attempt(scan.Directory.Path, () => OpenLogs(scan)));
+        OpenLogs();
         _scans.RemoveAll(static scan => !scan.Directory.IsOnline);
         _scans.ForEach(scan => Attempt(scan.Directory.Path, () => HandleLeftovers(scan)));
         if (_failure is not null && !manager.Directories.Any(static directory => directory.IsOnline))
@@ -72,7 +73,29 @@ internal sealed class DirectoryLoader(
         _scans.Add(new DirectoryScan(_storage, manager.GetOrAddDirectory(path, id)));
     }
 
-    private void OpenLogs(DirectoryScan scan)
+    /// <summary>Opens the logs of all directories at once. The manager is changed only by the calling thread.</summary>
+    private void OpenLogs()
+    {
+        List<OpeningLogs> all = [];
+        _scans.ForEach(scan => Attempt(scan.Directory.Path, () => all.Add(new OpeningLogs(scan, Prepare(scan)))));
+        using (openOptions.Time.CreateTimer(_ => ReportProgress(all), null, ProgressInterval, ProgressInterval))
+        {
+            openOptions.ForEachDirectory(all.Count, i => all[i].Open(openOptions.ForEach, _scans));
+        }
+
+        all.ForEach(logs => Attempt(logs.Scan.Directory.Path, () => Add(logs.Scan, logs.Result())));
+    }
+
+    private void ReportProgress(List<OpeningLogs> all)
+    {
+        foreach (OpeningLogs logs in all.Where(static logs => logs.OpenedCount < logs.Count))
+        {
+            openOptions.Report?.Invoke($"{logs.Scan.Directory.Path}: loaded {logs.OpenedCount} of {logs.Count} logs"
+                + (logs.Scan.CleanEpoch is null ? " after an unclean stop" : ""));
+        }
+    }
+
+    private LogOpenOptions[] Prepare(DirectoryScan scan)
     {
         if (CleanShutdownMarker.Exists(_storage, scan.Directory.Path))
         {
@@ -86,15 +109,11 @@ internal sealed class DirectoryLoader(
             _storage.SyncDirectory(scan.Directory.Path);
         }
 
-        LogOpenOptions[] found = [.. Find(scan)];
-        if (scan.WasUsedByOtherSoftware)
-        {
-            // Its retention need not leave a log start in the checkpoint, and would look like a loss on all replicas.
-            openOptions.ForEach(found.Length, i => SegmentManifest.Delete(_storage, found[i].Directory));
-        }
+        return [.. Find(scan)];
+    }
 
-        var opened = new PartitionLog[found.Length];
-        openOptions.ForEach(found.Length, i => opened[i] = PartitionLog.Open(scan.Complete(found[i], _scans)));
+    private void Add(DirectoryScan scan, PartitionLog[] opened)
+    {
         foreach (PartitionLog log in opened)
         {
             _isDamaged |= log.State.Damage.HasNewLoss;

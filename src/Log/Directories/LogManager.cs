@@ -373,5 +373,5 @@ public sealed partial class LogManager : IDisposable
         return path.StartsWith(directory, StringComparison.Ordinal) && path.LastIndexOf('/') == directory.Length;
     }
 
-    private static string ParentOf(PartitionLog log) => log.Directory[..log.Directory.LastIndexOf('/')];
+    internal static string ParentOf(PartitionLog log) => log.Directory[..log.Directory.LastIndexOf('/')];
 }

@@ -35,6 +35,9 @@ public sealed record LogManagerOptions
     /// (num.recovery.threads.per.data.dir).</summary>
     public Action<int, Action<int>> ForEach { get; init; } = RunSequentially;
 
+    /// <summary>Does the same for log directories, which do not wait for one another's disks.</summary>
+    public Action<int, Action<int>> ForEachDirectory { get; init; } = RunSequentially;
+
     /// <summary>Receives informational messages about recovery at startup.</summary>
     public Action<string>? Report { get; init; }
 

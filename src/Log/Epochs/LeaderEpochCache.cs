@@ -1,5 +1,6 @@
 using System.Globalization;
 using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Indexes;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
 
@@ -12,7 +13,7 @@ public sealed class LeaderEpochCache
 {
     internal const int Fields = 2;
 
-    private EpochEntry[] _entries = [];
+    private AppendList<EpochEntry> _entries = AppendList<EpochEntry>.Empty;
 
     // The entries before the last call of HideBefore.
     private EpochEntry[] _hidden = [];
@@ -26,21 +27,14 @@ public sealed class LeaderEpochCache
     public IReadOnlyList<EpochEntry> Entries => Volatile.Read(ref _entries);
 
     /// <summary>-1 when there is none.</summary>
-    public int LatestEpoch => Volatile.Read(ref _entries) is { Length: > 0 } entries ? entries[^1].Epoch : -1;
+    public int LatestEpoch => Volatile.Read(ref _entries) is [.., var last] ? last.Epoch : -1;
 
     /// <summary>The epoch of the record at an offset; -1 when unknown.</summary>
     public int EpochOf(long offset)
     {
-        EpochEntry[] entries = Volatile.Read(ref _entries);
-        for (int i = entries.Length - 1; i >= 0; i--)
-        {
-            if (entries[i].StartOffset <= offset)
-            {
-                return entries[i].Epoch;
-            }
-        }
-
-        return -1;
+        AppendList<EpochEntry> entries = Volatile.Read(ref _entries);
+        int count = entries.CountBelow(offset, static entry => entry.StartOffset - 1);
+        return count > 0 ? entries[count - 1].Epoch : -1;
     }
 
     /// <summary>Returns the largest epoch not above <paramref name="epoch"/> and its end offset.</summary>
@@ -48,8 +42,8 @@ public sealed class LeaderEpochCache
     /// offset.</remarks>
     public (int Epoch, long EndOffset)? EndOffsetFor(int epoch, long logEndOffset)
     {
-        EpochEntry[] entries = Volatile.Read(ref _entries);
-        if (epoch == -1 || entries.Length == 0 || epoch > entries[^1].Epoch)
+        AppendList<EpochEntry> entries = Volatile.Read(ref _entries);
+        if (epoch == -1 || entries.Count == 0 || epoch > entries[^1].Epoch)
         {
             return null;
         }
@@ -59,38 +53,30 @@ public sealed class LeaderEpochCache
             return (epoch, logEndOffset);
         }
 
-        int next = 0;
-        while (entries[next].Epoch <= epoch)
-        {
-            next++;
-        }
-
+        int next = entries.CountBelow(epoch + 1L, static entry => entry.Epoch);
         return (next == 0 ? epoch : entries[next - 1].Epoch, entries[next].StartOffset);
     }
 
     /// <summary>Records the start offset of an epoch. Ignores an epoch that is not newer than the latest.</summary>
     internal void Assign(int epoch, long startOffset)
     {
-        EpochEntry[] entries = _entries;
-        if (epoch < 0 || (entries.Length > 0 && entries[^1].Epoch >= epoch && entries[^1].StartOffset <= startOffset))
+        AppendList<EpochEntry> entries = _entries;
+        if (epoch < 0 || (entries.Count > 0 && entries[^1].Epoch >= epoch && entries[^1].StartOffset <= startOffset))
         {
             return;
         }
 
-        Replace(EndingWith(entries, new EpochEntry(epoch, startOffset)));
+        // Entries that are not lower in both epoch and offset belong to truncated history.
+        int kept = Math.Min(entries.CountBelow(epoch, static entry => entry.Epoch), CountBefore(startOffset));
+        Replace(entries.Prefix(kept).With(new EpochEntry(epoch, startOffset)));
     }
-
-    // Entries that are not lower in both epoch and offset belong to truncated history.
-    // A method of its own, so that an append does not allocate its closure.
-    private static EpochEntry[] EndingWith(EpochEntry[] entries, EpochEntry last) =>
-        [.. entries.Where(entry => entry.Epoch < last.Epoch && entry.StartOffset < last.StartOffset), last];
 
     /// <summary>Like <see cref="Assign"/>, for a batch on disk. Removes conflicting entries, which a truncation left
     /// behind.</summary>
     internal void Confirm(int epoch, long baseOffset)
     {
-        EpochEntry[] entries = _entries;
-        if (entries.Length > 0 && entries[^1].StartOffset >= baseOffset && entries[^1].Epoch != epoch)
+        AppendList<EpochEntry> entries = _entries;
+        if (entries.Count > 0 && entries[^1].StartOffset >= baseOffset && entries[^1].Epoch != epoch)
         {
             TruncateFromEnd(baseOffset);
         }
@@ -101,19 +87,19 @@ public sealed class LeaderEpochCache
     /// <summary>Removes epochs that start at or above an offset.</summary>
     internal void TruncateFromEnd(long endOffset)
     {
-        EpochEntry[] entries = _entries;
-        if (entries.Length > 0 && entries[^1].StartOffset >= endOffset)
+        AppendList<EpochEntry> entries = _entries;
+        if (entries.Count > 0 && entries[^1].StartOffset >= endOffset)
         {
-            Replace(Array.FindAll(entries, entry => entry.StartOffset < endOffset));
+            Replace(entries.Prefix(CountBefore(endOffset)));
         }
     }
 
     /// <summary>Removes epochs that end at or below an offset, and moves the start of the next one to it.</summary>
     internal void TruncateFromStart(long startOffset)
     {
-        if (From(_entries, startOffset) is var kept && kept != _entries)
+        if (CountBefore(startOffset) > 0)
         {
-            Replace(kept);
+            Replace(From([.. _entries.Span], startOffset));
         }
     }
 
@@ -142,14 +128,14 @@ public sealed class LeaderEpochCache
 
     internal void Clear()
     {
-        if (_entries.Length > 0)
+        if (_entries.Count > 0)
         {
-            Replace([]);
+            Replace(AppendList<EpochEntry>.Empty);
         }
     }
 
     internal void Load(IStorage storage, string path) =>
-        Volatile.Write(ref _entries, Parse(CheckpointText.TryRead(storage, path, Fields) ?? []));
+        Volatile.Write(ref _entries, new(Parse(CheckpointText.TryRead(storage, path, Fields) ?? [])));
 
     /// <summary>Reads the lines of a file up to the first malformed or non-increasing entry.</summary>
     internal static EpochEntry[] Parse(List<string[]> lines)
@@ -188,13 +174,17 @@ public sealed class LeaderEpochCache
         return Format(WithHidden());
     }
 
-    internal void Replace(EpochEntry[] entries)
+    internal void Replace(EpochEntry[] entries) => Replace(new AppendList<EpochEntry>(entries));
+
+    private int CountBefore(long offset) => _entries.CountBelow(offset, static entry => entry.StartOffset);
+
+    private void Replace(AppendList<EpochEntry> entries)
     {
         Invariant.Require(
-            entries.Length < 2 || (entries[^2].Epoch < entries[^1].Epoch
+            entries.Count < 2 || (entries[^2].Epoch < entries[^1].Epoch
                 && entries[^2].StartOffset < entries[^1].StartOffset),
-            "leader epochs increase with their start offsets", entries.Length < 2 ? default : entries[^2],
-            entries.Length == 0 ? default : entries[^1]);
+            "leader epochs increase with their start offsets", entries.Count < 2 ? default : entries[^2],
+            entries.Count == 0 ? default : entries[^1]);
         _isDirty = true;
         Volatile.Write(ref _entries, entries);
     }
@@ -205,10 +195,10 @@ public sealed class LeaderEpochCache
         {
             if (_hidden[i].Epoch == first.Epoch && _hidden[i].StartOffset <= first.StartOffset)
             {
-                return [.. _hidden.AsSpan(..(i + 1)), .. _entries.AsSpan(1)];
+                return [.. _hidden.AsSpan(..(i + 1)), .. _entries.Span[1..]];
             }
         }
 
-        return _entries;
+        return [.. _entries.Span];
     }
 }

@@ -15,52 +15,41 @@ namespace KRaftSharp.Log.Indexes;
 ///                         18    8  last offset, that of the marker
 ///                         26    8  last stable offset
 /// </code>
-/// One writer; any thread reads what is published. The file is written as a whole, when the log is flushed and before
-/// the recovery point moves past the segment; after a crash it is rebuilt from the batches.
+/// One writer; any thread reads what is published. A flush appends to the file. The entries stay in memory, because a
+/// reader could not tell a wrong one in the file, and would then show aborted records.
 /// </remarks>
 internal sealed class AbortedIndex
 {
     public const int EntrySize = 34;
 
-    private volatile AbortedTransaction[] _entries = [];
-    private bool _isWritten = true;
+    private volatile AppendList<AbortedTransaction> _entries = AppendList<AbortedTransaction>.Empty;
 
-    public int Count => _entries.Length;
+    // The number of entries to which the next write can append.
+    private int _stored;
+    private long _checksum = -1;
+
+    public int Count => _entries.Count;
 
     /// <summary>True if the file is out of date.</summary>
-    public bool IsChanged => !_isWritten;
+    public bool IsChanged { get; private set; }
 
     /// <summary>Any thread.</summary>
-    public IReadOnlyList<AbortedTransaction> Entries => _entries;
+    public AppendList<AbortedTransaction> Entries => _entries;
 
-    /// <summary>The CRC-32C of the entries. Any thread.</summary>
-    public uint Checksum => Crc32C.Compute(ToBytes());
-
-    /// <summary>Writes a file, or deletes it if the index is empty.</summary>
-    public static void Write(IStorage storage, string path, byte[] bytes)
+    /// <summary>The CRC-32C of the file with the changes that were taken; null without a file. Any thread.</summary>
+    public uint? Checksum
     {
-        if (bytes.Length > 0)
-        {
-            storage.WriteAtomically(path, bytes);
-        }
-        else if (storage.FileExists(path))
-        {
-            storage.Delete(path);
-        }
+        get => Volatile.Read(ref _checksum) is >= 0 and long sum ? (uint)sum : null;
+        private set => Volatile.Write(ref _checksum, value ?? -1L);
     }
 
-    /// <summary>Reads the file if it exists. Returns false if it is malformed or does not match the segment.</summary>
+    /// <summary>Reads the file. Returns false if it is malformed or does not match the segment.</summary>
     public bool TryLoad(IStorage storage, string path, long baseOffset, long limitOffset)
     {
-        _entries = [];
-        _isWritten = true;
-        if (!storage.FileExists(path))
-        {
-            return true;
-        }
-
-        AbortedTransaction[]? entries = TryParse(storage.ReadAllBytes(path), baseOffset, limitOffset);
-        _entries = entries ?? [];
+        byte[] bytes = storage.FileExists(path) ? storage.ReadAllBytes(path) : [];
+        AbortedTransaction[]? entries = TryParse(bytes, baseOffset, limitOffset);
+        _entries = new(entries ?? []);
+        (_stored, Checksum) = (Count, Count > 0 ? Crc32C.Compute(bytes) : null);
         return entries is not null;
     }
 
@@ -95,62 +84,49 @@ internal sealed class AbortedIndex
     }
 
     /// <summary>Returns the index of the first entry whose marker is at or after an offset, or the count.</summary>
-    public static int FirstFrom(IReadOnlyList<AbortedTransaction> entries, long offset)
-    {
-        int low = 0;
-        for (int high = entries.Count; low < high;)
-        {
-            int middle = (low + high) >>> 1;
-            (low, high) = entries[middle].LastOffset < offset ? (middle + 1, high) : (low, middle);
-        }
-
-        return low;
-    }
+    public static int FirstFrom(IReadOnlyList<AbortedTransaction> entries, long offset) =>
+        entries.CountBelow(offset, static entry => entry.LastOffset);
 
     /// <summary>Appends a transaction if its marker is after the last entry.</summary>
     public void AppendIfNew(in AbortedTransaction transaction)
     {
-        AbortedTransaction[] entries = _entries;
-        if (entries.Length == 0 || entries[^1].LastOffset < transaction.LastOffset)
+        if (Count == 0 || _entries[^1].LastOffset < transaction.LastOffset)
         {
-            _entries = [.. entries, transaction];
-            _isWritten = false;
+            (_entries, IsChanged) = (_entries.With(transaction), true);
         }
     }
 
     /// <summary>Drops the entries whose markers lie at or beyond an offset.</summary>
     public void TruncateTo(long offset)
     {
-        AbortedTransaction[] entries = _entries;
-        if (entries.Length > 0 && entries[^1].LastOffset >= offset)
+        if (FirstFrom(_entries, offset) is int kept && kept < Count)
         {
-            _entries = [.. entries.TakeWhile(entry => entry.LastOffset < offset)];
-            _isWritten = false;
+            (_entries, _stored, IsChanged) = (_entries.Prefix(kept), kept < _stored ? 0 : _stored, true);
         }
     }
 
     /// <summary>Removes all entries. The next write also clears the file.</summary>
-    public void Clear()
-    {
-        _entries = [];
-        _isWritten = false;
-    }
+    public void Clear() => (_entries, _stored, IsChanged) = (AppendList<AbortedTransaction>.Empty, 0, true);
 
-    /// <summary>Returns the new file contents, or null if the file is up to date.</summary>
-    public byte[]? TakeChanges()
+    /// <summary>Returns null if the file is up to date.</summary>
+    public AbortedChanges? TakeChanges()
     {
-        if (_isWritten)
+        if (!IsChanged)
         {
             return null;
         }
 
-        _isWritten = true;
-        return ToBytes();
+        AbortedChanges changes = new(_entries, _stored);
+        byte[] added = Format(_entries.Span[_stored..]);
+        uint sum = _stored > 0 ? Crc32C.Append(Checksum!.Value, added) : Crc32C.Compute(added);
+        (Checksum, _stored, IsChanged) = (Count > 0 ? sum : null, Count, false);
+        return changes;
     }
 
-    public byte[] ToBytes()
+    public byte[] ToBytes() => Format(_entries.Span);
+
+    public static byte[] Format(ReadOnlySpan<AbortedTransaction> entries)
     {
-        AbortedTransaction[] entries = _entries;
         byte[] bytes = new byte[entries.Length * EntrySize];
         for (int i = 0; i < entries.Length; i++)
         {

@@ -2,148 +2,151 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Indexes;
 
-/// <summary>A file of sorted, fixed-size entries.</summary>
+/// <summary>A file of sorted, fixed-size entries, of which at most the last page is in memory.</summary>
 /// <remarks>
-/// An active segment's indexes stay in memory until it is sealed or closed. A crash loses them, but recovery scans that
-/// segment anyway and rebuilds them. Large sealed indexes are read on demand. There is one writer. Readers take no lock
-/// but hold the segment, which keeps the file open. The file is only replaced as a whole, so an open file never
-/// changes.
+/// There is one writer, and readers take no lock. The file is open only during a write or a search, so an index needs
+/// no descriptor. It is not memory-mapped: a mapped page that cannot be read raises SIGBUS, which ends a .NET process.
+/// A file that someone removes or changes only slows reads down, until a scan or a start rebuilds it.
 /// </remarks>
 internal sealed class IndexFile(IStorage storage, string directory, long baseOffset, string suffix, int entrySize)
     : IDisposable
 {
-    private const int FirstCapacity = 32;
-    private const int MaxResidentBytes = 4096;
-    private const int TailBytes = 1536; // whole entries of either index
+    private const int KeptEntries = 8;
 
-    private List<SealedIndex>? _retired;
-    private byte[]? _memory;
-    private SealedIndex? _sealed;
-    private int _count;
+    private volatile Tail _tail = Tail.None;
+    private volatile IStorageFile? _pinned;
+
+    // The number of leading entries that the file has. The tail holds all others.
+    private int _stored;
     private bool _isWritten;
 
-    /// <summary>Computed on demand, because most indexes are never written.</summary>
     public string Path => SegmentFiles.Path(directory, baseOffset, suffix);
 
-    public int Count => Volatile.Read(ref _count);
+    public int Count => _tail.End;
 
-    /// <summary>The last entries, as far as they are in memory; empty only if the index is.</summary>
-    public ReadOnlySpan<byte> Tail =>
-        Volatile.Read(ref _memory) is null && Volatile.Read(ref _sealed) is { } index ? index.Tail : Entries(Count);
+    public IndexEntry? Last =>
+        _tail is { Count: > 0 and int count } tail ? IndexEntry.At(tail.Bytes, count - 1, entrySize) : null;
 
-    public ReadOnlySpan<byte> LastEntry => Tail is { IsEmpty: false } tail ? tail[^entrySize..] : [];
+    /// <summary>True while all entries stay in memory, because the file is not theirs.</summary>
+    public bool IsDetached { get; private set; }
 
-    /// <summary>Reads the file; false when there is none or its length is no multiple of an entry's.</summary>
-    public bool TryLoad(bool isSealed)
+    /// <summary>True if the file has writes that no flush has taken on.</summary>
+    public bool IsDirty { get; set; }
+
+    /// <summary>Reads the end of the file. Returns false if it is missing or unreadable.</summary>
+    /// <param name="mayBeTorn">True to ignore a part of an entry at the end.</param>
+    public bool TryLoad(bool mayBeTorn = false)
     {
-        string path = Path;
-        if (!storage.FileExists(path))
+        using IStorageFile? file = storage.TryOpen(Path, StorageOpenMode.Read);
+        if (file?.Length is not (<= int.MaxValue and long length) || (length % entrySize != 0 && !mayBeTorn)
+            || ReadTail(file, (int)(length / entrySize)) is not { } tail)
         {
             return false;
         }
 
-        using IStorageFile file = storage.Open(path, StorageOpenMode.Existing);
-        long length = file.Length;
-        if (length % entrySize != 0 || length > int.MaxValue)
-        {
-            return false;
-        }
-
-        int count = (int)(length / entrySize);
-        if (isSealed && length > MaxResidentBytes)
-        {
-            if (SealedIndex.TryRead(file, (int)length - TailBytes, TailBytes) is not { } tail)
-            {
-                return false;
-            }
-
-            _sealed = new SealedIndex(storage.Open(path, StorageOpenMode.Read), (int)length, tail, null);
-        }
-        else if (count > 0)
-        {
-            if (SealedIndex.TryRead(file, 0, (int)length) is not { } entries)
-            {
-                return false;
-            }
-
-            _memory = entries;
-        }
-
-        _isWritten = true;
-        Volatile.Write(ref _count, count);
+        (_tail, _stored, _isWritten) = (tail, tail.End, length % entrySize == 0);
         return true;
     }
 
-    /// <summary>Returns the first entries, or fewer if the file was shortened. <paramref name="count"/> must be a
-    /// value read from <see cref="Count"/>.</summary>
-    public ReadOnlySpan<byte> Entries(int count)
+    /// <summary>Searches for a key or a value. Any thread that holds the segment.</summary>
+    /// <exception cref="StorageException">The disk failed.</exception>
+    public IndexSearch Find(long target, bool isByValue = false)
     {
-        int length = count * entrySize;
-        if (length == 0)
+        Tail tail = _tail;
+        int count = tail.Count;
+        IndexSearch search = new(target, isByValue, entrySize, tail.First + count);
+        search.Narrow(tail.Bytes.AsSpan(0, count * entrySize), tail.First);
+        if (!search.IsDone)
         {
-            return [];
+            // The name passes to another file only after the pin, so the pin is read last.
+            using IStorageFile? named = storage.TryOpen(Path, StorageOpenMode.Read);
+            if ((_pinned ?? named) is { } file)
+            {
+                search.Finish(file);
+            }
         }
 
-        byte[]? memory = Volatile.Read(ref _memory);
-        if (memory is not null && memory.Length >= length)
-        {
-            return memory.AsSpan(0, length);
-        }
-
-        byte[] stored = Volatile.Read(ref _sealed) is { } index && index.Length >= length ? index.ReadEntries() : [];
-        return stored.AsSpan(0, Math.Min(length, stored.Length / entrySize * entrySize));
+        return search;
     }
 
-    public byte[] ToBytes() => Entries(Count).ToArray();
+    public byte[] ToBytes() => _tail.First == 0 ? HeldFrom(0).ToArray() : storage.ReadAllBytes(Path);
 
     public void Append(ReadOnlySpan<byte> entry)
     {
-        byte[] memory = MakeWritable((_count + 1) * entrySize);
-        entry.CopyTo(memory.AsSpan(_count * entrySize));
+        if (_tail.Count * entrySize == _tail.Bytes.Length)
+        {
+            MakeRoom();
+        }
+
+        Tail tail = _tail;
+        entry.CopyTo(tail.Bytes.AsSpan(tail.Count * entrySize));
+        tail.Count++;
         _isWritten = false;
-        Volatile.Write(ref _count, _count + 1);
     }
 
+    /// <summary>Drops the last entries. The file keeps them until the next write.</summary>
     public void TruncateTo(int count)
     {
-        if (count < _count)
+        if (count >= Count)
         {
-            MakeWritable(_count * entrySize);
-            _isWritten = false;
-            Volatile.Write(ref _count, count);
+            return;
         }
+
+        if (count > _tail.First)
+        {
+            Hold(_tail.First, count, capacity: count - _tail.First);
+        }
+        else
+        {
+            using IStorageFile? file = count == 0 ? null : storage.TryOpen(Path, StorageOpenMode.Read);
+            _tail = (file is null ? null : ReadTail(file, count)) ?? Tail.None;
+        }
+
+        (_stored, _isWritten) = (Math.Min(_stored, Count), false);
     }
 
-    /// <summary>Writes the file if it is out of date.</summary>
-    public void Persist()
+    /// <summary>Removes all entries, and keeps new ones in memory until <see cref="Write"/>.</summary>
+    public void Detach(int capacity = 0) =>
+        (_tail, _stored, _isWritten, IsDetached) = (new Tail(0, new byte[capacity * entrySize]), 0, false, true);
+
+    /// <summary>Brings the file up to date, without a flush.</summary>
+    public void Write()
     {
-        if (!_isWritten)
+        if (_isWritten)
         {
-            storage.WriteAtomically(Path, Entries(_count), isDurable: false);
-            _isWritten = true;
+            return;
         }
+
+        if (_stored == 0)
+        {
+            storage.WriteAtomically(Path, HeldFrom(0), isDurable: false);
+        }
+        else
+        {
+            using IStorageFile file = storage.Open(Path, StorageOpenMode.OpenOrCreate);
+            long position = (long)_stored * entrySize;
+            if (file.Length > position)
+            {
+                file.Truncate(position);
+            }
+
+            file.Write(HeldFrom(_stored), position);
+        }
+
+        IsDirty = Count > 0;
+        MarkWritten();
     }
 
     /// <summary>Marks the file as up to date, for a caller that writes it and renames it into place.</summary>
-    public void MarkWritten() => _isWritten = true;
+    public void MarkWritten() => (_stored, _isWritten, IsDetached) = (Count, true, false);
 
-    /// <summary>Writes the file, and releases the memory of a large index.</summary>
+    /// <summary>Writes the file, and keeps only its last few entries in memory.</summary>
     public void Seal()
     {
-        Persist();
-        if (_memory is not null && _count * entrySize > MaxResidentBytes)
+        Write();
+        if (_tail.Bytes.Length > KeptEntries * entrySize)
         {
-            // The file of an idle segment was written long ago, and may have been removed since.
-            _isWritten = storage.FileExists(Path);
-            Persist();
-            if (_sealed is { } old)
-            {
-                (_retired ??= []).Add(old);
-            }
-
-            Volatile.Write(ref _sealed, new SealedIndex(
-                storage.Open(Path, StorageOpenMode.Read), _count * entrySize, Tail[^TailBytes..].ToArray(), _memory));
-            Volatile.Write(ref _memory, null);
+            Hold(Math.Max(_tail.First, Count - KeptEntries), Count, KeptEntries);
         }
     }
 
@@ -151,30 +154,69 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
     public void Replace(byte[] entries)
     {
         storage.WriteAtomically(Path, entries, isDurable: false);
-        Volatile.Write(ref _memory, entries);
-        Volatile.Write(ref _count, entries.Length / entrySize);
-        _isWritten = true;
+        _tail = new Tail(0, entries) { Count = entries.Length / entrySize };
+        MarkWritten();
         Seal();
     }
 
-    public void Dispose()
+    /// <summary>Opens the file for the segment's last readers, before it loses its name.</summary>
+    public void Pin() => _pinned ??= _tail.First > 0 ? storage.TryOpen(Path, StorageOpenMode.Read) : null;
+
+    public void Dispose() => _pinned?.Dispose();
+
+    private void MakeRoom()
     {
-        _sealed?.Dispose();
-        _retired?.ForEach(static index => index.Dispose());
+        int pageEntries = IndexSearch.PageBytes / entrySize;
+        int held = _tail.Count;
+        if (held >= pageEntries && !IsDetached && TryWrite())
+        {
+            Hold(Count - KeptEntries, Count, pageEntries);
+        }
+        else
+        {
+            int capacity = held < pageEntries ? Math.Clamp(2 * held, KeptEntries, pageEntries) : 2 * held;
+            Hold(_tail.First, Count, capacity);
+        }
     }
 
-    // The sealed file stays open until disposal, because readers may still use it.
-    private byte[] MakeWritable(int bytes)
+    private bool TryWrite()
     {
-        byte[]? memory = _memory;
-        if (memory is null || memory.Length < bytes)
+        try
         {
-            byte[] larger = new byte[Math.Max(Math.Max(bytes, FirstCapacity * entrySize), 2 * (memory?.Length ?? 0))];
-            Entries(_count).CopyTo(larger);
-            Volatile.Write(ref _memory, larger);
-            memory = larger;
+            Write();
+            return true;
         }
+        catch (StorageException error) when (error.Kind == StorageErrorKind.NotFound)
+        {
+            return false; // a removed folder is no failure of the disk, and the log creates it again
+        }
+    }
 
-        return memory;
+    private void Hold(int first, int end, int capacity)
+    {
+        byte[] bytes = new byte[capacity * entrySize];
+        HeldFrom(first)[..((end - first) * entrySize)].CopyTo(bytes);
+        _tail = new Tail(first, bytes) { Count = end - first };
+    }
+
+    private ReadOnlySpan<byte> HeldFrom(int slot) =>
+        _tail.Bytes.AsSpan((slot - _tail.First) * entrySize, (Count - slot) * entrySize);
+
+    private Tail? ReadTail(IStorageFile file, int end)
+    {
+        int count = Math.Min(end, KeptEntries);
+        Tail tail = new(end - count, new byte[count * entrySize]) { Count = count };
+        return file.Read(tail.Bytes, (long)tail.First * entrySize) == tail.Bytes.Length ? tail : null;
+    }
+
+    /// <summary>The last entries. One that a reader can see never changes.</summary>
+    /// <param name="First">The slot of the first one.</param>
+    private sealed record Tail(int First, byte[] Bytes)
+    {
+        public static readonly Tail None = new(0, []);
+
+        public int Count { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+        public int End => First + Count;
     }
 }

@@ -9,11 +9,8 @@ namespace KRaftSharp.Log.Integrity;
 /// may pair the position of an append's first batch with the offset of its last one.</remarks>
 internal sealed class IndexComparison(IStorage storage, LogSegment segment)
 {
-    private readonly byte[]? _offsets =
-        UncachedFile.TryRead(storage, segment.Offsets.File.Path, segment.Offsets.Count * OffsetIndex.EntrySize);
-
-    private readonly byte[]? _times =
-        UncachedFile.TryRead(storage, segment.Times.File.Path, segment.Times.Count * TimeIndex.EntrySize);
+    private readonly byte[]? _offsets = TryRead(storage, segment.Offsets.File, OffsetIndex.EntrySize);
+    private readonly byte[]? _times = TryRead(storage, segment.Times.File, TimeIndex.EntrySize);
 
     private int _offsetSlot;
     private int _timeSlot;
@@ -42,6 +39,9 @@ internal sealed class IndexComparison(IStorage storage, LogSegment segment)
             _timeSlot++;
         }
     }
+
+    private static byte[]? TryRead(IStorage storage, IndexFile index, int entrySize) =>
+        index.IsDetached ? null : UncachedFile.TryRead(storage, index.Path, index.Count * entrySize);
 
     private static bool Contains(in BatchInfo batch, long offset) =>
         offset >= batch.BaseOffset && offset <= batch.LastOffset;

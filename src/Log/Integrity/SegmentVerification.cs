@@ -120,7 +120,7 @@ internal sealed class SegmentVerification
         bool isFlushed = _target.Log.PendingFlush.IsCompleted || _log.Recovery.Point > Segment.NextOffset;
         if (isFlushed && IsAbortedIndexDamaged())
         {
-            _log.Segments.WriteAborted(Segment, Segment.Aborted.ToBytes());
+            _log.Segments.WriteAborted(Segment, new AbortedChanges(Segment.Aborted.Entries));
             ReportRebuilt(AbortedPath());
         }
     }

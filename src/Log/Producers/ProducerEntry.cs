@@ -8,7 +8,8 @@ internal sealed class ProducerEntry(long producerId)
     /// <summary>The number of batches that a producer may have in flight, and therefore retry.</summary>
     public const int KeptBatches = 5;
 
-    private readonly ProducerBatch[] _batches = new ProducerBatch[KeptBatches];
+    // Short-lived producers are the numerous ones, and send one batch.
+    private ProducerBatch[] _batches = new ProducerBatch[1];
     private int _count;
     private int _newest = -1;
 
@@ -46,6 +47,11 @@ internal sealed class ProducerEntry(long producerId)
     public void Add(in ProducerBatch batch)
     {
         _newest = (_newest + 1) % KeptBatches;
+        if (_newest == _batches.Length)
+        {
+            Array.Resize(ref _batches, KeptBatches);
+        }
+
         _batches[_newest] = batch;
         _count = Math.Min(_count + 1, KeptBatches);
         LastTimestampMs = batch.TimestampMs;

@@ -26,7 +26,8 @@ internal static class ProducerSnapshotFile
 
     public static byte[] Format(IEnumerable<ProducerEntry> producers)
     {
-        List<ProducerEntry> sorted = [.. producers.OrderBy(static entry => entry.ProducerId)];
+        ProducerEntry[] sorted = [.. producers];
+        Array.Sort(Array.ConvertAll(sorted, static entry => entry.ProducerId), sorted);
         int count = sorted.Sum(static entry => Math.Max(1, entry.BatchCount));
         byte[] bytes = new byte[EntriesAt + (count * EntrySize)];
         BinaryPrimitives.WriteInt16BigEndian(bytes, Version);

@@ -2,12 +2,17 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Producers;
 
-/// <summary>The producer snapshot files of a log.</summary>
+/// <summary>The producer snapshot files of a log. On the owner's strand, except for
+/// <see cref="Publish"/>.</summary>
+/// <remarks>A file gets its name only after the batches and index entries before it are durable. So it is also a
+/// resume point: a recovery can begin there.</remarks>
 internal sealed class ProducerSnapshots
 {
     private readonly IStorage _storage;
     private readonly string _directory;
     private readonly SortedSet<long> _offsets = [];
+    private readonly List<TakenSnapshot> _unwritten = [];
+    private long _prunedTo;
 
     public ProducerSnapshots(IStorage storage, string directory, IEnumerable<string> fileNames)
     {
@@ -22,16 +27,19 @@ internal sealed class ProducerSnapshots
         }
     }
 
-    public IReadOnlyCollection<long> Offsets => _offsets;
-
     public long? Latest => _offsets.Count == 0 ? null : _offsets.Max;
+
+    /// <summary>Returns the offset of the latest snapshot up to an offset, or null.</summary>
+    public long? Floor(long offset) => _offsets.Count == 0 || _offsets.Min > offset
+        ? null
+        : _offsets.GetViewBetween(_offsets.Min, offset).Max;
 
     /// <summary>Loads the latest valid snapshot and deletes the corrupt ones that it finds.</summary>
     /// <param name="highWatermark">Snapshots above it are skipped if they have transactional producers. Transactions
     /// that ended above the high watermark are still unstable, and snapshots omit them.</param>
     public void LoadLatest(ProducerTable table, long logStartOffset, long nowMs, long highWatermark)
     {
-        foreach (long offset in _offsets.Reverse().TakeWhile(offset => offset >= logStartOffset).ToList())
+        for (long? next = Latest; next is { } offset && offset >= logStartOffset; next = Floor(offset - 1))
         {
             if (ProducerSnapshotFile.TryParse(Read(offset)) is not { } entries)
             {
@@ -47,16 +55,48 @@ internal sealed class ProducerSnapshots
         table.Reset(logStartOffset);
     }
 
-    /// <summary>Writes a snapshot at the table's end offset, unless one exists.</summary>
-    public void Take(ProducerTable table)
+    /// <summary>Takes a snapshot at the table's end offset. Returns null if one exists.</summary>
+    public TakenSnapshot? Take(ProducerTable table)
     {
-        long offset = table.EndOffset;
-        if (Latest is not { } latest || latest < offset)
+        if (Latest >= table.EndOffset)
         {
-            _storage.WriteAtomically(PathOf(offset), ProducerSnapshotFile.Format(table.Entries), isDurable: false);
-            _offsets.Add(offset);
+            return null;
         }
+
+        TakenSnapshot taken = new(table.EndOffset, ProducerSnapshotFile.Format(table.Entries));
+        _offsets.Add(taken.Offset);
+        lock (_unwritten)
+        {
+            _unwritten.Add(taken);
+        }
+
+        return taken;
     }
+
+    /// <summary>Writes and flushes the file, unless the snapshot was deleted meanwhile. Any thread.</summary>
+    public void Publish(TakenSnapshot taken, Func<bool> isClosed)
+    {
+        string temporary = PathOf(taken.Offset) + SegmentFiles.Temporary;
+        using (IStorageFile file = _storage.Open(temporary, StorageOpenMode.CreateOrTruncate))
+        {
+            file.Write(taken.Bytes, 0);
+            file.Flush();
+        }
+
+        lock (_unwritten)
+        {
+            if (!isClosed() && _unwritten.Contains(taken))
+            {
+                _storage.Rename(temporary, PathOf(taken.Offset));
+                _unwritten.Remove(taken);
+                return;
+            }
+        }
+
+        _storage.Delete(temporary);
+    }
+
+    public bool IsUnwritten(long offset) => Unwritten(offset) is not null;
 
     /// <summary>Returns the file at an offset, or null if it is missing or corrupt.</summary>
     public byte[]? TryRead(long offset) =>
@@ -72,58 +112,49 @@ internal sealed class ProducerSnapshots
         _offsets.Add(offset);
     }
 
-    /// <summary>Flushes the file at an offset, if there is one. Any thread.</summary>
-    public void Flush(long offset)
+    /// <summary>Deletes the snapshots inside segments that a later one has replaced.</summary>
+    /// <param name="settledOffset">The offset up to which a start can use a snapshot.</param>
+    public void Prune(long settledOffset, Predicate<long> beginsSegment)
     {
-        try
+        if (Floor(settledOffset) is { } kept && !IsUnwritten(kept))
         {
-            using IStorageFile file = _storage.Open(PathOf(offset), StorageOpenMode.Existing);
-            file.Flush();
-        }
-        catch (StorageException error) when (error.Kind == StorageErrorKind.NotFound)
-        {
-            // The owner can delete it at any time.
+            Between(_prunedTo, kept - 1).FindAll(offset => !beginsSegment(offset)).ForEach(Delete);
+            _prunedTo = kept;
         }
     }
 
-    /// <summary>Deletes all snapshots except the latest and those at segment base offsets.</summary>
-    public void RemoveStrays(IReadOnlySet<long> segmentOffsets)
-    {
-        long? latest = Latest;
-        foreach (long offset in _offsets.ToList())
-        {
-            if (!segmentOffsets.Contains(offset) && offset != latest)
-            {
-                Delete(offset);
-            }
-        }
-    }
+    public void DeleteAt(long offset) => Between(offset, offset).ForEach(Delete);
 
-    public void DeleteAt(long offset) => DeleteWhere(at => at == offset);
+    public void DeleteBeyond(long offset) => Between(offset + 1, long.MaxValue).ForEach(Delete);
 
-    public void DeleteBeyond(long offset) => DeleteWhere(at => at > offset);
+    public void DeleteBefore(long offset) => Between(0, offset - 1).ForEach(Delete);
 
-    public void DeleteBefore(long offset) => DeleteWhere(at => at < offset);
+    public void DeleteAll() => DeleteBeyond(-1);
 
-    public void DeleteAll() => DeleteWhere(static _ => true);
-
-    private void DeleteWhere(Predicate<long> isUnwanted)
-    {
-        foreach (long offset in new List<long>(_offsets).FindAll(isUnwanted))
-        {
-            Delete(offset);
-        }
-    }
+    private List<long> Between(long first, long last) => first > last ? [] : [.. _offsets.GetViewBetween(first, last)];
 
     private void Delete(long offset)
     {
+        lock (_unwritten)
+        {
+            _unwritten.RemoveAll(taken => taken.Offset == offset);
+        }
+
         _storage.Delete(PathOf(offset));
         _offsets.Remove(offset);
     }
 
+    private byte[]? Unwritten(long offset)
+    {
+        lock (_unwritten)
+        {
+            return _unwritten.Find(taken => taken.Offset == offset)?.Bytes;
+        }
+    }
+
     // A removed file is no failure of the disk: the batches can rebuild it.
     private byte[] Read(long offset) =>
-        _storage.FileExists(PathOf(offset)) ? _storage.ReadAllBytes(PathOf(offset)) : [];
+        Unwritten(offset) ?? (_storage.FileExists(PathOf(offset)) ? _storage.ReadAllBytes(PathOf(offset)) : []);
 
     private string PathOf(long offset) => SegmentFiles.Path(_directory, offset, SegmentFiles.ProducerSnapshot);
 }

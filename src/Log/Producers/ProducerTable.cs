@@ -12,10 +12,6 @@ internal sealed class ProducerTable(Func<long> expirationMs)
     /// expiry visits only the first ones.</summary>
     private readonly SortedSet<(long QueuedMs, long ProducerId)> _byAge = [];
 
-    /// <summary>Unstable transactions by first offset: open, or with a marker not yet below the high
-    /// watermark.</summary>
-    private readonly SortedDictionary<long, OpenTransaction> _transactions = [];
-
     /// <summary>The last offset that may have changed the table. Snapshots do not store it, so loading assumes the
     /// offset just before the snapshot.</summary>
     private long _lastUpdateOffset = -1;
@@ -27,8 +23,7 @@ internal sealed class ProducerTable(Func<long> expirationMs)
 
     public IReadOnlyCollection<ProducerEntry> Entries => _entries.Values;
 
-    /// <summary>The first offset of the oldest transaction that is open, or ended beyond the high watermark.</summary>
-    public long? FirstUnstableOffset => _transactions.Count == 0 ? null : _transactions.Keys.First();
+    public UnstableTransactions Unstable { get; } = new();
 
     /// <summary>Produce requests being checked with the transaction coordinator.</summary>
     public PendingVerifications Verifications { get; } = new();
@@ -159,7 +154,7 @@ internal sealed class ProducerTable(Func<long> expirationMs)
         if (batch.IsTransactional && entry.CurrentTxnFirstOffset < 0)
         {
             entry.CurrentTxnFirstOffset = batch.BaseOffset;
-            _transactions[batch.BaseOffset] = new OpenTransaction(batch.ProducerId, batch.BaseOffset, null);
+            Unstable.Begin(batch.BaseOffset);
         }
 
         if (batch.IsTransactional)
@@ -168,21 +163,6 @@ internal sealed class ProducerTable(Func<long> expirationMs)
         }
 
         return null;
-    }
-
-    /// <summary>Removes transactions whose marker is below the high watermark.</summary>
-    public void OnHighWatermark(long highWatermark)
-    {
-        while (_transactions.Count > 0)
-        {
-            OpenTransaction oldest = _transactions.First().Value;
-            if (oldest.LastOffset is not { } last || last >= highWatermark)
-            {
-                return;
-            }
-
-            _transactions.Remove(oldest.FirstOffset);
-        }
     }
 
     public void RemoveExpired(long nowMs)
@@ -214,34 +194,11 @@ internal sealed class ProducerTable(Func<long> expirationMs)
     /// <summary>Lowers the end offset after a truncation that affected no producer.</summary>
     public void MoveEndBack(long offset) => EndOffset = Math.Min(EndOffset, offset);
 
-    /// <summary>Returns the ended transactions that are still unstable. Snapshots do not contain them.</summary>
-    public IReadOnlyList<EndedTransaction> Unreplicated() =>
-    [
-        .. from transaction in _transactions.Values
-           where transaction.LastOffset is not null
-           select new EndedTransaction(
-               transaction.ProducerId, transaction.FirstOffset, transaction.LastOffset!.Value, -1, false),
-    ];
-
-    /// <summary>Restores unstable transactions whose marker is still in the log.</summary>
-    public void RestoreUnreplicated(IReadOnlyList<EndedTransaction> ended)
-    {
-        foreach (EndedTransaction transaction in ended)
-        {
-            if (transaction.LastOffset < EndOffset)
-            {
-                _transactions.TryAdd(
-                    transaction.FirstOffset,
-                    new OpenTransaction(transaction.ProducerId, transaction.FirstOffset, transaction.LastOffset));
-            }
-        }
-    }
-
     public void Reset(long endOffset)
     {
         _entries.Clear();
         _byAge.Clear();
-        _transactions.Clear();
+        Unstable.Clear();
         _lastUpdateOffset = -1;
         EndOffset = endOffset;
     }
@@ -262,8 +219,7 @@ internal sealed class ProducerTable(Func<long> expirationMs)
             Queue(entry);
             if (entry.CurrentTxnFirstOffset >= 0)
             {
-                _transactions[entry.CurrentTxnFirstOffset] =
-                    new OpenTransaction(entry.ProducerId, entry.CurrentTxnFirstOffset, null);
+                Unstable.Begin(entry.CurrentTxnFirstOffset);
             }
         }
     }
@@ -369,25 +325,9 @@ internal sealed class ProducerTable(Func<long> expirationMs)
         }
 
         long first = entry.CurrentTxnFirstOffset;
-        _transactions[first] = new OpenTransaction(entry.ProducerId, first, batch.LastOffset);
+        Unstable.End(first, batch.LastOffset);
         entry.CurrentTxnFirstOffset = -1;
         return new EndedTransaction(
-            entry.ProducerId, first, batch.LastOffset, FirstOpenOffset() ?? batch.LastOffset + 1, isAbort);
+            entry.ProducerId, first, batch.LastOffset, Unstable.FirstOpenOffset ?? batch.LastOffset + 1, isAbort);
     }
-
-    private long? FirstOpenOffset()
-    {
-        foreach (OpenTransaction transaction in _transactions.Values)
-        {
-            if (transaction.LastOffset is null)
-            {
-                return transaction.FirstOffset;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>A transaction, with the offset of its marker once that was appended.</summary>
-    private sealed record OpenTransaction(long ProducerId, long FirstOffset, long? LastOffset);
 }

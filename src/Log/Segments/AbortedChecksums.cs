@@ -17,25 +17,25 @@ internal sealed class AbortedChecksums(IStorage storage, string directory)
 
     public bool Contradicts(LogSegment segment) => _stored[NameOf(segment)].Any(sum => sum != ChecksumOf(segment));
 
-    /// <summary>Writes the file if it differs from the indexes in memory.</summary>
+    /// <summary>Writes the file if it differs from the indexes as they were written.</summary>
     public void Update(IEnumerable<LogSegment> segments)
     {
         List<string[]> lines =
         [
             .. from segment in segments
-               where segment.Aborted.Count > 0
+               where segment.Aborted.Checksum is not null
                select new[] { NameOf(segment), ChecksumOf(segment) },
         ];
         if (lines.Count != _stored.Count || lines.Exists(line => !_stored[line[0]].Contains(line[1])))
         {
             storage.WriteAtomically(
                 SegmentFiles.Path(directory, FileName),
-                CheckpointText.Format(lines, static (text, line) => text.AppendJoin(' ', line)), isDurable: false);
+                CheckpointText.Format(lines, static (text, line) => text.AppendJoin(' ', line)));
         }
     }
 
     private static string NameOf(LogSegment segment) => segment.BaseOffset.ToString(CultureInfo.InvariantCulture);
 
     private static string ChecksumOf(LogSegment segment) =>
-        segment.Aborted.Checksum.ToString(CultureInfo.InvariantCulture);
+        (segment.Aborted.Checksum ?? 0).ToString(CultureInfo.InvariantCulture);
 }

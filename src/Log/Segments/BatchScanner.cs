@@ -11,7 +11,7 @@ namespace KRaftSharp.Log.Segments;
 /// data, and <see cref="IsTorn"/> is true if bytes remain. Only <see cref="ReadBatch"/> loads a whole batch.</remarks>
 internal sealed class BatchScanner : IDisposable
 {
-    private const int ChunkBytes = 64 * 1024;
+    public const int ChunkBytes = 64 * 1024;
 
     private readonly IStorageFile _file;
     private readonly long _end;
@@ -217,7 +217,9 @@ internal sealed class BatchScanner : IDisposable
         }
 
         int wanted = (int)Math.Min(_chunk.Length, _end - at);
-        _chunkLength = _file.Read(_chunk.AsSpan(0, wanted), at);
+        int held = at >= _chunkAt ? (int)Math.Max(0, _chunkAt + _chunkLength - at) : 0;
+        _chunk.AsSpan(_chunkLength - held, held).CopyTo(_chunk);
+        _chunkLength = held + _file.Read(_chunk.AsSpan(held..wanted), at + held);
         _chunkAt = at;
         return _chunkLength >= length;
     }

@@ -2,91 +2,86 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Segments;
 
-/// <summary>Detects indexes that belong to another segment or were damaged by a crash.</summary>
-/// <remarks>By default checks only the last entries, with one or two reads. An undetected bad entry cannot cause a
-/// wrong result: readers verify the entry that they use, and fall back to an earlier one.</remarks>
+/// <summary>Loads the indexes of a segment, and detects those that belong to another one or were damaged.</summary>
+/// <remarks>Checks only the last entries, with a few small reads. An undetected bad entry cannot cause a wrong result:
+/// readers verify the entry that they use, and fall back to an earlier one.</remarks>
 internal static class IndexCheck
 {
-    private const int ChunkBytes = 4096;
+    private const int ChunkBytes = 512;
 
-    // Limits the startup scan when the largest timestamp is far from the end.
-    private const int MaxBytesSearched = 4 * 1024 * 1024;
+    // Limits the check when the largest timestamp is far from the end.
+    private const int MaxBytesSearched = 64 * 1024;
 
-    /// <param name="segment">A segment whose size and indexes are loaded.</param>
+    // A start does not know the topic's interval yet, and Apache Kafka may index only one batch of each append.
+    private const int MaxUnindexedBytes = 2 * 1024 * 1024;
+
+    /// <summary>Returns null if the segment must be scanned.</summary>
     /// <param name="limitOffset">The exclusive upper bound of the segment's offsets.</param>
-    /// <param name="isThorough">True to check every entry.</param>
-    public static bool IsPlausible(LogSegment segment, long limitOffset, int indexIntervalBytes, bool isThorough)
+    public static SegmentEnd? TryLoad(LogSegment segment, long limitOffset) =>
+        segment.Offsets.File.TryLoad() & segment.Times.File.TryLoad() ? Check(segment, limitOffset) : null;
+
+    /// <summary>Does the same for the batches below an offset, and gives the segment their size. A crash may have left
+    /// anything after them and their entries.</summary>
+    public static SegmentEnd? TryLoadUpTo(LogSegment segment, long offset)
     {
-        if (isThorough && !(segment.Offsets.IsOrdered(limitOffset, segment.SizeBytes)
-            && segment.Times.IsOrdered(limitOffset)))
+        if (!segment.Offsets.File.TryLoad(mayBeTorn: true) || !segment.Times.File.TryLoad(mayBeTorn: true))
         {
-            return false;
+            return null;
         }
 
-        return IsOffsetIndexPlausible(segment, limitOffset, indexIntervalBytes)
-            && IsTimeIndexPlausible(segment, limitOffset);
+        segment.Offsets.TruncateToOffset(offset);
+        segment.Times.TruncateToOffset(offset);
+        if (!SegmentReader.TryFindBatch(segment, offset - 1, segment.SizeBytes, out int position, out int sizeBytes))
+        {
+            return null;
+        }
+
+        segment.SetLoadedSize(position + sizeBytes);
+        return Check(segment, offset) is { } end && end.NextOffset == offset ? end : null;
     }
 
-    private static bool IsOffsetIndexPlausible(LogSegment segment, long limitOffset, int indexIntervalBytes)
+    private static SegmentEnd? Check(LogSegment segment, long limitOffset)
     {
-        int size = segment.SizeBytes;
-        int position = 0;
-        if (segment.Offsets.Last is { } last)
+        int indexed = 0;
+        if (segment.Offsets.Last is (long offset, int position))
         {
-            position = last.Position;
-            if (last.Offset < segment.BaseOffset || last.Offset >= limitOffset || position < 0 || position >= size)
+            indexed = position;
+            using BatchScanner batch = new(segment.File, position, segment.SizeBytes, chunkBytes: ChunkBytes);
+            if (offset >= limitOffset || position <= 0 || !batch.MoveNext()
+                || batch.BaseOffset < segment.BaseOffset || batch.LastOffset > offset
+                || batch.MaxTimestampMs > (segment.Times.Last?.TimestampMs ?? RecordBatchLayout.NoTimestamp))
             {
-                return false;
-            }
-
-            using var entry = new BatchScanner(segment.File, position, size, chunkBytes: ChunkBytes);
-            if (!entry.MoveNext() || entry.BaseOffset < segment.BaseOffset || entry.LastOffset > last.Offset)
-            {
-                return false;
+                return null;
             }
         }
 
-        // A batch more than one interval after the last entry would have its own entry.
-        using var tail = new BatchScanner(segment.File, position, size, chunkBytes: ChunkBytes);
-        while (tail.MoveNext())
-        {
-            if (tail.BatchPosition - position > indexIntervalBytes)
-            {
-                return false;
-            }
-        }
-
-        return true;
+        return IsTimeIndexPlausible(segment, indexed) && SegmentEnd.Read(segment) is { IsWhole: true } end
+            && end.NextOffset <= limitOffset && segment.IndexedOffset < end.NextOffset
+            && end.LastPosition - indexed <= MaxUnindexedBytes
+                ? end
+                : null;
     }
 
-    /// <summary>The last entry must match its batch and have the largest timestamp, because sealing and closing add
-    /// such an entry.</summary>
-    private static bool IsTimeIndexPlausible(LogSegment segment, long limitOffset)
+    /// <summary>The last entry must match its batch, and have the largest timestamp up to the last entry of the offset
+    /// index, because both indexes get their entries together.</summary>
+    private static bool IsTimeIndexPlausible(LogSegment segment, int indexed)
     {
-        int size = segment.SizeBytes;
         int position = 0;
-        long newest = RecordBatchLayout.NoTimestamp;
+        long newestMs = RecordBatchLayout.NoTimestamp;
         if (segment.Times.Last is { } last)
         {
-            if (last.TimestampMs < 0 || last.Offset < segment.BaseOffset || last.Offset >= limitOffset
-                || !SegmentReader.TryFindBatch(segment, last.Offset, size, out position, out _))
+            newestMs = last.TimestampMs;
+            position = TimestampSearch.PositionOf(segment, last, segment.SizeBytes) ?? -1;
+            if (newestMs < 0 || position < 0)
             {
                 return false;
             }
-
-            using var batch = new BatchScanner(segment.File, position, size, chunkBytes: ChunkBytes);
-            if (!batch.MoveNext() || batch.BaseOffset > last.Offset || batch.MaxTimestampMs != last.TimestampMs)
-            {
-                return false;
-            }
-
-            newest = last.TimestampMs;
         }
 
-        using var tail = new BatchScanner(segment.File, position, size, chunkBytes: ChunkBytes);
-        while (tail.MoveNext() && tail.BatchPosition - position <= MaxBytesSearched)
+        using BatchScanner later = new(segment.File, position, indexed, chunkBytes: ChunkBytes);
+        while (later.Position - position <= MaxBytesSearched && later.MoveNext())
         {
-            if (tail.MaxTimestampMs > newest)
+            if (later.MaxTimestampMs > newestMs)
             {
                 return false;
             }

@@ -12,6 +12,11 @@ internal sealed class LogSegment : IDisposable
 {
     private readonly OffsetIndex _offsets;
     private readonly TimeIndex _times;
+    private volatile Action<LogSegment>? _load;
+    private bool _isLoading;
+    private long? _firstTimestampMs;
+    private long _createdMs;
+    private (long Offset, int Epoch) _lastBatch = (-1, -1);
     private int _holders = 1;
     private int _version;
     private int _sizeBytes;
@@ -25,7 +30,7 @@ internal sealed class LogSegment : IDisposable
     {
         BaseOffset = baseOffset;
         File = file;
-        CreatedMs = createdMs;
+        _createdMs = createdMs;
         _nextOffset = baseOffset;
         _offsets = new OffsetIndex(storage, directory, baseOffset);
         _times = new TimeIndex(storage, directory, baseOffset);
@@ -37,13 +42,13 @@ internal sealed class LogSegment : IDisposable
 
     /// <summary>The time at which this process opened the segment. If its records have no timestamps, it is that of
     /// the file, and gives their age.</summary>
-    public long CreatedMs { get; set; }
+    public long CreatedMs => Loaded._createdMs;
 
     /// <summary>The max timestamp of the first batch; null when it is empty.</summary>
-    public long? FirstTimestampMs { get; set; }
+    public long? FirstTimestampMs => Loaded._firstTimestampMs;
 
-    /// <summary>The leader epoch of the last batch, or -1.</summary>
-    public int LastEpoch { get; private set; } = -1;
+    /// <summary>The last offset and the leader epoch of the last batch. The epoch is -1 without one.</summary>
+    public (long Offset, int Epoch) LastBatch => Loaded._lastBatch;
 
     /// <summary>The result of the last scan that has found it intact, or null. Any thread.</summary>
     public ScannedPrefix? Scanned { get; set; }
@@ -55,14 +60,17 @@ internal sealed class LogSegment : IDisposable
 
     public long NextOffset => Volatile.Read(ref _nextOffset);
 
-    public long MaxTimestampMs => Volatile.Read(ref _maxTimestampMs);
+    public long MaxTimestampMs => Volatile.Read(ref Loaded._maxTimestampMs);
 
     /// <summary>The time from which the segment's age counts.</summary>
     public long NewestMs => MaxTimestampMs is >= 0 and var timestampMs ? timestampMs : CreatedMs;
 
-    public OffsetIndex Offsets => _offsets;
+    public OffsetIndex Offsets => Loaded._offsets;
 
-    public TimeIndex Times => _times;
+    public TimeIndex Times => Loaded._times;
+
+    /// <summary>The highest offset in either index, or -1.</summary>
+    public long IndexedOffset => Math.Max(Offsets.Last?.Offset ?? -1, Times.Last?.Offset ?? -1);
 
     /// <summary>The aborted transactions whose markers are here.</summary>
     public AbortedIndex Aborted { get; } = new();
@@ -87,6 +95,16 @@ internal sealed class LogSegment : IDisposable
     /// <summary>True if the segment has unflushed writes.</summary>
     public bool IsDirty { get; set; }
 
+    public bool HasDirtyIndex => _offsets.File.IsDirty || _times.File.IsDirty;
+
+    /// <summary>The size of the batches before the last resume point, which a recovery need not read.</summary>
+    public int SavedBytes { get; set; }
+
+    /// <summary>True until the first use of a segment that a start has left unread.</summary>
+    public bool IsDeferred => _load is not null;
+
+    private LogSegment Loaded => _load is null ? this : Load();
+
     public static LogSegment Create(
         IStorage storage, string directory, long baseOffset, int preallocatedBytes, long nowMs, long jitterMs)
     {
@@ -100,13 +118,14 @@ internal sealed class LogSegment : IDisposable
         return new LogSegment(storage, directory, baseOffset, file, nowMs) { JitterMs = jitterMs, IsDirty = true };
     }
 
-    /// <summary>Opens an existing file. Its batches are not read yet.</summary>
+    /// <summary>Takes the size of an existing file, which is opened at its first use.</summary>
     public static LogSegment Open(IStorage storage, string directory, long baseOffset, long nowMs, long jitterMs)
     {
-        IStorageFile file = storage.Open(
-            SegmentFiles.Path(directory, baseOffset, SegmentFiles.Log), StorageOpenMode.Existing);
+        string path = SegmentFiles.Path(directory, baseOffset, SegmentFiles.Log);
+        long size = storage.InfoOf(path).Size;
+        IStorageFile file = storage.Open(path, StorageOpenMode.AtFirstUse);
         LogSegment segment = new(storage, directory, baseOffset, file, nowMs) { JitterMs = jitterMs };
-        segment.SetLoadedSize((int)Math.Min(file.Length, int.MaxValue));
+        segment.SetLoadedSize((int)Math.Min(size, int.MaxValue));
         return segment;
     }
 
@@ -154,8 +173,8 @@ internal sealed class LogSegment : IDisposable
     /// <summary>Indexes a batch written at <paramref name="position"/>. Readers do not see it yet.</summary>
     public void IndexBatch(in BatchInfo batch, int position, int indexIntervalBytes)
     {
-        FirstTimestampMs ??= batch.MaxTimestampMs;
-        LastEpoch = batch.LeaderEpoch;
+        _firstTimestampMs ??= batch.MaxTimestampMs;
+        _lastBatch = (batch.LastOffset, batch.LeaderEpoch);
         if (batch.MaxTimestampMs > _maxTimestampMs)
         {
             Volatile.Write(ref _offsetOfMaxTimestamp, batch.LastOffset);
@@ -198,34 +217,63 @@ internal sealed class LogSegment : IDisposable
         Trim();
         _offsets.File.Seal();
         _times.File.Seal();
+        Recent.Release();
         IsSealed = true;
     }
 
-    /// <summary>Writes the indexes of a segment that stays active in the next process.</summary>
-    public void PersistIndexes()
+    public void WriteIndexes()
     {
-        Trim();
-        _offsets.File.Persist();
-        _times.File.Persist();
+        _offsets.File.Write();
+        _times.File.Write();
+    }
+
+    /// <summary>Adds the paths of the indexes that need a flush, which the caller takes on.</summary>
+    public void TakeDirtyIndexes(List<string> paths)
+    {
+        foreach (IndexFile index in (ReadOnlySpan<IndexFile>)[_offsets.File, _times.File])
+        {
+            if (index.IsDirty)
+            {
+                index.IsDirty = false;
+                paths.Add(index.Path);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="IndexFile.Detach"/>
+    /// <param name="like">A segment with about as many entries.</param>
+    public void DetachIndexes(LogSegment? like = null)
+    {
+        _offsets.File.Detach(like?.Offsets.Count ?? 0);
+        _times.File.Detach(like?.Times.Count ?? 0);
+    }
+
+    /// <inheritdoc cref="IndexFile.Pin"/>
+    public void PinIndexes()
+    {
+        _offsets.File.Pin();
+        _times.File.Pin();
     }
 
     /// <summary>Truncates the segment at a batch boundary and recomputes the largest timestamp.</summary>
-    public void TruncateTo(int position, long nextOffset, int indexIntervalBytes)
+    public void TruncateTo(int position, long nextOffset)
     {
+        Load();
         Interlocked.Increment(ref _version);
 
         // Publish the new end before removing the bytes.
         Volatile.Write(ref _nextOffset, nextOffset);
         Volatile.Write(ref _sizeBytes, position);
         Recent.Clear();
-        _offsets.TruncateToPosition(position);
+        _offsets.TruncateToOffset(nextOffset);
         _times.TruncateToOffset(nextOffset);
         Aborted.TruncateTo(nextOffset);
         IsSealed = false;
         IsDirty = true;
         File.Truncate(position);
-        RestoreTail(indexIntervalBytes);
-        Volatile.Write(ref _nextOffset, nextOffset);
+        Restore(SegmentEnd.Read(this));
+        OffsetSum = position == 0 ? 0 : null;
+        SavedBytes = SavedBytes <= position ? SavedBytes : 0;
         Interlocked.Increment(ref _version);
     }
 
@@ -235,48 +283,36 @@ internal sealed class LogSegment : IDisposable
         _offsets.Clear();
         _times.Clear();
         Recent.Clear();
-        FirstTimestampMs = null;
+        _firstTimestampMs = null;
         OffsetSum = 0;
         _bytesSinceIndexEntry = 0;
         ResetMaxTimestamp(RecordBatchLayout.NoTimestamp, -1);
         Publish(0, BaseOffset);
     }
 
-    /// <summary>Scans the batches after the last index entry to restore the largest timestamp and the next
-    /// offset.</summary>
-    /// <returns>False if the tail is not an ordered sequence of complete batches.</returns>
-    public bool RestoreTail(int indexIntervalBytes)
+    /// <summary>Takes the timestamps and the epoch from the two ends of the file.</summary>
+    public void Restore(SegmentEnd end)
     {
-        (long timestamp, long offset) = _times.Last ?? (RecordBatchLayout.NoTimestamp, -1);
-        ResetMaxTimestamp(timestamp, offset);
-        int start = _offsets.Last?.Position ?? 0;
-        int size = _sizeBytes;
-        long nextOffset = BaseOffset;
-        OffsetSum = size == 0 ? 0 : null;
-        FirstTimestampMs = null;
-        using var scanner = new BatchScanner(File, start, size, chunkBytes: 4096);
-        bool isOrdered = true;
-        while (scanner.MoveNext())
-        {
-            isOrdered &= BatchOrder.Judge(nextOffset, scanner.BaseOffset, scanner.LastOffset) != OrderVerdict.Damaged;
-            (nextOffset, LastEpoch) = (scanner.LastOffset + 1, scanner.LeaderEpoch);
-            if (scanner.MaxTimestampMs > _maxTimestampMs)
-            {
-                ResetMaxTimestamp(scanner.MaxTimestampMs, scanner.LastOffset);
-            }
-
-            // Reads trust this cache, and no earlier batch confirms the base offset of the first one.
-            if (scanner.BatchPosition > start)
-            {
-                Recent.Add(scanner.BaseOffset, (int)scanner.BatchPosition);
-            }
-        }
-
-        _bytesSinceIndexEntry = Math.Min(size - start, indexIntervalBytes + 1);
-        Volatile.Write(ref _nextOffset, nextOffset);
-        ReadFirstTimestamp();
-        return isOrdered && !scanner.IsTorn;
+        ResetMaxTimestamp(end.Newest.TimestampMs, end.Newest.Offset);
+        _lastBatch = (end.NextOffset - 1, end.LastEpoch);
+        _bytesSinceIndexEntry = _sizeBytes - (_offsets.Last?.Position ?? 0);
+        using var first = new BatchScanner(File, 0, _sizeBytes, chunkBytes: RecordBatchLayout.HeaderSize);
+        _firstTimestampMs = first.MoveNext() ? first.MaxTimestampMs : null;
     }
+
+    /// <summary>Gives a segment without timestamps the age of its file, as Kafka does. Otherwise each start would make
+    /// messages of format 0 young again.</summary>
+    public void DateByFile(IStorage storage)
+    {
+        if (_sizeBytes > 0 && _maxTimestampMs < 0 && storage.FileExists(File.Path)
+            && storage.InfoOf(File.Path).WrittenAt.ToUnixTimeMilliseconds() is > 0 and long writtenMs)
+        {
+            _createdMs = Math.Min(writtenMs, _createdMs);
+        }
+    }
+
+    /// <summary>Leaves the indexes and timestamps of a closed segment to the first thread that needs them.</summary>
+    public void Defer(Action<LogSegment> load) => (_load, OffsetSum) = (load, null);
 
     /// <summary>Sets the size of a loaded segment, before its tail is scanned.</summary>
     public void SetLoadedSize(int sizeBytes) => Volatile.Write(ref _sizeBytes, sizeBytes);
@@ -289,26 +325,42 @@ internal sealed class LogSegment : IDisposable
 
     public void AddFinalTimeEntry() => _times.AppendIfGreater(_maxTimestampMs, _offsetOfMaxTimestamp);
 
-    private void ReadFirstTimestamp()
+    /// <summary>Frees preallocated space.</summary>
+    public void Trim()
     {
-        using var scanner = new BatchScanner(File, 0, _sizeBytes, chunkBytes: RecordBatchLayout.HeaderSize);
-        if (scanner.MoveNext())
+        if (File.Length > _sizeBytes)
         {
-            FirstTimestampMs = scanner.MaxTimestampMs;
+            File.Truncate(_sizeBytes);
         }
+    }
+
+    private LogSegment Load()
+    {
+        lock (_offsets)
+        {
+            // The loading thread comes here again, through the properties that it fills.
+            if (_load is { } load && !_isLoading && TryAcquire())
+            {
+                using LogSegment held = this;
+                _isLoading = true;
+                try
+                {
+                    load(held);
+                    _load = null;
+                }
+                finally
+                {
+                    _isLoading = false;
+                }
+            }
+        }
+
+        return this;
     }
 
     private void ResetMaxTimestamp(long timestampMs, long offset)
     {
         Volatile.Write(ref _offsetOfMaxTimestamp, offset);
         Volatile.Write(ref _maxTimestampMs, timestampMs);
-    }
-
-    private void Trim()
-    {
-        if (File.Length > _sizeBytes)
-        {
-            File.Truncate(_sizeBytes);
-        }
     }
 }

@@ -33,6 +33,13 @@ internal sealed class RecentBatches
         }
     }
 
+    /// <summary>Frees the memory. A reader that still has the ring finds no entry.</summary>
+    public void Release()
+    {
+        Clear();
+        Volatile.Write(ref _ring, null);
+    }
+
     /// <summary>The position of the batch that starts with exactly this offset.</summary>
     public bool TryFind(long baseOffset, out int position)
     {

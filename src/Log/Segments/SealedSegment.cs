@@ -31,9 +31,11 @@ public sealed class SealedSegment : IDisposable
     /// <summary>The leader epochs with their first offsets in this segment.</summary>
     public required IReadOnlyList<EpochEntry> Epochs { get; init; }
 
-    public required byte[] OffsetIndex { get; set; }
+    /// <summary>The stored index, unless a check has made a new one.</summary>
+    public byte[] OffsetIndex { get => field ??= _segment.Offsets.File.ToBytes(); set; }
 
-    public required byte[] TimeIndex { get; set; }
+    /// <inheritdoc cref="OffsetIndex"/>
+    public byte[] TimeIndex { get => field ??= _segment.Times.File.ToBytes(); set; }
 
     /// <summary>Empty if no transaction is aborted in this segment.</summary>
     public required byte[] TransactionIndex { get; init; }

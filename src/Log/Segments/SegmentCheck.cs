@@ -7,6 +7,8 @@ namespace KRaftSharp.Log.Segments;
 /// <summary>Tells intact batches from damaged ones, for a thread that holds their segment.</summary>
 internal static class SegmentCheck
 {
+    private const int SearchChunkBytes = 16 * 1024;
+
     /// <summary>Applies <see cref="BatchOrder"/> to a batch of a segment.</summary>
     /// <param name="bytes">The file from the batch on: at least its header. More can save a read.</param>
     /// <param name="expected">The offset after the previous batch.</param>
@@ -53,16 +55,18 @@ internal static class SegmentCheck
     public static bool IsIntact(LogSegment segment, BatchLocation start, int checkedBytes, int readBytes)
     {
         int end = start.Position + checkedBytes;
-        int stop = Walk(segment, start, end, static batch => batch.IsLegacy).Position;
+        int stop = Walk(segment, start, end, static batch => batch.IsLegacy, BatchScanner.ChunkBytes).Position;
         using BatchScanner last = new(segment.File, stop, segment.SizeBytes, chunkBytes: HeaderSize);
         return stop == end || (last.MoveNext() && !last.IsLegacy && last.Position > end
             && (stop > start.Position || last.SizeBytes <= readBytes));
     }
 
     /// <summary>Checks whole batches up to the first wanted one, the first damaged one, or the end.</summary>
-    public static BatchLocation Walk(LogSegment segment, BatchLocation start, int end, Predicate<BatchScanner> isWanted)
+    public static BatchLocation Walk(
+        LogSegment segment, BatchLocation start, int end, Predicate<BatchScanner> isWanted,
+        int chunkBytes = SearchChunkBytes)
     {
-        using BatchScanner scanner = new(segment.File, start.Position, end, checksCrc: true);
+        using BatchScanner scanner = new(segment.File, start.Position, end, checksCrc: true, chunkBytes);
         long expected = start.Offset;
         while (scanner.MoveNext())
         {

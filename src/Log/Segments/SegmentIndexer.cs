@@ -6,7 +6,7 @@ namespace KRaftSharp.Log.Segments;
 internal sealed class SegmentIndexer(IStorage storage, LogSegment segment, int intervalBytes)
 {
     // It only collects entries, and owns no file.
-    private LogSegment Entries => field ??= new(storage, "", segment.BaseOffset, segment.File, segment.CreatedMs);
+    private LogSegment Entries => field ??= Create();
 
     public void Add(in BatchInfo batch, int position) => Entries.IndexBatch(batch, position, intervalBytes);
 
@@ -14,5 +14,12 @@ internal sealed class SegmentIndexer(IStorage storage, LogSegment segment, int i
     {
         Entries.AddFinalTimeEntry();
         return (Entries.Offsets.File.ToBytes(), Entries.Times.File.ToBytes());
+    }
+
+    private LogSegment Create()
+    {
+        LogSegment entries = new(storage, "", segment.BaseOffset, segment.File, createdMs: 0);
+        entries.DetachIndexes(like: segment);
+        return entries;
     }
 }

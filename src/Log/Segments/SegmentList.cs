@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Indexes;
+using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Segments;
@@ -10,6 +11,8 @@ internal sealed class SegmentList(
     IStorage storage, TimeProvider time, ConditionBoard? conditions, string directory, LogSegment[] loaded)
     : IDisposable
 {
+    private const int ListedPerUnlisted = 64;
+
     /// <summary>Keeps a flush from writing for a dropped segment, whose successor may have the same name.</summary>
     private readonly Lock _fileNames = new();
 
@@ -17,6 +20,7 @@ internal sealed class SegmentList(
     private volatile LogSegment[] _segments = loaded;
     private volatile string _directory = directory;
     private volatile bool _isClosed;
+    private volatile int _unlistedRolls;
     private long _sizeBytes = SizeOf(loaded);
 
     /// <summary>A snapshot of the segments, in order.</summary>
@@ -62,6 +66,33 @@ internal sealed class SegmentList(
         return high;
     }
 
+    public static bool HasBaseOffset(ReadOnlySpan<LogSegment> segments, long offset) =>
+        FindFloor(segments, offset) is >= 0 and int floor && segments[floor].BaseOffset == offset;
+
+    /// <summary>Returns the aborted transactions that may overlap an offset range.</summary>
+    public static List<AbortedTransaction> AbortedBetween(ReadOnlySpan<LogSegment> segments, long start, long end)
+    {
+        List<AbortedTransaction> found = [];
+        foreach (LogSegment segment in segments[Math.Max(0, FindFloor(segments, start))..])
+        {
+            AppendList<AbortedTransaction> entries = segment.Aborted.Entries;
+            foreach (AbortedTransaction aborted in entries.Span[AbortedIndex.FirstFrom(entries, start)..])
+            {
+                if (aborted.FirstOffset < end)
+                {
+                    found.Add(aborted);
+                }
+
+                if (aborted.LastStableOffset >= end)
+                {
+                    return found;
+                }
+            }
+        }
+
+        return found;
+    }
+
     public void Grow(int bytes) => Volatile.Write(ref _sizeBytes, _sizeBytes + bytes);
 
     public void UpdateSize() => Volatile.Write(ref _sizeBytes, SizeOf(_segments));
@@ -70,7 +101,22 @@ internal sealed class SegmentList(
     {
         IsDirectoryDirty = true;
         _segments = [.. _segments, segment];
+        _unlistedRolls++;
     }
+
+    /// <summary>Writes the manifest for a flush. A long log collects some rolls first, or a new replica would write
+    /// the square of its segments. The file is then as old as a crash can leave it. Any thread.</summary>
+    public void WriteManifestIfDue()
+    {
+        if (_unlistedRolls is int rolls && (rolls == 0 || rolls * ListedPerUnlisted >= _segments.Length))
+        {
+            _unlistedRolls = 0;
+            WriteManifest();
+        }
+    }
+
+    /// <summary>Lets the next flush list the rolls that were collected.</summary>
+    public void MakeManifestDue() => (IsDirectoryDirty, _unlistedRolls) = (IsDirectoryDirty || _unlistedRolls > 0, 0);
 
     /// <summary>Lists the segments, and those among them that are about to change. Any thread.</summary>
     public void WriteManifest(params LogSegment[] leaving)
@@ -111,6 +157,7 @@ internal sealed class SegmentList(
         lock (_fileNames)
         {
             WriteManifest(old);
+            Array.ForEach(old, static segment => segment.PinIndexes());
             SegmentSwap.MarkSwap(storage, Directory, cleaned.BaseOffset);
 
             // The first segment loses its records last, so that a crash cannot leave its indexes to the cleaned one.
@@ -128,7 +175,7 @@ internal sealed class SegmentList(
     }
 
     /// <summary>Writes a segment's transaction index, or deletes the file if the index is empty.</summary>
-    public void WriteAborted(LogSegment segment, byte[] bytes)
+    public void WriteAborted(LogSegment segment, AbortedChanges changes)
     {
         lock (_fileNames)
         {
@@ -138,7 +185,7 @@ internal sealed class SegmentList(
             }
 
             string path = SegmentFiles.Path(Directory, segment.BaseOffset, SegmentFiles.TransactionIndex);
-            AbortedIndex.Write(storage, path, bytes);
+            changes.WriteTo(storage, path);
         }
     }
 
@@ -175,6 +222,7 @@ internal sealed class SegmentList(
         lock (_fileNames)
         {
             WriteManifest(dropped);
+            Array.ForEach(dropped, static segment => segment.PinIndexes());
             RenameToDeleted(PathsOf(dropped), deleteDelayMs);
             _segments = remaining();
         }

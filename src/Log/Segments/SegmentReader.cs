@@ -3,7 +3,7 @@ namespace KRaftSharp.Log.Segments;
 /// <summary>Finds batches in a segment, for a thread that holds it.</summary>
 internal static class SegmentReader
 {
-    private const int SearchChunkBytes = 4096;
+    public const int SearchChunkBytes = 1024;
 
     /// <summary>Finds the byte range from <paramref name="startOffset"/> up to
     /// <paramref name="upperOffset"/>.</summary>
@@ -128,12 +128,14 @@ internal static class SegmentReader
     public static long OffsetAfter(LogSegment segment, int position)
     {
         int size = segment.SizeBytes;
-        while ((position = segment.Offsets.PositionsAround(position).After) < size)
+        while (segment.Offsets.After(position) is (long offset, int next) && next < size)
         {
-            if (SizeAt(segment, position, size) > 0 && segment.Offsets.OffsetFrom(position) is { } offset)
+            if (SizeAt(segment, next, size) > 0)
             {
                 return Math.Min(offset, segment.NextOffset);
             }
+
+            position = next;
         }
 
         return segment.NextOffset;
@@ -143,12 +145,11 @@ internal static class SegmentReader
     /// batch shows that it is too low.</summary>
     public static long? IndexedOffsetFrom(LogSegment segment, int position)
     {
-        if (segment.Offsets.OffsetFrom(position) is not { } offset)
+        if (segment.Offsets.After(position - 1) is not (long offset, int indexed))
         {
             return null;
         }
 
-        int indexed = segment.Offsets.PositionsAround(position - 1).After;
         using BatchScanner scanner = new(segment.File, indexed, segment.SizeBytes, chunkBytes: SearchChunkBytes);
         return scanner.MoveNext() && scanner.LastOffset <= offset ? offset : null;
     }

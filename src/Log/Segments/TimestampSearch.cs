@@ -38,18 +38,23 @@ internal static class TimestampSearch
         return null;
     }
 
-    /// <summary>Returns the search offset from the time index, or 0 if the entry does not match its batch.</summary>
-    private static long StartOf(LogSegment segment, long timestampMs, int size)
+    /// <summary>Returns the position of a time index entry's batch, or null if the two do not match.</summary>
+    public static int? PositionOf(LogSegment segment, (long TimestampMs, long Offset) entry, int size)
     {
-        if (segment.Times.Lookup(timestampMs) is not { } entry
-            || !SegmentReader.TryFindBatch(segment, entry.Offset, size, out int position, out _))
+        if (!SegmentReader.TryFindBatch(segment, entry.Offset, size, out int position, out _))
         {
-            return 0;
+            return null;
         }
 
         using var scanner = new BatchScanner(segment.File, position, size, chunkBytes: RecordBatchLayout.HeaderSize);
         return scanner.MoveNext() && scanner.BaseOffset <= entry.Offset && scanner.MaxTimestampMs == entry.TimestampMs
+            ? position
+            : null;
+    }
+
+    /// <summary>Returns the search offset from the time index, or 0 if the entry does not match its batch.</summary>
+    private static long StartOf(LogSegment segment, long timestampMs, int size) =>
+        segment.Times.Lookup(timestampMs) is { } entry && PositionOf(segment, entry, size) is not null
             ? entry.Offset
             : 0;
-    }
 }

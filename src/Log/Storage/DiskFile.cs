@@ -19,14 +19,14 @@ internal sealed class DiskFile : IStorageFile, IOsFile
     private bool _wasUsed = true;
     private volatile bool _isDisposed;
 
-    public DiskFile(string path, FileMode mode, FileAccess access, OpenFiles files)
+    public DiskFile(string path, FileMode mode, FileAccess access, OpenFiles files, bool isClosed = false)
     {
         Path = path;
         CurrentPath = path;
         _access = access;
         _files = files;
-        _handle = OpenHandle(path, mode, access);
-        files.Register(this);
+        (_handle, _users) = isClosed ? (null, Closed) : (OpenHandle(path, mode, access), 0);
+        files.Register(this, isClosed);
     }
 
     /// <summary>The path at the time of opening.</summary>

@@ -40,13 +40,13 @@ public sealed class DiskStorage : IStorage
     {
         (FileMode fileMode, FileAccess access) = mode switch
         {
-            StorageOpenMode.Existing => (FileMode.Open, FileAccess.ReadWrite),
+            StorageOpenMode.Existing or StorageOpenMode.AtFirstUse => (FileMode.Open, FileAccess.ReadWrite),
             StorageOpenMode.OpenOrCreate => (FileMode.OpenOrCreate, FileAccess.ReadWrite),
             StorageOpenMode.CreateOrTruncate => (FileMode.Create, FileAccess.ReadWrite),
             StorageOpenMode.Read => (FileMode.Open, FileAccess.Read),
             _ => throw new ArgumentOutOfRangeException(nameof(mode)),
         };
-        return new DiskFile(path, fileMode, access, _files);
+        return new DiskFile(path, fileMode, access, _files, isClosed: mode == StorageOpenMode.AtFirstUse);
     });
 
     public bool FileExists(string path) => File.Exists(path);
@@ -76,6 +76,11 @@ public sealed class DiskStorage : IStorage
     public (long Size, DateTimeOffset WrittenAt) InfoOf(string path) => Guard(path, () =>
     {
         FileInfo file = new(path);
+        if (file.Exists && file.Attributes.HasFlag(FileAttributes.ReparsePoint))
+        {
+            file = file.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? file; // not the link's own size
+        }
+
         return (file.Length, new DateTimeOffset(file.LastWriteTimeUtc));
     });
 

@@ -5,7 +5,7 @@ internal abstract class FileWrapper(IStorageFile inner) : IStorageFile
 {
     public string Path => inner.Path;
 
-    public long Length => inner.Length;
+    public virtual long Length => inner.Length;
 
     /// <summary>The operating system's file behind all wrappers, or null.</summary>
     private IOsFile? OsFile { get; } = OsFileOf(inner);

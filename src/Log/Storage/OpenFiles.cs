@@ -44,12 +44,17 @@ internal sealed class OpenFiles(int maxOpen, int maxWithSockets)
 
     public void RemoveSocket() => Interlocked.Decrement(ref _sockets);
 
-    /// <summary>Starts tracking a newly opened file.</summary>
-    public void Register(DiskFile file)
+    /// <summary>Starts tracking a file.</summary>
+    public void Register(DiskFile file, bool isClosed)
     {
         lock (_gate)
         {
             Link(file);
+            if (isClosed)
+            {
+                return;
+            }
+
             Admit(file);
         }
 

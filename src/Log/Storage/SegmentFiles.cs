@@ -22,6 +22,9 @@ internal static class SegmentFiles
     public static string Path(string directory, long baseOffset, string suffix) =>
         string.Create(CultureInfo.InvariantCulture, $"{directory}/{baseOffset:D20}{suffix}");
 
+    public static string Name(long baseOffset, string suffix) =>
+        string.Create(CultureInfo.InvariantCulture, $"{baseOffset:D20}{suffix}");
+
     public static string Path(string directory, string name) => $"{directory}/{name}";
 
     /// <summary>Returns the paths of a segment's files, the .log first.</summary>

@@ -14,4 +14,8 @@ public enum StorageOpenMode
 
     /// <summary>For reading only; must exist.</summary>
     Read,
+
+    /// <summary>Like <see cref="Existing"/>, but it may take no descriptor, and report no error, until it is used.
+    /// </summary>
+    AtFirstUse,
 }

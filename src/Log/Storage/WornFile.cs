@@ -1,12 +1,28 @@
 namespace KRaftSharp.Log.Storage;
 
 /// <summary>A file of a <see cref="WornStorage"/>. A read ends before the first block that fails twice.</summary>
+/// <remarks>A file whose folder was removed while it was closed is empty. That is damage, and no failed disk.</remarks>
 internal sealed class WornFile(IStorageFile inner, WornStorage storage) : FileWrapper(inner)
 {
     public const int BlockBytes = 4096;
 
     /// <summary>True once a read has ended early. The error may pass, so such a file must not be cut.</summary>
     public bool HasBadBlock { get; private set; }
+
+    public override long Length
+    {
+        get
+        {
+            try
+            {
+                return base.Length;
+            }
+            catch (StorageException error) when (error.Kind == StorageErrorKind.NotFound)
+            {
+                return 0;
+            }
+        }
+    }
 
     public override int Read(Span<byte> target, long position)
     {
@@ -17,6 +33,10 @@ internal sealed class WornFile(IStorageFile inner, WornStorage storage) : FileWr
         catch (StorageException error) when (error.Kind == StorageErrorKind.Io)
         {
             return ReadBlocks(target, position);
+        }
+        catch (StorageException error) when (error.Kind == StorageErrorKind.NotFound)
+        {
+            return 0;
         }
     }
 

@@ -85,6 +85,7 @@ public sealed class KafkaServer : IAsyncDisposable
             OnFatalError = onFatalError,
             LogLevels = levels ?? new LogLevels(),
             ForEach = new Workers(config.GetInt("num.recovery.threads.per.data.dir")).ForEach,
+            ForEachDirectory = new Workers(int.MaxValue).ForEach,
             Offload = NodeScheduler.RunInPool,
         };
         try

@@ -1,35 +1,40 @@
 using System.Runtime.ExceptionServices;
-using KRaftSharp.Log.Directories;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Runs a loop on several threads if it has enough items to justify them.</summary>
+/// <summary>Runs a loop whose steps wait for a disk. It has threads of its own, because the pool adds them slowly.
+/// </summary>
 internal sealed class Workers(int threads)
 {
-    private const int MinParallelItems = 500;
-
     /// <summary>Blocks until all items are done. Rethrows the first exception.</summary>
     public void ForEach(int count, Action<int> action)
     {
-        if (threads < 2 || count < MinParallelItems)
+        int taken = -1;
+        ExceptionDispatchInfo? failure = null;
+        List<Thread> others = [];
+        while (others.Count + 1 < Math.Min(threads, count))
         {
-            LogManagerOptions.RunSequentially(count, action);
-            return;
+            others.Add(new Thread(Work) { IsBackground = true, Name = "log loader" });
+            others[^1].Start();
         }
 
-        RunInParallel(count, action);
-    }
+        Work();
+        others.ForEach(static thread => thread.Join());
+        failure?.Throw();
 
-    // A method of its own, so that a small node does not load the library.
-    private void RunInParallel(int count, Action<int> action)
-    {
-        try
+        void Work()
         {
-            Parallel.For(0, count, new ParallelOptions { MaxDegreeOfParallelism = threads }, action);
-        }
-        catch (AggregateException error)
-        {
-            ExceptionDispatchInfo.Throw(error.InnerExceptions[0]);
+            try
+            {
+                while (Volatile.Read(ref failure) is null && Interlocked.Increment(ref taken) is int at && at < count)
+                {
+                    action(at);
+                }
+            }
+            catch (Exception error)
+            {
+                Interlocked.CompareExchange(ref failure, ExceptionDispatchInfo.Capture(error), null);
+            }
         }
     }
 }

@@ -48,7 +48,7 @@ public sealed class HangingWriteTests : IDisposable
         await SendAsync(victim, "ill", 1000);
 
         // The next record rolls the segment, which writes this file. Opening a pipe waits for a reader.
-        string pipe = $"{_directory}/data/ill-0/{1:D20}.snapshot.tmp";
+        string pipe = $"{_directory}/data/ill-0/{0:D20}.index.tmp";
         using Process mkfifo = Process.Start("mkfifo", [pipe]);
         await mkfifo.WaitForExitAsync();
         await SendAsync(victim, "ill", 2000);

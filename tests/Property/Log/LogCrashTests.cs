@@ -16,7 +16,7 @@ public sealed class LogCrashTests
         var world = new LogWorld(random.Fork(), new LogOptions
         {
             SegmentBytes = 12_000,
-            IndexIntervalBytes = 300,
+            IndexIntervalBytes = random.Below(300),
             FileDeleteDelayMs = random.Below(2) == 0 ? 0 : 60_000,
         });
         world.Open(isClean: true);
@@ -25,7 +25,8 @@ public sealed class LogCrashTests
         for (int life = 0; life < 4; life++)
         {
             (long flushedEnd, int steps) = Live(world, model, random, ref epoch);
-            long recoveryPoint = random.Below(2) == 0 ? world.Log.RecoveryPoint : 0;
+            long recoveryPoint = random.Below(4) > 0 ? world.Log.RecoveryPoint : 0;
+            flushedEnd = Math.Max(flushedEnd, recoveryPoint);
             long logStart = model.Start;
             world.KillMachine((CrashLoss)random.Below(5));
             world.Open(isClean: false, recoveryPoint, logStart);
@@ -49,7 +50,7 @@ public sealed class LogCrashTests
         int steps = random.Below(60);
         for (int i = 0; i < steps; i++)
         {
-            switch (random.Below(12))
+            switch (random.Below(14))
             {
                 case 0:
                     Task flush = world.Flush();
@@ -70,6 +71,9 @@ public sealed class LogCrashTests
                     break;
                 case 2:
                     world.Do(() => world.Log.Roll());
+                    break;
+                case 3 or 4:
+                    world.Do(() => world.Log.SaveResumePointAsync());
                     break;
                 default:
                     Append(world, model, random, epoch);

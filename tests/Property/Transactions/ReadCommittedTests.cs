@@ -6,6 +6,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Tests.Property.Log;
+using KRaftSharp.Tests.Property.Simulation.Disk;
 
 namespace KRaftSharp.Tests.Property.Transactions;
 
@@ -18,6 +19,10 @@ public sealed class ReadCommittedTests
     [Property(MaxTest = 400)]
     public void ReadCommitted_OverAnyHistory_ShowsAllOfATransactionOrNone(DoNotSize<ulong> seed) =>
         Assert.Null(new Run(seed.Item, PlantedFault.None).RunCase());
+
+    [Property(MaxTest = 200)]
+    public void ReadCommitted_AfterPowerLossesAndResumePoints_ShowsAllOfATransactionOrNone(DoNotSize<ulong> seed) =>
+        Assert.Null(new Run(seed.Item, PlantedFault.None) { LosesPower = true }.RunCase());
 
     /// <summary>Regression: truncating a marker must reopen its transaction, even after a restart from a later
     /// snapshot.</summary>
@@ -59,6 +64,8 @@ public sealed class ReadCommittedTests
             _world.Open(isClean: true);
         }
 
+        public bool LosesPower { get; init; }
+
         /// <summary>Returns the first violation, or null.</summary>
         public string? RunCase()
         {
@@ -66,6 +73,11 @@ public sealed class ReadCommittedTests
             for (int i = 0; i < steps; i++)
             {
                 Step();
+                if (LosesPower)
+                {
+                    FlushOrLosePower();
+                }
+
                 if (_random.Below(4) == 0 && Check() is { } broken)
                 {
                     return $"step {i}: {broken}";
@@ -96,6 +108,28 @@ public sealed class ReadCommittedTests
                     break;
                 default:
                     End(_random.Between(1, 4), isCommit: _random.Below(2) == 0);
+                    break;
+            }
+        }
+
+        private void FlushOrLosePower()
+        {
+            _world.Wait(_random.Below(3));
+            switch (_random.Below(12))
+            {
+                case 0:
+                    long flushed = _world.Log.RecoveryPoint;
+                    _world.KillMachine((CrashLoss)_random.Below(5));
+                    _world.Open(isClean: false, flushed, highWatermark: _random.Below((int)flushed + 1));
+                    long end = _world.Log.SetHighWatermark(long.MaxValue);
+                    Assert.InRange(end, flushed, long.MaxValue);
+                    Keep(_entries.Count(entry => entry.Offset < end));
+                    break;
+                case < 3:
+                    _world.Do(() => _world.Log.SaveResumePointAsync());
+                    break;
+                case < 8:
+                    _world.Do(() => _world.Log.FlushRecordsAsync().AsTask());
                     break;
             }
         }
@@ -160,6 +194,11 @@ public sealed class ReadCommittedTests
             long offset = _entries[kept].Offset;
             _world.Do(() => _world.Log.TruncateTo(offset));
             Assert.Equal(offset, _world.Log.LogEndOffset);
+            Keep(kept);
+        }
+
+        private void Keep(int kept)
+        {
             _entries.RemoveRange(kept, _entries.Count - kept);
             foreach (Producer producer in _producers.Values)
             {

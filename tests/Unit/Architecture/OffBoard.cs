@@ -86,7 +86,7 @@ internal static class OffBoard
             "FairQueue", "Backoff", "DeadlineWheel", "ShareGroups", "PendingReads", "RemoteCache",
             "OffsetWaiters", "RequestBudget", "TurnQueue", "HttpTransfers", "UserLogins", "EventHub", "EventRoutes",
             "CachedSample", "LineBurst", "ServerRun", "ReplicaMove", "ReplicaMoves", "DigestServer",
-            "DeletionPacer",
+            "DeletionPacer", "DirectoryLoader",
         ],
         ["The health judges its result: no-controller, unreachable-nodes, fenced-brokers or leaderless"] =
         [

@@ -55,7 +55,7 @@ internal sealed class LiveRecords(LogSnapshot snapshot, DigestRange range, long 
     {
         CleanedTransactions transactions = new();
         LogSegment[] segments = [.. snapshot.Parts.Select(static part => part.Segment)];
-        transactions.Add(CleanableLog.AbortedBetween(segments, range.From, range.To));
+        transactions.Add(SegmentList.AbortedBetween(segments, range.From, range.To));
         return transactions;
     }
 }

@@ -23,7 +23,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         string name = SimDisk.Tree.Normalize(path);
         if (!disk.Now.Files.TryGetValue(name, out SimFile? file))
         {
-            if (mode is StorageOpenMode.Existing or StorageOpenMode.Read
+            if (mode is StorageOpenMode.Existing or StorageOpenMode.Read or StorageOpenMode.AtFirstUse
                 || !disk.Now.Directories.Contains(SimDisk.Tree.Parent(name)))
             {
                 throw new StorageException(StorageErrorKind.NotFound, path);

@@ -155,7 +155,7 @@ public sealed class DiskStorageTests : IDisposable
     }
 
     [Fact]
-    public async Task ActiveIndex_IsRemoved_IsWrittenByTheRoll()
+    public async Task ActiveIndex_IsRemoved_IsRebuiltByTheNextStart()
     {
         await WriteLargeIndexAsync(rolls: false);
         using PartitionLog log = _fixture.Open();
@@ -163,8 +163,11 @@ public sealed class DiskStorageTests : IDisposable
         File.Delete(path);
 
         log.Roll();
+        Assert.Equal(500, LogFixture.Offsets(log, 500)[0]);
+        await log.CloseAsync();
 
-        Assert.True(File.Exists(path));
+        using PartitionLog again = _fixture.Open();
+        Assert.Equal(999 * 8, new FileInfo(path).Length);
     }
 
     [Fact]
@@ -176,7 +179,6 @@ public sealed class DiskStorageTests : IDisposable
 
         log.TruncateTo(800);
         log.Roll();
-        GC.Collect();
 
         Assert.All(Enumerable.Range(0, 900), at =>
             Assert.Equal(Math.Min(at, 799), log.Segments[0].Offsets.Lookup(at).Offset));

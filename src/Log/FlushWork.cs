@@ -1,0 +1,44 @@
+using KRaftSharp.Log.Indexes;
+using KRaftSharp.Log.Producers;
+using KRaftSharp.Log.Segments;
+
+namespace KRaftSharp.Log;
+
+/// <summary>The work of one flush, captured on the owner's strand.</summary>
+internal sealed record FlushWork(long EndOffset, int Truncations, bool IsDirectoryDirty, bool IsIdentityDirty)
+{
+    public byte[]? Epochs { get; init; }
+
+    public TakenSnapshot? Snapshot { get; init; }
+
+    /// <summary>The segments with unflushed records, which the flush must release.</summary>
+    public List<LogSegment>? Segments { get; private set; }
+
+    /// <summary>The paths of offset and time indexes.</summary>
+    public List<string>? Indexes { get; private set; }
+
+    public List<(LogSegment Segment, AbortedChanges Changes)>? Aborted { get; private set; }
+
+    public bool HasSmallFiles =>
+        IsDirectoryDirty || Epochs is not null || Snapshot is not null || Indexes is not null || Aborted is not null;
+
+    public void Take(LogSegment segment, bool withAborted)
+    {
+        if (segment.IsDirty && segment.TryAcquire())
+        {
+            segment.IsDirty = false;
+            (Segments ??= new List<LogSegment>(1)).Add(segment);
+        }
+
+        // A recovery uses no entry of the active segment after the last snapshot.
+        if (segment.HasDirtyIndex && (segment.IsSealed || Snapshot is not null))
+        {
+            segment.TakeDirtyIndexes(Indexes ??= []);
+        }
+
+        if (withAborted && segment.Aborted.TakeChanges() is { } changes)
+        {
+            (Aborted ??= []).Add((segment, changes));
+        }
+    }
+}

@@ -6,7 +6,7 @@ namespace KRaftSharp.Log;
 
 /// <summary>Loads a closed segment at its first use, so that a start need not read it. Any thread.</summary>
 /// <remarks>Only the log's owner may change a segment's files. So an index that does not fit is replaced by a coarse
-/// one in memory until the next scan, and invalid batches are left to the readers.</remarks>
+/// one in memory until the next scan, and damage is only noted, for a repair.</remarks>
 internal sealed class DeferredSegments(LogOpenOptions openOptions, LogDamage damage)
 {
     private const int CoarseEntries = 1024;
@@ -32,8 +32,13 @@ internal sealed class DeferredSegments(LogOpenOptions openOptions, LogDamage dam
             segment, new BatchLocation(0, segment.BaseOffset), segment.SizeBytes, Add, BatchScanner.ChunkBytes);
         if (stop.IsDamaged)
         {
+            if (stop.Offset < segment.NextOffset
+                || !LossCheck.NoteIfOverlapping(damage, segment.File, stop.Position, segment.NextOffset))
+            {
+                damage.NoteUnreadable(segment, segment.Version, stop);
+            }
+
             // The stored indexes stay, because they lead past the damage. Retention must not take it for older.
-            damage.NoteUnreadable(segment, segment.Version, stop);
             return segment.Times.Last is { } last && last.TimestampMs > end.Newest.TimestampMs
                 ? end with { Newest = last }
                 : end;

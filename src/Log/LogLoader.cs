@@ -145,6 +145,9 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
 
     private bool HadFile(long baseOffset, string suffix) => _names.Contains(SegmentFiles.Name(baseOffset, suffix));
 
+    private bool HadIndexes(LogSegment segment) =>
+        HadFile(segment.BaseOffset, SegmentFiles.OffsetIndex) && HadFile(segment.BaseOffset, SegmentFiles.TimeIndex);
+
     /// <summary>Moves the files that contradict the manifest to a stray log, and returns the remaining names.</summary>
     private IReadOnlyList<string> SetForeignAside(IReadOnlyList<string> names)
     {
@@ -178,8 +181,10 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         for (int i = 0; i < count; i++)
         {
             (LogSegment segment, long limit) = (_segments[i], LimitOf(i));
-            if (i < last && HadFile(segment.BaseOffset, SegmentFiles.OffsetIndex)
-                && HadFile(segment.BaseOffset, SegmentFiles.TimeIndex) && !Losses.Suspects(segment, limit))
+
+            // A segment ends where the next one begins, so that one must be credible too.
+            if (i < last && HadIndexes(segment) && !Losses.Suspects(segment, limit)
+                && (i + 1 == count || HadIndexes(_segments[i + 1])))
             {
                 segment.Defer(load);
             }

@@ -136,12 +136,23 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         {
             damage.NoteLoss(new DamagedRange(DamageKind.Hole, segment.BaseOffset, segment.NextOffset, limitOffset));
         }
-        else if (openOptions.IsReplica && LogCut.TailAt(segment.File, segment.SizeBytes) is { } rest)
+        else if (openOptions.IsReplica)
         {
-            // Two files claim these offsets, and either may be the old one.
-            damage.HasNewLoss = true;
-            damage.NoteDoubt(DamageKind.Differs, limitOffset, Math.Max(limitOffset, rest.BaseOffset) + 1);
+            damage.HasNewLoss |= NoteIfOverlapping(damage, segment.File, segment.SizeBytes, limitOffset);
         }
+    }
+
+    /// <summary>Tests for an intact batch beyond a segment's offsets. Two files then claim them, and either may be the
+    /// old one.</summary>
+    public static bool NoteIfOverlapping(LogDamage damage, IStorageFile file, int position, long limitOffset)
+    {
+        if (LogCut.TailAt(file, position) is not { } rest)
+        {
+            return false;
+        }
+
+        damage.NoteDoubt(DamageKind.Differs, limitOffset, Math.Max(limitOffset, rest.BaseOffset) + 1);
+        return true;
     }
 
     /// <summary>Finds segments of which only the index is left. A crash during a deletion leaves such files too.

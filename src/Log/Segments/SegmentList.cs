@@ -11,7 +11,7 @@ internal sealed class SegmentList(
     IStorage storage, TimeProvider time, ConditionBoard? conditions, string directory, LogSegment[] loaded)
     : IDisposable
 {
-    private const int ListedPerUnlisted = 64;
+    private const int ListedPerUnlisted = 32;
 
     /// <summary>Keeps a flush from writing for a dropped segment, whose successor may have the same name.</summary>
     private readonly Lock _fileNames = new();

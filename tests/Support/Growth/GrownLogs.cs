@@ -49,7 +49,7 @@ internal sealed class GrownLogs : IDisposable
         OrderedDictionary<string, StepCost> costs = [];
         costs["start"] = CostOf(() => _logs = Open());
         long end = Log.LogEndOffset;
-        Write(Log); // a table that was loaded at its exact size grows once
+        CostOf(() => Write(Log), count: 2); // a table that was loaded at its exact size grows once
         costs["append"] = CostOf(() => Write(Log), Repeats);
         costs["fetch"] = CostOf(() => Array.ForEach([0, end / 2, end], Fetch), Repeats);
         _logs.Dispose();

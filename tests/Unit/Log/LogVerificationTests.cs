@@ -74,6 +74,7 @@ public sealed class LogVerificationTests : IDisposable
     {
         await Log.FlushAsync();
         Log.Segments[0].Aborted.AppendIfNew(new(7, 1, 2, 3));
+        Log.State.Segments.IsDirectoryDirty = true; // as after the roll
         await Log.FlushAsync();
         byte[] intact = _node.Files.Storage.ReadAllBytes(PathOf(suffix));
         Overwrite(suffix, 20);

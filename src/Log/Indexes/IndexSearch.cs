@@ -69,8 +69,8 @@ internal struct IndexSearch(long target, bool isByValue, int entrySize, int coun
         }
 
         // Positions and relative offsets begin near 0. Only the first page tells where timestamps begin.
-        bool isByTime = !isByValue && entrySize > sizeof(long);
-        double lowest = Floor is { } floor ? NumberOf(floor) : (isByTime ? target : 0);
+        long origin = !isByValue && entrySize > sizeof(long) ? target : 0;
+        double lowest = Floor is { } floor ? NumberOf(floor) : origin;
         double share = (target - lowest) / Math.Max(1, NumberOf(above) - lowest);
         return (int)Math.Clamp(Count + (share * (_high - Count)), Count, _high - 1);
     }

@@ -10,12 +10,12 @@ public sealed class LogGrowthTests
     private const int TenTimes = 14;
 
     /// <param name="heapEach">The heap that each one may keep.</param>
-    /// <param name="passes">The steps besides a start that read or write a file which lists them all.</param>
+    /// <param name="passes">The steps besides a start that grow, as docs/internals/log.md lists them.</param>
     [Theory]
     [InlineData(Growing.Bytes, 0)]
     [InlineData(Growing.Keys, 0)]
     [InlineData(Growing.Segments, 1500, "look-up by time", "resume point")]
-    [InlineData(Growing.Transactions, 25)]
+    [InlineData(Growing.Transactions, 25, "truncation")]
     [InlineData(Growing.Producers, 260, "truncation", "resume point", "roll")]
     [InlineData(Growing.Epochs, 25, "truncation", "resume point", "roll")]
     [InlineData(Growing.Partitions, 6000, "truncation")]

@@ -1,5 +1,7 @@
 using System.Buffers;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Log.Remote.Layout;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.CloudStores;
 
@@ -8,11 +10,10 @@ namespace KRaftSharp.CloudStores;
 /// <remarks>It reads content once and in order, and never after its write has ended.</remarks>
 internal sealed class PartWriter(ICloudApi api, int partBytes)
 {
-    private const int MemoryBytes = 64 << 20;
     private const int MaxParts = 10_000;
     private const int PartsInFlight = 4;
 
-    private readonly SemaphoreSlim _buffers = new(Math.Clamp(MemoryBytes / partBytes, 2, 16));
+    private readonly SemaphoreSlim _buffers = new(UploadMemory.MaxParts(BytePool.HeapLimitBytes, partBytes));
 
     /// <summary>Sends one request with a time limit for its bytes, and translates its errors.</summary>
     public delegate Task Sender(long bytes, Func<RequestLimit, Task> request, CancellationToken cancellation);

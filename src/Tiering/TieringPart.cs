@@ -50,7 +50,9 @@ internal sealed class TieringPart : IBrokerPart
             Own = new OwnObjects(store, layout.KeyPrefix),
             Configs = new EffectiveConfigs(core.Config.Properties, core.Config.NodeId),
             Catalog = _catalog,
-            Options = TieringOptions.Track(core.Config, () => core.Loader.Current.Configs),
+            Options = TieringOptions.Track(
+                core.Config, () => core.Loader.Current.Configs,
+                UploadMemory.MaxSegments(environment.HeapLimitBytes, layout)),
             Image = () => core.Loader.Current,
             CurrentImageAsync = barrier.PassAsync,
             Brokers = new BrokerRequests(core.Peers, "tiering", LookupTimeout),
@@ -83,6 +85,9 @@ internal sealed class TieringPart : IBrokerPart
     }
 
     public TierStats Stats => _services.Stats;
+
+    /// <inheritdoc cref="RemoteCatalog.SegmentCount"/>
+    public long SegmentCount => _catalog.SegmentCount;
 
     /// <param name="store">Null on a node that has none. Its owner disposes it.</param>
     /// <param name="layout">The names and the form of the objects in the store.</param>

@@ -40,7 +40,8 @@ internal sealed record TieringOptions
     public static bool IsEnabled(NodeConfig config) => config.IsBroker && config.GetBool(TieringKeys.Enable);
 
     /// <summary>Returns a function for the current options. It is cheap, and any thread can call it.</summary>
-    public static Func<TieringOptions> Track(NodeConfig config, Func<ConfigsImage> image)
+    /// <param name="maxCopies">The copies that fit into the memory.</param>
+    public static Func<TieringOptions> Track(NodeConfig config, Func<ConfigsImage> image, int maxCopies = int.MaxValue)
     {
         Tuple<ConfigsImage, TieringOptions>? cache = null;
         return () =>
@@ -49,7 +50,8 @@ internal sealed record TieringOptions
             Tuple<ConfigsImage, TieringOptions>? cached = Volatile.Read(ref cache);
             if (!ReferenceEquals(cached?.Item1, now))
             {
-                cached = Tuple.Create(now, From(config, now));
+                TieringOptions options = From(config, now);
+                cached = Tuple.Create(now, options with { MaxCopies = Math.Min(options.MaxCopies, maxCopies) });
                 Volatile.Write(ref cache, cached);
             }
 

@@ -13,10 +13,12 @@ internal sealed class CleanerPart : IBrokerPart, IMetadataSubscriber
 {
     private readonly EffectiveConfigs _configs;
     private readonly LogCleaner _cleaner;
+    private readonly long? _heapLimitBytes;
 
     public CleanerPart(NodeCore core, DirectoryPart directories, ReplicaManager replicas)
     {
         _configs = new EffectiveConfigs(core.Config.Properties, core.Config.NodeId);
+        _heapLimitBytes = core.Environment.HeapLimitBytes;
         ILogger logger = core.Logger;
         _cleaner = new LogCleaner(new LogCleanerServices
         {
@@ -62,6 +64,7 @@ internal sealed class CleanerPart : IBrokerPart, IMetadataSubscriber
             IsEnabled = bool.Parse(Text("log.cleaner.enable")),
             Threads = (int)Number("log.cleaner.threads"),
             DedupeBufferBytes = long.Parse(Text("log.cleaner.dedupe.buffer.size"), CultureInfo.InvariantCulture),
+            HeapLimitBytes = _heapLimitBytes,
             LoadFactor = Number("log.cleaner.io.buffer.load.factor"),
             IoBufferBytes = (int)Number("log.cleaner.io.buffer.size"),
             MaxBytesPerSecond = Number("log.cleaner.io.max.bytes.per.second"),

@@ -8,10 +8,10 @@ internal readonly record struct CleanerBuffers(long MapBytes, double LoadFactor,
     public static CleanerBuffers Of(CleanerOptions options)
     {
         int threads = Math.Max(1, options.Threads);
+        long mapBytes = Math.Min(options.DedupeBufferBytes, options.HeapLimitBytes / 8 ?? long.MaxValue);
 
         // One buffer for reading, one for writing.
         return new CleanerBuffers(
-            options.DedupeBufferBytes / threads, options.LoadFactor,
-            Math.Max(MinIoBytes, options.IoBufferBytes / threads / 2));
+            mapBytes / threads, options.LoadFactor, Math.Max(MinIoBytes, options.IoBufferBytes / threads / 2));
     }
 }

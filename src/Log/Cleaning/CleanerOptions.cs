@@ -12,6 +12,9 @@ public sealed record CleanerOptions
     /// <summary>log.cleaner.dedupe.buffer.size: memory of the offset maps of all threads together, in bytes.</summary>
     public long DedupeBufferBytes { get; init; } = 128 * 1024 * 1024;
 
+    /// <summary>The heap limit, which can lower <see cref="DedupeBufferBytes"/>. Null for none.</summary>
+    public long? HeapLimitBytes { get; init; }
+
     /// <summary>log.cleaner.io.buffer.load.factor: the maximum load factor of an offset map.</summary>
     public double LoadFactor { get; init; } = 0.9;
 

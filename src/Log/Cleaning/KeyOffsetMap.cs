@@ -109,7 +109,10 @@ internal sealed class KeyOffsetMap(Uuid secret = default)
     private void Grow()
     {
         byte[] old = _table;
-        _slots = (int)Math.Min(Math.Max(2L * _slots, FirstSlots), _maxSlots);
+        int doubled = Math.Max(2 * _slots, FirstSlots);
+
+        // Both tables are in memory during the copy, so the last step must not start from one near the limit.
+        _slots = doubled > _maxSlots / 2 ? _maxSlots : doubled;
         _table = new byte[_slots * EntrySize];
         for (int at = 0; at < old.Length; at += EntrySize)
         {

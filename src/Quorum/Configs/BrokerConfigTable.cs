@@ -332,7 +332,7 @@ internal static class BrokerConfigTable
             "Time that the cleaner sleeps when there is nothing to clean.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.cleaner.dedupe.buffer.size", ConfigType.Long, "134217728", null,
-            "Total memory for the key maps of all cleaner threads.")
+            "Total memory for the key maps of all cleaner threads. They get at most an eighth of the heap limit.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.cleaner.delete.retention.ms", ConfigType.Long, "86400000", new ConfigValidator.Range(0, null),
             "Time that compacted topics keep tombstones.")
@@ -572,7 +572,7 @@ internal static class BrokerConfigTable
             "Time that an unused index from remote storage is kept.")
         { IsInternal = true },
         new("remote.log.manager.copier.thread.pool.size", ConfigType.Int, "10", new ConfigValidator.Range(1, null),
-            "Number of threads that copy segments to remote storage.")
+            "Number of segments that are copied to remote storage at a time. A small heap limit lowers it.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("remote.log.manager.copy.max.bytes.per.second", ConfigType.Long, "9223372036854775807",
             new ConfigValidator.Range(1, null),

@@ -42,6 +42,9 @@ internal sealed class RemoteCatalog : IRemoteCatalog, IMetadataSubscriber
 
     public IReadOnlyList<RemotePartition> Partitions => [.. _state.Lists.Select(static list => list.All[0].Partition)];
 
+    /// <summary>The remote segments of the whole cluster.</summary>
+    public long SegmentCount => _state.SegmentCount;
+
     public string? Error => _failures.Lasting;
 
     public bool IsComplete => Homes.All(home => _state.CursorOf(home) is { IsLoaded: true, Position.HasGap: false });

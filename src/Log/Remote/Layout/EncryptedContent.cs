@@ -3,13 +3,11 @@ namespace KRaftSharp.Log.Remote.Layout;
 /// <summary>The encrypted form of a segment's log, which is made as the store reads it.</summary>
 internal sealed class EncryptedContent(IObjectContent plain, ChunkMap chunks, ChunkCipher cipher) : IObjectContent
 {
-    // A store reads in pieces that are smaller than a chunk, at several places side by side.
-    private const int MaxKeptChunks = 8;
-    private const int MaxKeptBytes = 32 * 1024 * 1024;
-
-    private readonly int _maxKept = Math.Clamp(MaxKeptBytes / chunks.ChunkBytes, 1, MaxKeptChunks);
-    private readonly List<(int Chunk, byte[] Bytes)> _kept = [];
     private readonly Lock _gate = new();
+
+    // A store reads in order, in pieces that can be smaller than a chunk. So the last chunk is kept.
+    private byte[]? _kept;
+    private int _keptChunk = -1;
 
     public long Length => chunks.StoredBytes;
 
@@ -32,27 +30,16 @@ internal sealed class EncryptedContent(IObjectContent plain, ChunkMap chunks, Ch
 
     private byte[] Encrypted(int chunk)
     {
-        int at = _kept.FindIndex(kept => kept.Chunk == chunk);
-        bool isKept = at >= 0;
-        byte[] bytes;
-        if (isKept || _kept.Count == _maxKept)
+        _kept ??= new byte[chunks.StoredSizeOf(0)];
+        if (chunk != _keptChunk)
         {
-            bytes = _kept[Math.Max(at, 0)].Bytes;
-            _kept.RemoveAt(Math.Max(at, 0));
-        }
-        else
-        {
-            bytes = new byte[chunks.StoredSizeOf(0)];
-        }
-
-        if (!isKept)
-        {
-            Span<byte> stored = bytes.AsSpan(0, chunks.StoredSizeOf(chunk));
+            _keptChunk = -1; // A read that fails leaves plain text behind.
+            Span<byte> stored = _kept.AsSpan(0, chunks.StoredSizeOf(chunk));
             plain.Read((long)chunk * chunks.ChunkBytes, ChunkCipher.TextOf(stored));
             cipher.Seal(chunk, stored);
+            _keptChunk = chunk;
         }
 
-        _kept.Add((chunk, bytes));
-        return bytes;
+        return _kept;
     }
 }

@@ -7,6 +7,7 @@ public readonly struct ProducerStateView
 
     internal ProducerStateView(ProducerTable table) => _table = table;
 
+    /// <summary>The number of producer ids. Any thread can read it, and may get an earlier value.</summary>
     public int Count => _table?.Count ?? 0;
 
     /// <summary>The producers, sorted by id.</summary>

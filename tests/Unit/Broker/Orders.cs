@@ -100,6 +100,33 @@ internal static class Orders
         return offsets;
     }
 
+    /// <summary>Commits offset 0 of the first partitions for a group without members.</summary>
+    public static void CommitOffsets(this ManualConnection connection, string group, int partitions = 1)
+    {
+        OffsetCommitRequest request = new() { GroupId = group, Topics = [new() { Name = Name }] };
+        for (int i = 0; i < partitions; i++)
+        {
+            request.Topics[0].Partitions.Add(new() { PartitionIndex = i });
+        }
+
+        OffsetCommitResponse response = connection.Send<OffsetCommitResponse>(request, 9).Await();
+        Assert.Equal(ErrorCode.None, response.Topics[0].Partitions[0].ErrorCode);
+    }
+
+    /// <summary>Adds a member to a group of the consumer protocol.</summary>
+    public static void JoinGroup(this ManualConnection connection, string group, string member = "m")
+    {
+        ConsumerGroupHeartbeatRequest request = new()
+        {
+            GroupId = group,
+            MemberId = member,
+            RebalanceTimeoutMs = 60_000,
+            SubscribedTopicNames = [Name],
+            TopicPartitions = [],
+        };
+        Assert.Equal(ErrorCode.None, connection.Send<ConsumerGroupHeartbeatResponse>(request).Await().ErrorCode);
+    }
+
     /// <summary>Finds the coordinator of a group (0), a transaction (1) or a share partition (2).</summary>
     public static int Coordinator(this ManualCluster cluster, string key, sbyte keyType = 0)
     {

@@ -9,6 +9,10 @@ internal sealed record ListedGroup(string Id, int Coordinator, string ProtocolTy
     /// <summary>True when the group only stores offsets and has no membership protocol.</summary>
     public bool IsSimple => ProtocolType.Length == 0;
 
+    public bool IsEmpty => State == "Empty";
+
+    public bool IsClassic => Type.Equals("classic", StringComparison.OrdinalIgnoreCase);
+
     public bool IsShare => Type.Equals("share", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The state as HTTP APIs spell it, such as PREPARING_REBALANCE.</summary>

@@ -30,16 +30,27 @@ internal sealed class GroupCalls(KafkaGateway kafka)
             ? await DescribeAsync(listed)
             : throw AdminHttpException.Of(ErrorCode.GroupIdNotFound, $"Group {group} not found");
 
-    public Task<AdminGroupDescription> DescribeAsync(ListedGroup group) => group.Type.ToUpperInvariant() switch
+    public async Task<AdminGroupDescription> DescribeAsync(ListedGroup group) =>
+        AdminHttpException.ValueOf((await DescribeAsync([group]))[0]);
+
+    /// <summary>Describes groups of one type and one coordinator with one request.</summary>
+    public Task<Outcome<AdminGroupDescription>[]> DescribeAsync(ListedGroup[] groups)
     {
-        "CONSUMER" => DescribeAsync<ConsumerGroupDescribeResponse>(
-            group, new ConsumerGroupDescribeRequest { GroupIds = [group.Id] }, GroupDescriptions.Read),
-        "SHARE" => DescribeAsync<ShareGroupDescribeResponse>(
-            group, new ShareGroupDescribeRequest { GroupIds = [group.Id] }, GroupDescriptions.Read),
-        "STREAMS" => StreamsAsync(group.Coordinator, group),
-        _ => DescribeAsync<DescribeGroupsResponse>(
-            group, new DescribeGroupsRequest { Groups = [group.Id] }, GroupDescriptions.Read),
-    };
+        List<string> ids = [.. groups.Select(group => group.Id)];
+        return groups[0].Type.ToUpperInvariant() switch
+        {
+            "CONSUMER" => DescribeAsync<ConsumerGroupDescribeResponse>(
+                groups, new ConsumerGroupDescribeRequest { GroupIds = ids }, GroupDescriptions.Read),
+            "SHARE" => DescribeAsync<ShareGroupDescribeResponse>(
+                groups, new ShareGroupDescribeRequest { GroupIds = ids }, GroupDescriptions.Read),
+            "STREAMS" => kafka.CallAsync(
+                groups[0].Coordinator, new StreamsGroupDescribeRequest { GroupIds = ids },
+                (StreamsGroupDescribeResponse response) =>
+                    groups.Join(response.Groups, listed => listed.Id, one => one.GroupId, OfStreams).ToArray()),
+            _ => DescribeAsync<DescribeGroupsResponse>(
+                groups, new DescribeGroupsRequest { Groups = ids }, GroupDescriptions.Read),
+        };
+    }
 
     /// <summary>The committed offsets of a group; empty for a group that never committed.</summary>
     public Task<Dictionary<(string Topic, int Partition), long>> CommittedAsync(string group) =>
@@ -160,39 +171,43 @@ internal sealed class GroupCalls(KafkaGateway kafka)
         return Array.Find(await ListAsync(coordinator), other => other.Id == group);
     }
 
-    private Task<AdminGroupDescription> DescribeAsync<TResponse>(
-        ListedGroup listed, IApiMessage request,
+    private Task<Outcome<AdminGroupDescription>[]> DescribeAsync<TResponse>(
+        ListedGroup[] groups, IApiMessage request,
         Func<TResponse, IEnumerable<(string Group, Outcome<GroupDescription> Outcome)>> read)
-        where TResponse : class, IApiMessage => kafka.CallAsync(listed.Coordinator, request, (TResponse response) =>
+        where TResponse : class, IApiMessage => kafka.CallAsync(groups[0].Coordinator, request, (TResponse response) =>
+            groups.Join(read(response), listed => listed.Id, one => one.Group, (listed, one) => Of(listed, one.Outcome))
+                .ToArray());
+
+    private static Outcome<AdminGroupDescription> Of(ListedGroup listed, Outcome<GroupDescription> outcome)
+    {
+        if (!outcome.IsOk)
         {
-            GroupDescription group = AdminHttpException.ValueOf(read(response).First().Outcome);
-            bool hasEpochs = group.Type != GroupType.Classic;
-            return new AdminGroupDescription(
-                listed with { State = group.State }, group.Assignor, hasEpochs ? group.Epoch : null,
-                [.. group.Members.Select(member => new AdminGroupMember(
-                    member.Id, member.InstanceId, member.ClientId, member.Host, hasEpochs ? member.Epoch : null,
-                    [.. member.Assignment.Select(one => (one.Topic, one.Partition))]))]);
-        });
+            return Outcome.Failed<AdminGroupDescription>(outcome.Error, outcome.Message);
+        }
+
+        GroupDescription group = outcome.Value;
+        bool hasEpochs = group.Type != GroupType.Classic;
+        return Outcome.Of(ErrorCode.None, null, new AdminGroupDescription(
+            listed with { State = group.State }, group.Assignor, hasEpochs ? group.Epoch : null,
+            [.. group.Members.Select(member => new AdminGroupMember(
+                member.Id, member.InstanceId, member.ClientId, member.Host, hasEpochs ? member.Epoch : null,
+                [.. member.Assignment.Select(one => (one.Topic, one.Partition))]))]));
+    }
 
     // The client reports the tasks of a streams group. A lag needs the partitions that those tasks read.
-    private async Task<AdminGroupDescription> StreamsAsync(int coordinator, ListedGroup listed)
+    private static Outcome<AdminGroupDescription> OfStreams(
+        ListedGroup listed, StreamsGroupDescribeResponse.DescribedGroup group)
     {
-        StreamsGroupDescribeRequest request = new() { GroupIds = [listed.Id] };
-        return await kafka.CallAsync(coordinator, request, (StreamsGroupDescribeResponse response) =>
-        {
-            StreamsGroupDescribeResponse.DescribedGroup group = response.Groups[0];
-            AdminHttpException.ThrowIf(group.ErrorCode, group.ErrorMessage);
-            Dictionary<string, List<string>> sources = (group.Topology?.Subtopologies ?? []).ToDictionary(
-                part => part.SubtopologyId,
-                part => part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(topic => topic.Name)).ToList());
-            return new AdminGroupDescription(
-                listed with { State = group.GroupState }, group.AssignorName ?? "", group.GroupEpoch,
-                [.. group.Members.Select(member => new AdminGroupMember(
-                    member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, member.MemberEpoch,
-                    [.. from tasks in member.Assignment.ActiveTasks
-                        from topic in sources.GetValueOrDefault(tasks.SubtopologyId) ?? []
-                        from partition in tasks.Partitions
-                        select (topic, partition)]))]);
-        });
+        Dictionary<string, List<string>> sources = (group.Topology?.Subtopologies ?? []).ToDictionary(
+            part => part.SubtopologyId,
+            part => part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(topic => topic.Name)).ToList());
+        return Outcome.Of(group.ErrorCode, group.ErrorMessage, new AdminGroupDescription(
+            listed with { State = group.GroupState }, group.AssignorName ?? "", group.GroupEpoch,
+            [.. group.Members.Select(member => new AdminGroupMember(
+                member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, member.MemberEpoch,
+                [.. from tasks in member.Assignment.ActiveTasks
+                    from topic in sources.GetValueOrDefault(tasks.SubtopologyId) ?? []
+                    from partition in tasks.Partitions
+                    select (topic, partition)]))]));
     }
 }

@@ -12,14 +12,14 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
     private const string Prefix = "kafka_consumergroup_";
     private const string ClassicGroups = "kafka_coordinator_group_groupmetadatamanager_numgroups";
     private static readonly TimeSpan MaxCacheAge = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxCompleteAge = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan MaxReadTime = TimeSpan.FromSeconds(2);
     private static readonly string[] ClassicStates =
         ["Stable", "Empty", "Dead", "PreparingRebalance", "CompletingRebalance"];
 
     private readonly Lock _lock = new();
-    private volatile IReadOnlyList<GroupSnapshot> _groups = [];
-    private volatile bool _isComplete = true;
+    private volatile Reading _last = new([], IsWhole: false, StartedAt: 0);
     private Task _refresh = Task.CompletedTask;
     private Task _wait = Task.CompletedTask;
     private long _refreshedAt;
@@ -46,7 +46,7 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
 
     public void Write(MetricsSink sink)
     {
-        IReadOnlyList<GroupSnapshot> groups = _groups;
+        (IReadOnlyList<GroupSnapshot> groups, bool isWhole, long startedAt) = _last;
         MetricFamily members = sink.Begin(Prefix + "members", "gauge", "Members of a group.", "consumergroup");
         foreach (GroupSnapshot group in groups)
         {
@@ -56,13 +56,14 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         Gauge(sink, groups, Prefix + "current_offset", "The committed offset or share start offset.",
             (_, lag) => lag.Current);
         Gauge(sink, groups, Prefix + "lag", "Records between the committed offset and the end.",
-            (_, lag) => lag is { Current: null } or { End: null, KnownLag: null } ? null : lag.Lag);
+            (_, lag) => IsKnown(lag) ? lag.Lag : null);
         Gauge(sink, groups, "kraftsharp_consumergroup_empty_lag",
             "The lag of a group with members, if all of it is transaction markers, and aborted or deleted records.",
             (group, lag) => group.EmptyLags.Contains(lag) ? lag.Lag : null);
         sink.Gauge(
-            "kraftsharp_consumergroup_metrics_complete", "0 if some groups of this node could not be read.",
-            _isComplete ? 1 : 0);
+            "kraftsharp_consumergroup_metrics_complete",
+            "0 if a group or a lag of this node is missing, or the values are older than ten seconds.",
+            isWhole && services.Time.GetElapsedTime(startedAt) <= MaxCompleteAge ? 1 : 0);
         sink.Gauge(ClassicGroups, "Classic groups.", groups.Count(group => group.ClassicState is not null));
         foreach (string state in ClassicStates)
         {
@@ -86,33 +87,39 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         }
     }
 
+    private static bool IsKnown(PartitionLag lag) => lag is not ({ Current: null } or { End: null, KnownLag: null });
+
+    private static PartitionLag LagOf(GroupPosition position, GroupSample sample) => new(
+        position.Topic, position.Partition, position.IsKnown ? position.Offset : null,
+        sample.Ends.TryGetValue((position.Topic, position.Partition), out long end) ? end : null, Owner: null)
+    {
+        KnownLag = position.Lag >= 0 ? position.Lag : null,
+    };
+
     private async Task CallAsync()
     {
-        List<GroupSnapshot> groups = [];
-        bool isComplete = true;
+        long startedAt = services.Time.GetTimestamp();
         try
         {
-            foreach (ListedGroup group in await services.Groups.ListAsync(services.Node.Config.NodeId))
-            {
-                if (await TryDescribeAsync(group) is { } snapshot)
-                {
-                    groups.Add(snapshot);
-                }
-            }
+            GroupSample sample = await services.GroupSampler.TakeAsync(services.Node.Config.NodeId);
+            var members = await services.GroupSampler.MembersAsync(sample.Groups);
+            var lags = sample.Positions.ToLookup(one => one.Group, one => LagOf(one, sample));
+            GroupSnapshot[] groups = Array.ConvertAll(sample.Groups, group => new GroupSnapshot(
+                group.Id, members[group.Id].Count(), [.. lags[group.Id]], group.IsClassic ? group.State : null));
+            await FindEmptyLagsAsync(groups);
+            _last = new(groups, groups.All(group => group.Lags.All(IsKnown)), startedAt);
         }
         catch (AdminHttpException)
         {
-            isComplete = !services.Node.Config.IsBroker;
+            _last = new([], IsWhole: false, startedAt);
         }
-
-        await FindEmptyLagsAsync(groups);
-        (_groups, _isComplete) = (groups, isComplete);
     }
 
     /// <summary>Looks into the lag behind each offset that has not moved. The smallest is most likely empty.</summary>
-    private async Task FindEmptyLagsAsync(List<GroupSnapshot> groups)
+    private async Task FindEmptyLagsAsync(GroupSnapshot[] groups)
     {
-        var before = _groups.SelectMany(group => group.Lags, (group, lag) => (group.Id, Lag: lag))
+        var before = _last.Groups.Where(group => group.Members > 0)
+            .SelectMany(group => group.Lags, (group, lag) => (group.Id, Lag: lag))
             .ToLookup(one => (one.Id, one.Lag.Topic, one.Lag.Partition), one => one.Lag.Current);
         using CancellationTokenSource limit = new(MaxReadTime, services.Time);
         foreach ((GroupSnapshot group, PartitionLag lag) in groups.Where(group => group.Members > 0)
@@ -128,20 +135,7 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         }
     }
 
-    private async Task<GroupSnapshot?> TryDescribeAsync(ListedGroup group)
-    {
-        try
-        {
-            AdminGroupDescription description = await services.Groups.DescribeAsync(group);
-            return new GroupSnapshot(
-                group.Id, description.Members.Count, await services.Lags.OfAsync(description),
-                description.Epoch is null ? description.Group.State : null);
-        }
-        catch (AdminHttpException error) when (error.Status == 404)
-        {
-            return null; // Deleted since it was listed, which must not hide the other groups.
-        }
-    }
+    private sealed record Reading(IReadOnlyList<GroupSnapshot> Groups, bool IsWhole, long StartedAt);
 
     private sealed record GroupSnapshot(string Id, int Members, IReadOnlyList<PartitionLag> Lags, string? ClassicState)
     {

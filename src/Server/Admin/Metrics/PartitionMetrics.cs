@@ -64,6 +64,8 @@ internal sealed class PartitionMetrics : IMetricsSource, IMetadataSubscriber
         List<Partition> shown = [.. all.Where(partition => hasSeries(partition.TopicPartition.Topic))];
         WriteIsr(sink, shown, led);
         WriteLogs(sink, shown);
+        sink.Gauge(Manager + "produceridcount", "Producer ids, counted once for each replica here that knows them.",
+            all.Sum(partition => (long)partition.Log.Producers.Count));
         sink.Gauge("kafka_server_kafkaserver_brokerstate", "1 starting, 2 recovering, 3 running, 6 and 7 stopping.",
             _node.BrokerState ?? 0);
         sink.Gauge("kafka_server_fetchsessioncache_numincrementalfetchsessions", "Fetch sessions.",

@@ -52,6 +52,7 @@ internal sealed class AdminServices : IDisposable
         Acls = new AclCalls(Kafka);
         Shares = new ShareOffsetCalls(Kafka);
         Lags = new LagCalls(Groups, Offsets, Shares);
+        GroupSampler = new GroupSampler(Kafka, Groups, Offsets);
         Unread = new UnreadRecords(this);
         _sampler = new NodeSampler(node, listeners, time);
         node.Subscribe(_waiter);
@@ -80,6 +81,8 @@ internal sealed class AdminServices : IDisposable
     public GroupCalls Groups { get; }
 
     public LagCalls Lags { get; }
+
+    public GroupSampler GroupSampler { get; }
 
     public UnreadRecords Unread { get; }
 

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Usage;
@@ -18,11 +20,12 @@ internal sealed class ClusterUsage(AdminServices services)
 
     private CachedSample<NodeUsage> CreateSample(int broker)
     {
-        GroupSampler groups = new(services, broker);
+        GroupTracks tracks = new(services.Time);
         if (broker == services.Node.Config.NodeId)
         {
             TopicSampler topics = new(services.Node, services.Time);
-            return new(async () => new NodeUsage(broker, topics.Take(), await groups.TakeAsync()), services.Time);
+            return new(
+                async () => new NodeUsage(broker, topics.Take(), await GroupsAsync(broker, tracks)), services.Time);
         }
 
         // Without a broker's admin endpoint, its groups are still available over the Kafka protocol.
@@ -30,7 +33,29 @@ internal sealed class ClusterUsage(AdminServices services)
             async () => await services.Peers.TryGetAsync(
                 broker, "/v1/node/usage", UsageJson.Default.NodeUsage, PeerTimeout) is { } usage && usage.Node == broker
                 ? usage
-                : new NodeUsage(broker, null, await groups.TakeAsync()),
+                : new NodeUsage(broker, null, await GroupsAsync(broker, tracks)),
             services.Time);
+    }
+
+    /// <returns>Null if the coordinator does not respond.</returns>
+    private async Task<GroupUsage[]?> GroupsAsync(int broker, GroupTracks tracks)
+    {
+        try
+        {
+            GroupSample sample = await services.GroupSampler.TakeAsync(broker);
+            GroupUsage[] usage = tracks.Add(sample.Groups, sample.Positions, sample.Ends);
+            int[] stalled = [.. Enumerable.Range(0, usage.Length).Where(i => tracks.NeedsMembers(usage[i]))];
+            var members = await services.GroupSampler.MembersAsync(stalled.Select(i => sample.Groups[i]));
+            foreach (int i in stalled)
+            {
+                usage[i] = tracks.WithMembers(usage[i], [.. members[usage[i].Id]]);
+            }
+
+            return usage;
+        }
+        catch (AdminHttpException)
+        {
+            return null;
+        }
     }
 }

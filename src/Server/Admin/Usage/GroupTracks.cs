@@ -83,7 +83,7 @@ internal sealed class GroupTracks(TimeProvider time)
 
     private Membership MembershipOf(ListedGroup group, long nowMs)
     {
-        bool isEmpty = group.State == "Empty";
+        bool isEmpty = group.IsEmpty;
         return _groups.GetValueOrDefault(group.Id) switch
         {
             null => new Membership(isEmpty, group.IsShare, 0),

@@ -1,0 +1,74 @@
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Server.Admin.Http;
+
+namespace KRaftSharp.Server.Admin.Kafka;
+
+/// <summary>Reads all groups of one coordinator with a few requests, for the metrics and the console.</summary>
+internal sealed class GroupSampler(KafkaGateway kafka, GroupCalls calls, OffsetCalls offsets)
+{
+    private const int GroupsPerRequest = 500;
+
+    // A description has the subscription and the assignment of each member.
+    private const int DescriptionsPerRequest = 100;
+
+    /// <exception cref="AdminHttpException">The coordinator does not respond, or is loading.</exception>
+    public async Task<GroupSample> TakeAsync(int broker)
+    {
+        bool isCoordinator = kafka.Image.Topics.TryGet(TopicNames.ConsumerOffsets, out var topic)
+            && topic.Partitions.Values.Any(partition => partition.Leader == broker);
+        ListedGroup[] groups = isCoordinator ? await calls.ListAsync(broker) : [];
+        List<GroupPosition> positions = [];
+        foreach (ListedGroup[] chunk in groups.Where(one => !one.IsShare).Chunk(GroupsPerRequest))
+        {
+            positions.AddRange(await calls.PositionsAsync(broker, chunk.Select(one => one.Id)));
+        }
+
+        foreach (ListedGroup[] chunk in groups.Where(one => one.IsShare).Chunk(GroupsPerRequest))
+        {
+            positions.AddRange(await ShareOffsetsAsync(broker, chunk));
+        }
+
+        positions.RemoveAll(one => one.Offset < 0 || !kafka.Image.Topics.ByName.ContainsKey(one.Topic));
+        return new GroupSample(groups, positions, await offsets.ListAsync(
+            positions.Select(one => (one.Topic, one.Partition)).Distinct(), OffsetCalls.Latest));
+    }
+
+    /// <summary>Returns the members of some groups of a sample, by group id. A group that is gone has none.</summary>
+    /// <exception cref="AdminHttpException">The coordinator does not respond, or is loading.</exception>
+    public async Task<ILookup<string, AdminGroupMember>> MembersAsync(IEnumerable<ListedGroup> groups)
+    {
+        List<AdminGroupDescription> described = [];
+        foreach (ListedGroup[] chunk in groups.Where(one => !one.IsEmpty).GroupBy(one => one.Type)
+            .SelectMany(ofType => ofType.Chunk(DescriptionsPerRequest)))
+        {
+            described.AddRange((await calls.DescribeAsync(chunk))
+                .Where(one => GroupCalls.IsFound(one.Error)).Select(one => one.Value));
+        }
+
+        return described.SelectMany(one => one.Members, (one, member) => (one.Group.Id, Member: member))
+            .ToLookup(one => one.Id, one => one.Member);
+    }
+
+    private Task<List<GroupPosition>> ShareOffsetsAsync(int broker, ListedGroup[] groups)
+    {
+        DescribeShareGroupOffsetsRequest request = new() { Groups = [] };
+        Array.ForEach(groups, one => request.Groups.Add(new() { GroupId = one.Id, Topics = null }));
+        return kafka.CallAsync(broker, request, (DescribeShareGroupOffsetsResponse response) => (
+            from one in response.Groups
+            where GroupCalls.IsFound(one.ErrorCode)
+            from topic in one.Topics
+            from partition in topic.Partitions
+            let isKnown = partition.ErrorCode == ErrorCode.None
+            select new GroupPosition(
+                one.GroupId, topic.TopicName, partition.PartitionIndex, isKnown ? partition.StartOffset : 0,
+                partition.Lag, IsKnown: isKnown)).ToList());
+    }
+}
+
+/// <summary>The groups of one coordinator, their offsets, and the ends of their partitions.</summary>
+/// <param name="Ends">Lacks the partitions whose leader does not respond.</param>
+internal sealed record GroupSample(
+    ListedGroup[] Groups, IReadOnlyList<GroupPosition> Positions,
+    IReadOnlyDictionary<(string Topic, int Partition), long> Ends);

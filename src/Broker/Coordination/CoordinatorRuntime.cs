@@ -29,6 +29,10 @@ internal sealed class CoordinatorRuntime<TState>(CoordinatorOptions<TState> opti
     public int EpochOf(int partition) =>
         _shards.TryGetValue(partition, out CoordinatorShard<TState>? shard) ? shard.LeaderEpoch : -1;
 
+    /// <summary>Counts something in the state, also while it loads. Any thread.</summary>
+    /// <param name="counter">Runs outside the strand, so it may only read a stored number.</param>
+    public long Count(Func<TState, int> counter) => _shards.Values.Sum(shard => (long)shard.Count(counter));
+
     /// <summary>Runs an operation on the shard of <paramref name="partition"/>. The operation sets its pending response
     /// or parks it in the state, and returns the records to write. The task completes on any thread.</summary>
     public Task<CoordinatorResult<T>> Run<T>(

@@ -63,6 +63,9 @@ internal sealed class CoordinatorShard<TState>
 
     private bool IsClosed => Status == ErrorCode.NotCoordinator;
 
+    /// <inheritdoc cref="CoordinatorRuntime{TState}.Count"/>
+    public int Count(Func<TState, int> counter) => counter(_state);
+
     /// <summary>Starts loading the log, off the partition's thread.</summary>
     public void Load() => _start = _options.Time.CreateTimer(
         _ => _strand.Post(LoadLog), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);

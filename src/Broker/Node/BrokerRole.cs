@@ -138,6 +138,8 @@ internal sealed class BrokerRole
 
     public GroupCoordinator Groups => _groups.Coordinator;
 
+    public long TransactionalIdCount => _transactions.Coordinator.Runtime.Count(static state => state.Known.Count);
+
     public bool IsLoadingCoordinators => _groups.IsLoading || _transactions.Coordinator.Runtime.IsLoading;
 
     /// <summary>Lists all parts, with those from above, in the order of their start.</summary>

@@ -153,6 +153,8 @@ public sealed class KafkaNode
     /// <summary>Null on a dedicated controller.</summary>
     internal GroupCoordinator? Groups => _broker?.Groups;
 
+    internal long TransactionalIdCount => _broker?.TransactionalIdCount ?? 0;
+
     internal ControllerChannel ToController => _userChannel;
 
     internal OwnHandlers OwnHandlers => _core.OwnHandlers;

@@ -22,6 +22,8 @@ internal sealed class TransactionTable
     /// <summary>The other ids, in the order in which they expire.</summary>
     public IEnumerable<TransactionMetadata> Ended => _ended;
 
+    public int Count => _all.Count;
+
     public TransactionMetadata? Find(string id) => _all.GetValueOrDefault(id);
 
     public TransactionMetadata? FindCommitted(string id) => _replaced.ByKey().GetValueOrDefault(id, Find(id));

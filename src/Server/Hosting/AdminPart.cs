@@ -20,6 +20,7 @@ using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.Balancing;
 using KRaftSharp.Server.Faults;
+using KRaftSharp.Server.Heap;
 using KRaftSharp.Server.SchemaRegistry;
 using KRaftSharp.Tiering.Stores;
 using Microsoft.Extensions.Logging;
@@ -34,6 +35,10 @@ internal sealed class AdminPart(
 {
     private readonly MirrorService _mirrors =
         new(node, LoginsOf(node.Config), TimeProvider.System, loggers.CreateLogger("kraftsharp.mirror"));
+
+    private readonly HeapWatch _heap = new(
+        new ProcessHeap(), () => HeapUser.Of(node, listeners.Sum(listener => listener.ConnectionCount)),
+        node.Conditions, TimeProvider.System);
 
     private readonly NodeBalancer _balancer = new(node);
     private LocalRegistry? _registry;
@@ -74,6 +79,7 @@ internal sealed class AdminPart(
             Balancer = _balancer,
         });
         node.Watch.Start();
+        _heap.Start();
         Store?.Start();
         OwnHandlers own = node.OwnHandlers;
         own.Serve(ListenerKind.Broker, OwnMessages.Outage, (_, _) => ReportAsync(isFull: false));
@@ -137,6 +143,7 @@ internal sealed class AdminPart(
     public async ValueTask DisposeAsync()
     {
         node.Watch.Dispose();
+        _heap.Dispose();
         _mirrors.Dispose();
         _balancer.Dispose();
         await (Interlocked.Exchange(ref _registryServer, null)?.DisposeAsync() ?? default);

@@ -20,6 +20,9 @@ internal sealed class OffsetStore
     /// <summary>The sorted ids of the groups with committed offsets.</summary>
     public IReadOnlyCollection<string> Groups => _groups.Keys;
 
+    /// <summary>The number of committed offsets.</summary>
+    public int Count { get; private set; }
+
     /// <summary>Returns a group's offsets, sorted by partition.</summary>
     public IReadOnlyDictionary<TopicPartition, CommittedOffset> Of(string groupId) =>
         _groups.GetValueOrDefault(groupId) ?? [];
@@ -173,10 +176,15 @@ internal sealed class OffsetStore
             }
 
             offsets[partition] = offset;
+            Count += before is null ? 1 : 0;
         }
-        else if (offsets.Remove(partition) && offsets.Count == 0)
+        else if (offsets.Remove(partition))
         {
-            _groups.Remove(groupId);
+            Count--;
+            if (offsets.Count == 0)
+            {
+                _groups.Remove(groupId);
+            }
         }
     }
 

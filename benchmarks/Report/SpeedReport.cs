@@ -98,6 +98,11 @@ internal sealed class SpeedReport(ILookup<string, string> options)
             {
                 "traffic" => [await TrafficFigures.MeasureAsync(sides, turns, options["--traffic-load"])],
                 "partitions" => [await PartitionFigures.MeasureAsync(sides, turns, isQuick)],
+                "large" =>
+                [
+                    await new LargeFigures(Data, Port, turns, isQuick).MeasureAsync(
+                        [.. options[options.Contains("--binary") ? "--binary" : "--tool"]], [.. options["--kafka"]]),
+                ],
                 "start" => [await StartFigures.MeasureAsync([sides[0], .. native, sides[1]], turns)],
                 "failover" => [await FailoverFigures.MeasureAsync(sides, turns)],
                 "brokers" => await MeasureBrokersAsync(sides, turns),
@@ -135,7 +140,13 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     private async Task WriteAsync(Dictionary<string, Figures> tables)
     {
         const string Page = "docs/reference/benchmarks.md";
-        await ReplaceAsync(Page, [("machine", Machine), .. tables.Select(one => (one.Key, $"{one.Value}"))]);
+        await ReplaceAsync(Page, [.. tables.Select(one => (one.Key, $"{one.Value}"))]);
+        if (tables.Keys.All(name => name == "large"))
+        {
+            return; // No headline comes from this table.
+        }
+
+        await ReplaceAsync(Page, [("machine", Machine)]);
         Headline[] headlines = Headlines(await File.ReadAllTextAsync(Path.Combine(_root, Page)));
         await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
         await File.WriteAllTextAsync(Path.Combine(_root, "docs/reference/speed.svg"), Chart.Of(headlines));

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Measures this checkout beside Apache Kafka, by turns, and prints the tables of docs/reference/benchmarks.md.
-#   bench.sh report [--native] [--write] [--quick] [--against CHECKOUT] [PART...]
-#   --native   also measures the start and the memory of the native binary, which is built first
+#   bench.sh report [--native] [--binary FILE] [--write] [--quick] [--against CHECKOUT] [PART...]
+#   --native   also measures the start and the memory of the native binary, which is built first. The part large uses it
+#   --binary   a native binary for the part large, which is not built
 #   --write    puts the tables into docs/reference/benchmarks.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
 #   --against  also measures another checkout of KRaftSharp, in the parts durable and deletion
-#   PART       start, failover, traffic, partitions, brokers, durable, deletion, copies or clients. The default is all
+#   PART       start, failover, traffic, partitions, large, brokers, durable, deletion, copies or clients. The default is all
 # It takes over an hour, and needs Linux, Java, kcat, curl, a C compiler and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a directory of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the directory for the nodes' data).
@@ -15,13 +16,14 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=scripts/lib/sides.sh
 source "$root/scripts/lib/sides.sh"
 
-options=() parts=()
+options=() parts=() binary=''
 given=$*
 while [ $# -gt 0 ]; do
   case $1 in
     --native | --write | --quick) options+=("$1" yes) ;;
+    --binary) need_value "$@"; [ -x "$2" ] || fail "$2 is not a program"; binary=$(realpath "$2"); shift ;;
     --against) need_value "$@"; against=$2; add_other; options+=("$1" "$2"); shift ;;
-    start | failover | traffic | partitions | brokers | durable | deletion | copies | clients) parts+=("$1") ;;
+    start | failover | traffic | partitions | large | brokers | durable | deletion | copies | clients) parts+=("$1") ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $1 (see --help)" ;;
   esac
@@ -29,7 +31,7 @@ while [ $# -gt 0 ]; do
 done
 [[ $given != *--quick* || $given != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
 [[ -z $against || $given != *--write* ]] || fail "the manual shows no other checkout, so --write does not take --against"
-[ ${#parts[@]} -gt 0 ] || parts=(start failover traffic partitions brokers durable deletion copies clients)
+[ ${#parts[@]} -gt 0 ] || parts=(start failover traffic partitions large brokers durable deletion copies clients)
 for part in "${parts[@]}"; do options+=(--part "$part"); done
 export KRAFTSHARP_START_TIMEOUT=600
 [ -r /proc/loadavg ] || fail "the benchmarks need Linux"
@@ -37,9 +39,16 @@ command -v kcat >/dev/null || fail "kcat is missing"
 command -v cc >/dev/null || fail "a C compiler (cc) is missing"
 require_kafka
 build_benchmarks
-[[ $given != *--native* ]] || build_native
-build_tool
-for word in "${tool_command[@]}"; do options+=(--tool "$word"); done
+if [[ $given == *--native* ]]; then build_native; binary=${binary:-${tool_command[0]}}; fi
+[ -z "$binary" ] || options+=(--binary "$binary")
+if [ -z "$binary" ] || [ "${parts[*]}" != large ]; then
+  build_tool
+  for word in "${tool_command[@]}"; do options+=(--tool "$word"); done
+fi
+for word in java -Xms1G -Xmx1G -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 \
+  -XX:+ExplicitGCInvokesConcurrent -cp "$kafka_jars" "$kafka_logging" kafka.Kafka; do
+  options+=(--kafka "$word")
+done
 for word in -Xmx1G -Xmn256m -XX:+UseSerialGC -cp "$kafka_jars" "$root/benchmarks/Traffic/Traffic.java"; do
   options+=(--traffic-load "$word")
 done
@@ -56,6 +65,7 @@ stop() {
 
 against=${against:-$root} # also the source of the mirror
 sides=(ours other kafka native)
+[ "${parts[*]}" != large ] || sides=() # it runs its own nodes
 make_sides report
 trap stop EXIT
 trap 'exit 130' INT TERM HUP

@@ -95,6 +95,9 @@ public sealed class PartitionLog : IDisposable
 
     public int SegmentCount => _state.Segments.All.Length;
 
+    /// <summary>The number of aborted transactions in the local segments. Any thread.</summary>
+    public long AbortedCount => Segments.Sum(static segment => (long)segment.Aborted.Count);
+
     /// <summary>The greatest timestamp in the local segments, or -1. Any thread.</summary>
     public long MaxTimestampMs => _state.Segments.All.Max(static segment => segment.MaxTimestampMs);
 

@@ -24,6 +24,8 @@ internal sealed record HeapUser(string Noun, long Count, int BytesEach, string R
                 "Let applications reuse their producers, or lower producer.id.expiration.ms."),
             new("transactional id", node.TransactionalIdCount, 400,
                 "Let applications reuse their transactional ids, or lower transactional.id.expiration.ms."),
+            new("aborted transaction", logs.Sum(log => log.AbortedCount), 36,
+                "Find out why producers abort, or shorten the retention."),
             new("group", groups?.Count(shard => shard.Groups.Count) ?? 0, 1000, FewerGroups),
             new("committed offset", groups?.Count(shard => shard.Offsets.Count) ?? 0, 250, FewerGroups),
             new("replica", logs.Length, 12_000, "Delete topics, or move partitions to other brokers."),

@@ -141,7 +141,7 @@ public sealed class ScriptTests : IDisposable
             printf 'passed\t1\tBoth\npassed\t1\tOnly%s\nskipped\twhy\tC\n' "$*" >artifacts/tests/A.log
             [ "$*" != '{{failing}}' ]
             TESTS
-            echo 'exit {{native}}' >scripts/check.sh; echo : >scripts/publish.sh
+            echo 'exit {{native}}' >scripts/check.sh; echo : | tee scripts/publish.sh >scripts/lib/install-clients.sh
             bash .ci/run && echo exit 0 || echo exit $?
             """), StringComparison.Ordinal);
 

@@ -51,7 +51,12 @@ async Task CopyAsync()
             foreach (var record in partition)
             {
                 byte[] loud = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(record.Value).ToUpperInvariant());
-                ProducerRecord copy = new() { Topic = output, Key = record.Key.ToArray(), Value = loud };
+                ProducerRecord copy = new()
+                {
+                    Topic = output,
+                    Key = record.HasKey ? record.Key.ToArray() : null,
+                    Value = record.HasValue ? loud : null, // a tombstone stays one
+                };
                 posted.Add(producer.PostAsync(copy).AsTask());
             }
         }

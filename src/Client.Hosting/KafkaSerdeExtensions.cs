@@ -5,6 +5,7 @@ using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -12,8 +13,9 @@ namespace KRaftSharp.Client.Hosting;
 /// <remarks>Strings, byte arrays, numbers and GUIDs need no registration.</remarks>
 public static class KafkaSerdeExtensions
 {
-    /// <summary>Registers a singleton <see cref="TopicProducer{TKey, TValue}"/> on the producer without a key. If
-    /// several topics have the same types, inject it with <c>[FromKeyedServices(TOPIC)]</c>.</summary>
+    /// <summary>Registers a singleton <see cref="TopicProducer{TKey, TValue}"/> on the producer without a key, also
+    /// as <see cref="ITopicProducer{TKey, TValue}"/>.
+    /// If several topics have the same types, inject it with <c>[FromKeyedServices(TOPIC)]</c>.</summary>
     public static IServiceCollection AddTopicProducer<TKey, TValue>(this IServiceCollection services, string topic)
     {
         services.AddKeyedSingleton(topic, (provider, _) => new TopicProducer<TKey, TValue>(
@@ -21,6 +23,10 @@ public static class KafkaSerdeExtensions
                 $"The producer of topic '{topic}' has no cluster. Call AddKafka or AddKafkaProducer"),
             topic, Serdes.Find<TKey>(provider), Serdes.Find<TValue>(provider)));
         services.AddSingleton(provider => Only<TKey, TValue>(services, provider));
+        services.TryAddKeyedSingleton<ITopicProducer<TKey, TValue>>(
+            topic, (provider, key) => provider.GetRequiredKeyedService<TopicProducer<TKey, TValue>>(key));
+        services.TryAddSingleton<ITopicProducer<TKey, TValue>>(
+            provider => provider.GetRequiredService<TopicProducer<TKey, TValue>>());
         return HostStart.Add(
             services, provider => provider.GetRequiredKeyedService<TopicProducer<TKey, TValue>>(topic));
     }

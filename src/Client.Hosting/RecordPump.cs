@@ -110,7 +110,7 @@ internal sealed class RecordPump(
 
     private async Task PauseFullPartitionsAsync(CancellationToken stopping)
     {
-        // A pause discards prefetched records, so fast handlers first get a moment to catch up.
+        // A pause lasts for a whole poll, so fast handlers first get a moment to catch up.
         long wanted = Math.Max(Limit.PauseAt(CountBytes()), 1);
         await Task.WhenAll(_partitions.Values.Where(it => !it.IsPaused).Select(it => it.WhenNotFull(wanted)))
             .WaitAsync(StepTime, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -62,4 +62,7 @@ internal static partial class ClientLogMessages
 
     [LoggerMessage(70, LogLevel.Warning, "The client keeps trying {Reason}")]
     public static partial void Waiting(ILogger logger, string reason);
+
+    [LoggerMessage(71, LogLevel.Warning, "{Warning}")]
+    public static partial void RiskySetting(ILogger logger, string warning);
 }

@@ -10,7 +10,7 @@ namespace KRaftSharp.Client.Admin;
 /// error, also if a broker has not responded yet. A call with several items returns an <see cref="Outcome"/> for each
 /// and throws only on cancellation. A call with one item throws <see cref="KafkaException"/>.
 /// </remarks>
-public sealed class KafkaAdmin : IAsyncDisposable
+public sealed class KafkaAdmin : IAsyncDisposable, IDisposable
 {
     private readonly ClusterClient _cluster;
 
@@ -88,4 +88,7 @@ public sealed class KafkaAdmin : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    /// <summary>Like <see cref="DisposeAsync"/>, but blocks.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 }

@@ -34,7 +34,7 @@ internal static partial class IamLogin
         return new SaslOptions
         {
             Mechanism = SaslMechanism.OAuthBearer,
-            TokenProvider = async cancellation => new OAuthBearerToken(await sign(cancellation)),
+            TokenProvider = async cancellation => new OAuthBearerToken(await sign(cancellation).NoContext()),
             IsIam = true,
         };
     }

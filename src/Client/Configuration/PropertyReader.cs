@@ -39,6 +39,9 @@ internal sealed class PropertyReader
 
     public bool Has(string key) => Text(key) is not null;
 
+    /// <summary>Returns the value of a key that has no effect, and so still counts as unread.</summary>
+    public string? Peek(string key) => _properties.GetValueOrDefault(key)?.Trim();
+
     public string? Text(string key)
     {
         string name = NameOf(key);

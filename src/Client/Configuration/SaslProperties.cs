@@ -116,7 +116,7 @@ internal static partial class SaslProperties
             return sasl with
             {
                 TokenProvider = async cancellation =>
-                    new OAuthBearerToken(await source.GetAsync(cancellation), extensions),
+                    new OAuthBearerToken(await source.GetAsync(cancellation).NoContext(), extensions),
                 TokenError = () => source.LatestError,
             };
         }

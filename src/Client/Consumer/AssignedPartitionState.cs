@@ -20,7 +20,18 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
     /// <summary>The leader epoch of the last fetched record, used to detect truncation; -1 if unknown.</summary>
     public int FetchEpoch { get; private set; } = -1;
 
-    /// <summary>A counter that each seek increments, which invalidates prefetched data.</summary>
+    public PartitionBuffer Buffer { get; } = new();
+
+    /// <summary>The offset at which the last response could have ended; unknown before the first.</summary>
+    public long ReadableEnd { get; set; } = long.MaxValue;
+
+    /// <summary>True if a fetch would probably bring records at once.</summary>
+    public bool HasBacklog => FetchOffset < ReadableEnd;
+
+    /// <summary>The first offset of the record or batch that the body of a loop is working on, or null.</summary>
+    public long? InHandFrom { get; set; }
+
+    /// <summary>A counter that each seek increments, which makes earlier results and lookups stale.</summary>
     public int Version { get; private set; }
 
     /// <summary>The ListOffsets timestamp (or -1, -2) of the position lookup; null to use the reset policy.</summary>
@@ -32,8 +43,8 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
     /// <summary>The leader epoch in which the position was validated.</summary>
     public int ValidatedEpoch { get; set; } = -1;
 
-    /// <summary>The version and epoch of the validation in flight, used to detect a stale response.</summary>
-    public (int Version, int Epoch) Validating { get; set; }
+    /// <summary>The version and epoch of the lookup in flight, used to detect a stale response.</summary>
+    public (int Version, int Epoch) LookingUp { get; set; }
 
     /// <summary>The preferred read replica (KIP-392); -1 for the leader.</summary>
     public int PreferredReplica { get; private set; } = -1;
@@ -85,14 +96,33 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
     public void AdvancePosition(long nextOffset, int epoch) => (Position, PositionEpoch) = (nextOffset, epoch);
 
     /// <summary>Discards the prefetched records, so that they are fetched again.</summary>
-    public void Rewind() => SetPosition(Position, PositionEpoch);
+    public void Rewind()
+    {
+        (FetchOffset, FetchEpoch) = (Position, PositionEpoch);
+        Buffer.Clear();
+    }
+
+    /// <summary>Returns to a record that a poll has returned. It is fetched again only if it has left the buffer.
+    /// </summary>
+    public void StepBack(long offset)
+    {
+        if (Buffer.ReachesBackTo(offset))
+        {
+            (Position, PositionEpoch, InHandFrom) = (offset, -1, null);
+            Version++;
+        }
+        else
+        {
+            MoveTo(offset, epoch: -1);
+        }
+    }
 
     public void Prefer(int replica, long untilMs) => (PreferredReplica, PreferredUntilMs) = (replica, untilMs);
 
     private void SetPosition(long position, int epoch)
     {
-        (Position, PositionEpoch) = (position, epoch);
-        (FetchOffset, FetchEpoch) = (position, epoch);
+        (Position, PositionEpoch, InHandFrom) = (position, epoch, null);
         Version++;
+        Rewind();
     }
 }

@@ -35,6 +35,11 @@ internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
             }
         }
 
+        foreach (AssignedPartitionState gone in States.Where(state => !states.ContainsKey(state.Partition)))
+        {
+            gone.Rewind();
+        }
+
         _states = states;
         cluster.Waits.EndWhere(partition => !states.ContainsKey(partition));
     }

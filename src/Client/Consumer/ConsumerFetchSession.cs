@@ -22,24 +22,27 @@ internal sealed class ConsumerFetchSession : FetchSessionState
             !wanted.TryGetValue(partition, out FetchTarget target) || target.TopicId != _known[partition].TopicId)];
         AddForgotten(request, forgotten.Select(one => (one.Topic, _known[one].TopicId, one.Partition)));
         forgotten.ForEach(partition => _known.Remove(partition));
-        var changed = wanted.Where(pair => !_known.TryGetValue(pair.Key, out FetchTarget known) || known != pair.Value);
-        foreach (IGrouping<string, KeyValuePair<TopicPartition, FetchTarget>> topic in changed.GroupBy(
-            pair => pair.Key.Topic))
+        foreach ((TopicPartition partition, FetchTarget target) in wanted)
         {
-            FetchRequest.FetchTopic entry = new() { Topic = topic.Key, TopicId = topic.First().Value.TopicId };
-            foreach ((TopicPartition partition, FetchTarget target) in topic)
+            if (_known.TryGetValue(partition, out FetchTarget known) && known == target)
             {
-                entry.Partitions.Add(new FetchRequest.FetchPartition
-                {
-                    Partition = partition.Partition,
-                    CurrentLeaderEpoch = target.LeaderEpoch,
-                    FetchOffset = target.Offset,
-                    PartitionMaxBytes = target.MaxBytes,
-                });
-                _known[partition] = target;
+                continue;
             }
 
-            request.Topics.Add(entry);
+            // A broker fills its response in this order (KIP-74), so a topic can appear several times.
+            if (request.Topics.Count == 0 || request.Topics[^1].Topic != partition.Topic)
+            {
+                request.Topics.Add(new FetchRequest.FetchTopic { Topic = partition.Topic, TopicId = target.TopicId });
+            }
+
+            request.Topics[^1].Partitions.Add(new FetchRequest.FetchPartition
+            {
+                Partition = partition.Partition,
+                CurrentLeaderEpoch = target.LeaderEpoch,
+                FetchOffset = target.Offset,
+                PartitionMaxBytes = target.MaxBytes,
+            });
+            _known[partition] = target;
         }
     }
 

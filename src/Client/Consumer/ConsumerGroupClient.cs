@@ -12,9 +12,6 @@ namespace KRaftSharp.Client.Consumer;
 /// caller.</summary>
 internal sealed class ConsumerGroupClient
 {
-    // Leaving is optional, so closing waits only briefly for the coordinator.
-    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(5);
-
     private readonly KafkaConsumer _consumer;
     private readonly ClusterClient _cluster;
     private readonly ConsumerOptions _options;
@@ -52,6 +49,8 @@ internal sealed class ConsumerGroupClient
     public bool IsSubscribed => _pattern is not null || !Subscription.IsEmpty;
 
     public string? MissingTopic => IsSubscribed ? _missing.Reason : null;
+
+    public ReadLoop Reading => _consumer.Loop;
 
     public GroupCommits Commits => _commits;
 
@@ -101,10 +100,11 @@ internal sealed class ConsumerGroupClient
     {
         if (IsSubscribed)
         {
+            _loop.ThrowIfStopped();
             CheckMetadata();
             while (_loop.Invoke(static member => member.TakeStep()) is { } step)
             {
-                await ExecuteAsync(step, cancellation);
+                await ExecuteAsync(step, cancellation).NoContext();
             }
 
             if (_loop.Invoke(static member => member.TakeFailure()) is { } failure)
@@ -137,7 +137,7 @@ internal sealed class ConsumerGroupClient
             if (_assignment.Partitions.Count > 0)
             {
                 bool isLost = IsSubscribed && Metadata.GenerationId < 0;
-                await ReleaseAsync([.. _assignment.Partitions], isLost, cancellation);
+                await ReleaseAsync([.. _assignment.Partitions], isLost, cancellation).NoContext();
             }
         }
         finally
@@ -149,11 +149,7 @@ internal sealed class ConsumerGroupClient
             (_pattern, _listener, _identity) = (null, null, null);
             if (leaveRequest is not null && notifiesCoordinator)
             {
-                TimeSpan timeout =
-                    _options.RequestTimeout < LeaveTimeout ? _options.RequestTimeout : LeaveTimeout;
-                (_, _, BrokerResponse? response) = await _commits.Link.SendAsync(
-                    leaveRequest.Request, leaveRequest.Versions, timeout);
-                response?.Dispose();
+                await _commits.Link.NotifyAsync(leaveRequest.Request, leaveRequest.Versions, cancellation).NoContext();
             }
         }
     }
@@ -226,12 +222,12 @@ internal sealed class ConsumerGroupClient
 
                 if (_listener is not null)
                 {
-                    await _listener.OnAssignedAsync(_consumer, step.Partitions);
+                    await _listener.OnAssignedAsync(_consumer, step.Partitions).NoContext();
                 }
             }
             else
             {
-                await ReleaseAsync(step.Partitions, step.Kind == RebalanceStepKind.Lose, cancellation);
+                await ReleaseAsync(step.Partitions, step.Kind == RebalanceStepKind.Lose, cancellation).NoContext();
             }
         }
         finally
@@ -245,16 +241,22 @@ internal sealed class ConsumerGroupClient
     private async ValueTask ReleaseAsync(
         IReadOnlyList<TopicPartition> partitions, bool isLost, CancellationToken cancellation)
     {
-        if (!isLost)
+        try
         {
-            await _commits.CommitBeforeReleaseAsync(cancellation);
+            if (!isLost)
+            {
+                await _commits.CommitBeforeReleaseAsync(cancellation).NoContext();
+            }
         }
-
-        if (_listener is not null)
+        finally
         {
-            await (isLost
-                ? _listener.OnLostAsync(_consumer, partitions)
-                : _listener.OnRevokedAsync(_consumer, partitions));
+            // The partitions go also if the commit is cancelled.
+            if (_listener is not null)
+            {
+                await (isLost
+                    ? _listener.OnLostAsync(_consumer, partitions)
+                    : _listener.OnRevokedAsync(_consumer, partitions)).NoContext();
+            }
         }
     }
 }

@@ -75,7 +75,7 @@ public sealed record ConsumerOptions : ClientOptions
     /// Default: 500.</summary>
     public int MaxPollRecords { get; init; } = 500;
 
-    /// <summary>The limit for prefetched and undisposed records across all brokers, like librdkafka's
+    /// <summary>The limit for prefetched records across all brokers, like librdkafka's
     /// <c>queued.max.messages.kbytes</c>. A single larger batch is still fetched. Default: 64 MiB.</summary>
     public int PrefetchMaxBytes { get; init; } = 64 * 1024 * 1024;
 
@@ -88,6 +88,11 @@ public sealed record ConsumerOptions : ClientOptions
 
     /// <summary><c>interceptor.classes</c>: observers of polls and commits, called in order. Default: none.</summary>
     public IReadOnlyList<IConsumerInterceptor> Interceptors { get; init; } = [];
+
+    internal bool CommitsAutomatically => EnableAutoCommit && GroupId is not null;
+
+    /// <summary>True if the properties had librdkafka's <c>enable.auto.offset.store=false</c>.</summary>
+    internal bool ExpectsOffsetStore { get; init; }
 
     /// <summary>Creates options from Kafka's consumer properties, with Kafka's keys, units, defaults and
     /// errors.</summary>

@@ -37,6 +37,7 @@ internal static class ConsumerProperties
             MaxPollInterval = reader.IntMs("max.poll.interval.ms", defaults.MaxPollInterval, min: 1),
             EnableAutoCommit = reader.Bool("enable.auto.commit", defaults.EnableAutoCommit && groupId is not null),
             AutoCommitInterval = reader.IntMs("auto.commit.interval.ms", defaults.AutoCommitInterval),
+            ExpectsOffsetStore = bool.TryParse(reader.Peek("enable.auto.offset.store"), out bool stores) && !stores,
             OffsetReset = reset,
             OffsetResetDuration = back,
             IsolationLevel = reader.OneOf(

@@ -8,6 +8,22 @@ namespace KRaftSharp.Client.Consumer;
 /// <summary>A consumed record. It owns its bytes, so it stays valid after the next poll.</summary>
 public sealed class ConsumerRecord
 {
+    /// <summary>Creates a record for the unit test of a handler. It does not copy the bytes.</summary>
+    public ConsumerRecord(
+        string topic, int partition = 0, long offset = 0, ReadOnlyMemory<byte>? key = null,
+        ReadOnlyMemory<byte>? value = null, IReadOnlyList<RecordHeader>? headers = null, long timestampMs = 0,
+        int? deliveryCount = null)
+    {
+        TopicPartition = new TopicPartition(topic, partition);
+        Offset = offset;
+        Key = RecordHeader.NullIfNoArray(key);
+        Value = RecordHeader.NullIfNoArray(value);
+        Headers = headers ?? [];
+        TimestampMs = timestampMs;
+        DeliveryCount = deliveryCount;
+        LeaderEpoch = -1;
+    }
+
     internal ConsumerRecord(
         TopicPartition partition, RecordView record, int leaderEpoch, int? deliveryCount = null)
     {

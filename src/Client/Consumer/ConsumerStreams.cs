@@ -2,66 +2,115 @@ using System.Runtime.CompilerServices;
 
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>Exposes a consumer's records as asynchronous streams that run until they are cancelled.</summary>
+/// <summary>Reads a consumer's records in loops that run until they are cancelled.</summary>
 public static class ConsumerStreams
 {
     // An empty poll is simply repeated, so the value is not critical.
     private static readonly TimeSpan PollTime = TimeSpan.FromSeconds(1);
 
+    /// <summary>Calls a handler for each record. A record counts as processed only when its handler has returned.
+    /// </summary>
+    /// <remarks>If the handler throws, this call throws the same exception, and the position stays at the record.
+    /// </remarks>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <exception cref="KafkaException">See <see cref="KafkaConsumer.PollAsync"/>.</exception>
+    public static Task ConsumeAsync(
+        this KafkaConsumer consumer, Func<ConsumerRecord, CancellationToken, ValueTask> handler,
+        CancellationToken cancellation = default) =>
+        HandleAsync(RecordsAsync(consumer, onlyPoll: null, hasHandler: true, cancellation), handler, cancellation);
+
+    /// <summary>Like <see cref="ConsumeAsync"/>, but calls the handler for the result of each non-empty poll. The
+    /// result is disposed when the handler has returned.</summary>
+    public static Task ConsumeBatchesAsync(
+        this KafkaConsumer consumer, Func<FetchedRecords, CancellationToken, ValueTask> handler,
+        CancellationToken cancellation = default) =>
+        HandleAsync(BatchesAsync(consumer, hasHandler: true, cancellation), handler, cancellation);
+
     /// <summary>Streams the result of each non-empty poll. The stream disposes a result when the next is
     /// requested.</summary>
+    /// <remarks>The whole result in hand counts as processed, also after an exception, unless the token is cancelled.
+    /// </remarks>
     /// <exception cref="KafkaException">See <see cref="KafkaConsumer.PollAsync"/>.</exception>
     /// <exception cref="InvalidOperationException">Nothing is subscribed or assigned, or another stream is open.
     /// </exception>
-    public static async IAsyncEnumerable<FetchedRecords> ReadBatchesAsync(
-        this KafkaConsumer consumer, [EnumeratorCancellation] CancellationToken cancellation = default)
-    {
-        using ExclusiveUse.Scope stream = consumer.BeginStream();
-        while (true)
-        {
-            using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation);
-            if (fetched.Partitions.Count > 0)
-            {
-                yield return fetched;
-            }
-        }
-    }
+    public static IAsyncEnumerable<FetchedRecords> ReadBatchesAsync(
+        this KafkaConsumer consumer, CancellationToken cancellation = default) =>
+        BatchesAsync(consumer, hasHandler: false, cancellation);
 
-    /// <summary>Streams single records. The position follows the last yielded record, so unread records are neither
-    /// committed nor lost when the caller stops.</summary>
+    /// <summary>Streams single records. Each step counts as a poll. The position follows the last yielded record, so
+    /// unread records are neither committed nor lost when the caller stops.</summary>
+    /// <remarks>The record in hand counts as processed, also after an exception, unless the token is cancelled.
+    /// <see cref="ConsumeAsync"/> repeats a record whose work has failed.</remarks>
     /// <exception cref="KafkaException">See <see cref="KafkaConsumer.PollAsync"/>.</exception>
     /// <exception cref="InvalidOperationException">Nothing is subscribed or assigned, or another stream is open.
     /// </exception>
     public static IAsyncEnumerable<ConsumerRecord> ReadAsync(
         this KafkaConsumer consumer, CancellationToken cancellation = default) =>
-        ReadRecordsAsync(consumer, PollTime, repeats: true, cancellation);
+        RecordsAsync(consumer, onlyPoll: null, hasHandler: false, cancellation);
 
     /// <summary>Streams the records of one poll like <see cref="ReadAsync"/>, and then ends.</summary>
     public static IAsyncEnumerable<ConsumerRecord> ReadOnePollAsync(
         this KafkaConsumer consumer, TimeSpan timeout, CancellationToken cancellation = default) =>
-        ReadRecordsAsync(consumer, timeout, repeats: false, cancellation);
+        RecordsAsync(consumer, timeout, hasHandler: false, cancellation);
 
-    private static async IAsyncEnumerable<ConsumerRecord> ReadRecordsAsync(
-        KafkaConsumer consumer, TimeSpan timeout, bool repeats, [EnumeratorCancellation] CancellationToken cancellation)
+    internal static async Task HandleAsync<T>(
+        IAsyncEnumerable<T> stream, Func<T, CancellationToken, ValueTask> handler, CancellationToken cancellation)
     {
-        using ExclusiveUse.Scope stream = consumer.BeginStream();
-        do
+        ArgumentNullException.ThrowIfNull(handler);
+        await foreach (T item in stream.NoContext())
         {
-            using FetchedRecords fetched = await consumer.PollAsync(timeout, cancellation);
-            RecordCursor handing = new(fetched);
-            try
+            await handler(item, cancellation).NoContext();
+        }
+    }
+
+    private static async IAsyncEnumerable<FetchedRecords> BatchesAsync(
+        KafkaConsumer consumer, bool hasHandler, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        using ReadLoop loop = consumer.BeginLoop(hasHandler, cancellation);
+        while (true)
+        {
+            using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation).NoContext();
+            if (fetched.Partitions.Count > 0)
             {
-                while (handing.Next() is { } record)
-                {
-                    yield return record;
-                    cancellation.ThrowIfCancellationRequested();
-                }
-            }
-            finally
-            {
-                handing.RewindUnread();
+                SetInHand(fetched, isInHand: true);
+                yield return fetched;
+                loop.OnBodyEnded();
+                SetInHand(fetched, isInHand: false);
             }
         }
-        while (repeats);
+    }
+
+    private static void SetInHand(FetchedRecords fetched, bool isInHand)
+    {
+        foreach (PartitionRecords slice in fetched.Partitions)
+        {
+            slice.State.InHandFrom = isInHand && slice.IsCurrent ? slice.FirstOffset : null;
+        }
+    }
+
+    /// <param name="onlyPoll">The timeout of the only poll; null to poll without end.</param>
+    private static async IAsyncEnumerable<ConsumerRecord> RecordsAsync(
+        KafkaConsumer consumer, TimeSpan? onlyPoll, bool hasHandler,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        using ReadLoop loop = consumer.BeginLoop(hasHandler, cancellation);
+        do
+        {
+            using FetchedRecords fetched = await consumer.PollAsync(onlyPoll ?? PollTime, cancellation).NoContext();
+            RecordCursor cursor = new(fetched);
+            consumer.ScheduleStep();
+            while (cursor.Next() is { } record)
+            {
+                yield return record;
+                loop.OnBodyEnded();
+                cursor.Finish();
+                cancellation.ThrowIfCancellationRequested();
+                if (consumer.TakeDueStep())
+                {
+                    await consumer.StepAsync(cancellation).NoContext();
+                }
+            }
+        }
+        while (onlyPoll is null);
     }
 }

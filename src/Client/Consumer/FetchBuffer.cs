@@ -1,44 +1,53 @@
-using KRaftSharp.Client.Network;
-
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>The reference-counted buffer of a fetch response.</summary>
-internal sealed class FetchBuffer
+/// <summary>Reference-counted memory with fetched records.</summary>
+/// <remarks>It counts against the budget only while a partition keeps it. So a poll result that is never disposed
+/// stops nothing: its memory goes to the garbage collector instead of the pool.</remarks>
+/// <param name="pooled">Returns the memory to its pool; null if it has none.</param>
+internal sealed class FetchBuffer(IDisposable? pooled, long bytes, FetchBudget budget)
 {
-    private readonly BrokerResponse _response;
-    private readonly FetchNode _node;
-    private readonly long _bytes;
+    private int _keepers;
     private int _users;
 
-    /// <param name="response">The response, which this object now owns.</param>
-    /// <param name="bytes">The size that counts against the prefetch limit.</param>
-    /// <param name="users">The initial reference count.</param>
-    public FetchBuffer(BrokerResponse response, FetchNode node, long bytes, int users)
+    public long Bytes => bytes;
+
+    public bool IsPooled => pooled is not null;
+
+    /// <summary>Adds the reference of a partition. Only the polling caller does so.</summary>
+    public FetchBuffer Keep()
     {
-        (_response, _node, _bytes, _users) = (response, node, bytes, users);
-        node.Hold(bytes);
+        if (_keepers++ == 0)
+        {
+            budget.HeldBytes += bytes;
+        }
+
+        return Share();
     }
 
-    /// <summary>Adds a reference, which lasts until the result is disposed.</summary>
-    public IDisposable Share()
+    /// <summary>Ends a <see cref="Keep"/>.</summary>
+    public void Drop()
+    {
+        if (--_keepers == 0)
+        {
+            budget.HeldBytes -= bytes;
+        }
+
+        Release();
+    }
+
+    /// <summary>Adds the reference of a poll result.</summary>
+    public FetchBuffer Share()
     {
         Interlocked.Increment(ref _users);
-        return new Lease(this);
+        return this;
     }
 
+    /// <summary>Ends a <see cref="Share"/>, on any thread.</summary>
     public void Release()
     {
         if (Interlocked.Decrement(ref _users) == 0)
         {
-            _node.Hold(-_bytes);
-            _response.Dispose();
+            pooled?.Dispose();
         }
-    }
-
-    private sealed class Lease(FetchBuffer buffer) : IDisposable
-    {
-        private FetchBuffer? _buffer = buffer;
-
-        public void Dispose() => Interlocked.Exchange(ref _buffer, null)?.Release();
     }
 }

@@ -1,17 +1,42 @@
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>The fetch state of one broker: its session and its buffered bytes.</summary>
+/// <summary>The fetch state of one broker: its session, and the plan for its next request.</summary>
 internal sealed class FetchNode
 {
-    private long _heldBytes;
-
     public ConsumerFetchSession Session { get; } = new();
 
     /// <summary>True while a Fetch is in flight.</summary>
     public bool IsBusy { get; set; }
 
-    /// <summary>The fetched bytes that are not released yet. Any thread may release them.</summary>
-    public long HeldBytes => Volatile.Read(ref _heldBytes);
+    /// <summary>The time at which partitions without a backlog are asked again, even if no other needs a fetch.
+    /// </summary>
+    public long CheckAtMs { get; set; } = long.MinValue;
 
-    public void Hold(long bytes) => Interlocked.Add(ref _heldBytes, bytes);
+    /// <summary>The partitions of the next request.</summary>
+    public List<(AssignedPartitionState State, int LeaderEpoch)> Wanted { get; } = [];
+
+    public bool HasBacklog { get; private set; }
+
+    /// <summary>True if a partition is left out only until polls have made room. The broker must then not park the
+    /// request, because the next one would wait behind it.</summary>
+    public bool HasFullPartition { get; private set; }
+
+    public void Plan(AssignedPartitionState state, int leaderEpoch, bool mayRefill)
+    {
+        HasBacklog |= state.HasBacklog;
+        HasFullPartition |= !mayRefill;
+        if (mayRefill)
+        {
+            Wanted.Add((state, leaderEpoch));
+        }
+    }
+
+    public bool IsDue(long nowMs) => !IsBusy && Wanted.Count > 0
+        && (!HasFullPartition || nowMs >= CheckAtMs || Wanted.Exists(static one => one.State.HasBacklog));
+
+    public void ClearPlan()
+    {
+        Wanted.Clear();
+        (HasBacklog, HasFullPartition) = (false, false);
+    }
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 
@@ -6,30 +7,36 @@ namespace KRaftSharp.Client.Consumer;
 /// <summary>The data of one partition in a fetch response. Polls return it in one or more slices.</summary>
 internal sealed class FetchedPart
 {
+    // The batches before this position end at or below this offset, so later slices skip them.
+    private (int At, long Offset) _start;
+    private int _openedAt = -1;
+
     public FetchedPart(AssignedPartitionState state, ReadOnlyMemory<byte> bytes, long firstOffset, bool checkCrcs)
     {
         State = state;
-        Version = state.Version;
 
         // Once, because each slice enumerates the batches again.
         Bytes = LegacyBatches.Upgrade(bytes);
         CheckCrcs = checkCrcs;
-        NextOffset = firstOffset;
+        FirstOffset = NextOffset = firstOffset;
         LastEpoch = RecordBatchLayout.NoPartitionLeaderEpoch;
         RecordBatchEnumerator batches = new(Bytes.Span);
         while (batches.MoveNext())
         {
             NextOffset = Math.Max(NextOffset, batches.Current.NextOffset);
             LastEpoch = batches.Current.PartitionLeaderEpoch;
+            LargestBatch = Math.Max(LargestBatch, batches.Current.Bytes.Length);
         }
     }
 
     public AssignedPartitionState State { get; }
 
-    /// <summary>The version of the partition state at the time of the fetch.</summary>
-    public int Version { get; }
+    public ReadOnlyMemory<byte> Bytes { get; private set; }
 
-    public ReadOnlyMemory<byte> Bytes { get; }
+    public int LargestBatch { get; }
+
+    /// <summary>The offset that was requested.</summary>
+    public long FirstOffset { get; }
 
     public bool CheckCrcs { get; }
 
@@ -48,19 +55,23 @@ internal sealed class FetchedPart
     /// <summary>The buffer that holds the bytes.</summary>
     public FetchBuffer? Buffer { get; set; }
 
+    public OpenBatch? Open { get; private set; }
+
+    /// <summary>True if a batch could not be read. Another fetch may bring it intact.</summary>
+    public bool IsCorrupt { get; set; }
+
     /// <summary>Returns the next whole batches within the record limit, or a part of the first if it is
     /// larger.</summary>
-    public (PartitionRecords Records, int Count) Slice(int maxRecords)
+    public PartitionRecords Slice(int maxRecords, FetchBudget budget)
     {
         long from = State.Position;
-        long next = from;
-        int epoch = LastEpoch;
-        int count = 0;
-        RecordBatchEnumerator batches = new(Bytes.Span);
+        (long next, int epoch, int count, bool isCut) = (from, LastEpoch, 0, false);
+        int startAt = from >= _start.Offset ? _start.At : 0;
+        RecordBatchEnumerator batches = new(Bytes.Span[startAt..]);
         while (batches.MoveNext())
         {
             RecordBatchView batch = batches.Current;
-            if (batch.NextOffset <= from)
+            if (batch.NextOffset <= next)
             {
                 continue;
             }
@@ -69,9 +80,11 @@ internal sealed class FetchedPart
             long records = batch.IsControl ? 0 : Math.Clamp(batch.RecordCount, 0, batch.NextOffset - first);
             if (count + records > maxRecords)
             {
+                _start = (startAt + batches.Position, next);
                 if (count == 0)
                 {
-                    (next, epoch, count) = (first + maxRecords, batch.PartitionLeaderEpoch, maxRecords);
+                    (next, epoch, count, isCut) = (first + maxRecords, batch.PartitionLeaderEpoch, maxRecords, true);
+                    OpenOnce(batch, _start.At, budget);
                 }
 
                 break;
@@ -80,6 +93,43 @@ internal sealed class FetchedPart
             (next, epoch, count) = (batch.NextOffset, batch.PartitionLeaderEpoch, count + (int)records);
         }
 
-        return (new PartitionRecords(this, from, next, epoch, count), count);
+        return new PartitionRecords(this, from, next, epoch, count)
+        {
+            StartAt = Aborted is { Count: > 0 } ? 0 : startAt, // earlier markers tell which batches are aborted
+            EndsWithinBatch = isCut,
+        };
+    }
+
+    /// <summary>Copies the bytes, so that they do not keep the whole response alive.</summary>
+    public void LeaveResponse(FetchBudget budget)
+    {
+        if (Buffer is { IsPooled: true } response)
+        {
+            Bytes = Bytes.ToArray();
+            Buffer = new FetchBuffer(pooled: null, Bytes.Length, budget).Keep();
+            response.Drop();
+        }
+    }
+
+    public void CloseBatch()
+    {
+        Open?.Buffer.Drop();
+        (Open, _openedAt) = (null, -1);
+    }
+
+    public void Drop()
+    {
+        CloseBatch();
+        Buffer?.Drop();
+    }
+
+    private void OpenOnce(RecordBatchView batch, int at, FetchBudget budget)
+    {
+        if (batch.Compression != CompressionCodec.None && at != _openedAt)
+        {
+            CloseBatch();
+            _openedAt = at;
+            Open = !CheckCrcs || batch.IsCrcValid() ? OpenBatch.Decompress(batch, at, budget) : null;
+        }
     }
 }

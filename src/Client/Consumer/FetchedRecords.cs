@@ -5,13 +5,7 @@ namespace KRaftSharp.Client.Consumer;
 /// <summary>The result of a poll. Disposing it releases the buffers and invalidates its records.</summary>
 public sealed class FetchedRecords : IDisposable
 {
-    private readonly List<IDisposable> _buffers;
-
-    internal FetchedRecords(IReadOnlyList<PartitionRecords> partitions, List<IDisposable> buffers)
-    {
-        Partitions = partitions;
-        _buffers = buffers;
-    }
+    internal FetchedRecords(IReadOnlyList<PartitionRecords> partitions) => Partitions = partitions;
 
     /// <summary>The records by partition; empty if the poll timed out.</summary>
     public IReadOnlyList<PartitionRecords> Partitions { get; }
@@ -22,7 +16,7 @@ public sealed class FetchedRecords : IDisposable
     {
         foreach (PartitionRecords partition in Partitions)
         {
-            RewindTo(partition, partition.FirstOffset);
+            partition.RewindTo(partition.FirstOffset);
         }
     }
 
@@ -42,7 +36,7 @@ public sealed class FetchedRecords : IDisposable
             {
                 foreach (PartitionRecords later in Partitions.Skip(i + 1))
                 {
-                    RewindTo(later, later.FirstOffset);
+                    later.RewindTo(later.FirstOffset);
                 }
 
                 throw;
@@ -65,7 +59,7 @@ public sealed class FetchedRecords : IDisposable
                 }
             }
         }
-        catch
+        catch (Exception error) when (error is not ObjectDisposedException)
         {
             Rewind();
             throw;
@@ -79,17 +73,15 @@ public sealed class FetchedRecords : IDisposable
 
     public void Dispose()
     {
-        foreach (IDisposable buffer in _buffers)
+        for (int i = 0; i < Partitions.Count; i++)
         {
-            buffer.Dispose();
+            Partitions[i].Release();
         }
-
-        _buffers.Clear();
     }
 
     private static void CopyWhile(PartitionRecords partition, Func<ConsumerRecord, bool> accept)
     {
-        if (!IsCurrent(partition))
+        if (!partition.IsCurrent)
         {
             return;
         }
@@ -101,7 +93,7 @@ public sealed class FetchedRecords : IDisposable
             {
                 if (!accept(new ConsumerRecord(partition.Partition, record, partition.LastEpoch)))
                 {
-                    RewindTo(partition, record.Offset);
+                    partition.RewindTo(record.Offset);
                     return;
                 }
 
@@ -110,18 +102,8 @@ public sealed class FetchedRecords : IDisposable
         }
         catch
         {
-            RewindTo(partition, next);
+            partition.RewindTo(next);
             throw;
-        }
-    }
-
-    private static bool IsCurrent(PartitionRecords partition) => partition.Part.State.Version == partition.Part.Version;
-
-    private static void RewindTo(PartitionRecords partition, long offset)
-    {
-        if (IsCurrent(partition))
-        {
-            partition.Part.State.MoveTo(offset, epoch: -1);
         }
     }
 }

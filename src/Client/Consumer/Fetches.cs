@@ -7,22 +7,29 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Client.Consumer;
 
 /// <summary>Keeps one Fetch in flight to each broker and handles the responses.</summary>
-internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, Assignment assignment, Inbox inbox)
+internal sealed class Fetches(
+    ClusterClient cluster, ConsumerOptions options, Assignment assignment, Inbox inbox, FetchBudget budget)
 {
     // Version 13 requires topic ids.
     private const short LastVersionWithNames = 12;
 
     private readonly Dictionary<int, FetchNode> _nodes = [];
-    private readonly FetchedQueue _ready = new(assignment);
+    private readonly PartitionTurns _ready = new(budget);
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.ConsumerCategory);
 
-    /// <summary>Sends a Fetch to each broker that has fetchable partitions and no Fetch in flight.</summary>
+    /// <summary>Sends a Fetch to each broker that has buffers to refill and no Fetch in flight.</summary>
     public void Start(long nowMs, ref long nextMs)
     {
-        Dictionary<int, Dictionary<TopicPartition, FetchTarget>> byNode = [];
+        foreach (FetchNode node in _nodes.Values)
+        {
+            node.ClearPlan();
+        }
+
+        int backlogs = 0;
         cluster.Waits.EndWhere(partition => assignment.Find(partition)?.IsPaused != false);
         foreach (AssignedPartitionState state in assignment.States)
         {
+            backlogs += state.HasBacklog ? 1 : 0;
             if (state.Position < 0 || state.IsPaused || state.IsLookupInFlight)
             {
                 continue;
@@ -39,24 +46,15 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
                 continue;
             }
 
-            int nodeId = assignment.NodeToRead(state, view, nowMs);
-            if (!byNode.TryGetValue(nodeId, out Dictionary<TopicPartition, FetchTarget>? wanted))
-            {
-                byNode.Add(nodeId, wanted = []);
-            }
-
-            wanted.Add(state.Partition, new FetchTarget(
-                cluster.View.Topics[state.Partition.Topic].Id, state.FetchOffset, view.LeaderEpoch,
-                options.MaxPartitionFetchBytes));
+            NodeOf(assignment.NodeToRead(state, view, nowMs)).Plan(state, view.LeaderEpoch, budget.MayRefill(state));
         }
 
-        foreach ((int nodeId, Dictionary<TopicPartition, FetchTarget> wanted) in byNode)
+        foreach ((int nodeId, FetchNode node) in _nodes)
         {
-            FetchNode node = NodeOf(nodeId);
-            long room = (options.PrefetchMaxBytes / byNode.Count) - node.HeldBytes;
-            if (!node.IsBusy && (room > 0 || node.HeldBytes == 0))
+            if (node.IsDue(nowMs))
             {
-                Send(nodeId, node, wanted, (int)Math.Clamp(room, 1, options.FetchMaxBytes));
+                node.CheckAtMs = nowMs + (long)options.FetchMaxWait.TotalMilliseconds;
+                Send(nodeId, node, TargetsOf(node, budget.PartitionBytes(backlogs)));
             }
         }
     }
@@ -77,13 +75,21 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
         return node;
     }
 
-    private void Send(int nodeId, FetchNode node, Dictionary<TopicPartition, FetchTarget> wanted, int maxBytes)
+    // The response may have no room for all, so the partition that has waited longest comes first.
+    private Dictionary<TopicPartition, FetchTarget> TargetsOf(FetchNode node, int maxBytes) => node.Wanted
+        .OrderBy(static one => one.State.Buffer.LastFill)
+        .ToDictionary(
+            static one => one.State.Partition,
+            one => new FetchTarget(
+                cluster.View.Topics[one.State.Partition.Topic].Id, one.State.FetchOffset, one.LeaderEpoch, maxBytes));
+
+    private void Send(int nodeId, FetchNode node, Dictionary<TopicPartition, FetchTarget> wanted)
     {
         FetchRequest request = new()
         {
-            MaxWaitMs = (int)options.FetchMaxWait.TotalMilliseconds,
+            MaxWaitMs = node.HasFullPartition ? 0 : (int)options.FetchMaxWait.TotalMilliseconds,
             MinBytes = options.FetchMinBytes,
-            MaxBytes = maxBytes,
+            MaxBytes = budget.ResponseBytes(_nodes.Values.Count(static other => other.HasBacklog)),
             IsolationLevel = (sbyte)options.IsolationLevel,
             RackId = options.Rack,
         };
@@ -152,10 +158,10 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
         // A fetch session omits a partition that is well and has no news.
         cluster.Waits.EndWhere(
             partition => wanted.ContainsKey(partition) && assignment.Find(partition)?.RetryAtMs <= nowMs);
-        Keep(parts, node, response);
+        Keep(parts, response);
     }
 
-    private void Keep(List<FetchedPart> parts, FetchNode node, BrokerResponse response)
+    private void Keep(List<FetchedPart> parts, BrokerResponse response)
     {
         if (parts.Count == 0)
         {
@@ -163,10 +169,12 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
             return;
         }
 
-        FetchBuffer buffer = new(response, node, parts.Sum(part => (long)part.Bytes.Length), parts.Count);
+        long bytes = Math.Max(response.BufferBytes, parts.Sum(part => (long)part.Bytes.Length));
+        FetchBuffer buffer = new(response, bytes, budget);
         foreach (FetchedPart part in parts)
         {
-            part.Buffer = buffer;
+            part.Buffer = buffer.Keep();
+            part.State.Fetched(part.NextOffset, part.LastEpoch);
             _ready.Add(part);
         }
     }
@@ -196,9 +204,11 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
                 return null;
             case ErrorCode.None:
                 state.HighWatermark = part.HighWatermark;
+                state.ReadableEnd =
+                    options.IsolationLevel == IsolationLevel.ReadCommitted ? part.LastStableOffset : part.HighWatermark;
                 state.LogStartOffset = part.LogStartOffset;
                 state.Failures = 0;
-                return TakeRecords(state, target, part);
+                return TakeRecords(state, target, part, response);
             case ErrorCode.OffsetOutOfRange when isFollowers:
                 state.Prefer(-1, 0); // the follower may lag, so ask the leader
                 return null;
@@ -225,7 +235,8 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
         }
     }
 
-    private FetchedPart? TakeRecords(AssignedPartitionState state, FetchTarget target, FetchResponse.PartitionData part)
+    private FetchedPart? TakeRecords(
+        AssignedPartitionState state, FetchTarget target, FetchResponse.PartitionData part, FetchResponse response)
     {
         if (part.Records is not { IsEmpty: false } bytes)
         {
@@ -239,13 +250,18 @@ internal sealed class Fetches(ClusterClient cluster, ConsumerOptions options, As
         };
         if (fetched.NextOffset == target.Offset)
         {
-            assignment.Fail(state.Partition, ErrorCode.CorruptMessage, $"no batch can be read at {target.Offset}");
-            assignment.BackOff(state, ErrorCode.CorruptMessage);
+            // Only the first batch of a response is sure to be whole (KIP-74).
+            if (response.Responses.SelectMany(topic => topic.Partitions).First(one => one.Records?.Length > 0) == part)
+            {
+                assignment.Fail(state.Partition, ErrorCode.CorruptMessage, $"no batch can be read at {target.Offset}");
+                assignment.BackOff(state, ErrorCode.CorruptMessage);
+            }
+
             return null;
         }
 
         ConsumerMetrics.Received(options.ClientId, state.Partition.Topic, bytes.Length);
-        state.Fetched(fetched.NextOffset, fetched.LastEpoch);
+        budget.NoteBatch(fetched.LargestBatch);
         return fetched;
     }
 

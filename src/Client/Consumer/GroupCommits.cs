@@ -54,8 +54,16 @@ internal sealed class GroupCommits
     {
         if (offsets.Count > 0)
         {
-            await SendAsync(offsets, deadlineMs, cancellation);
+            await SendAsync(offsets, deadlineMs, cancellation).NoContext();
             Remember(offsets);
+            foreach ((TopicPartition partition, OffsetAndMetadata committed) in offsets)
+            {
+                // The application has declared these records processed, so no automatic commit may go back to them.
+                if (_assignment.Find(partition) is { } state && state.InHandFrom < committed.Offset)
+                {
+                    state.InHandFrom = committed.Offset < state.Position ? committed.Offset : null;
+                }
+            }
         }
     }
 
@@ -75,7 +83,7 @@ internal sealed class GroupCommits
         string group = _options.GroupId!;
         try
         {
-            await SendUntilSettledAsync(offsets, deadlineMs, cancellation);
+            await SendUntilSettledAsync(offsets, deadlineMs, cancellation).NoContext();
             Measure(error: null);
         }
         catch (KafkaException error)
@@ -108,13 +116,13 @@ internal sealed class GroupCommits
 
             try
             {
-                await _offsets.CommitAsync(offsets, by, deadlineMs, cancellation);
+                await _offsets.CommitAsync(offsets, by, deadlineMs, cancellation).NoContext();
                 return;
             }
             catch (KafkaException error) when (error.Code == ErrorCode.StaleMemberEpoch)
             {
                 // The next heartbeat returns the current member epoch (KIP-848).
-                await _cluster.BackOffAsync(attempt, deadlineMs, error.Message, cancellation);
+                await _cluster.BackOffAsync(attempt, deadlineMs, error.Message, cancellation).NoContext();
             }
             catch (KafkaException error)
             {
@@ -179,13 +187,16 @@ internal sealed class GroupCommits
     public async Task CommitBeforeReleaseAsync(CancellationToken cancellation)
     {
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = _options.EnableAutoCommit ? NotCommitted() : [];
-        if (offsets.Count > 0 && await TrySendAsync(offsets, cancellation))
+        if (offsets.Count > 0 && await TrySendAsync(offsets, cancellation).NoContext())
         {
             Remember(offsets);
         }
     }
 
     private Dictionary<TopicPartition, OffsetAndMetadata> NotCommitted() => Positions()
+        .Select(entry => _group.Reading.HoldsBack && _assignment[entry.Key].InHandFrom is { } unfinished
+            ? KeyValuePair.Create(entry.Key, new OffsetAndMetadata(unfinished))
+            : entry)
         .Where(entry => !_committed.TryGetValue(entry.Key, out OffsetAndMetadata last) || last != entry.Value)
         .ToDictionary();
 
@@ -195,7 +206,7 @@ internal sealed class GroupCommits
         TimeSpan max = _options.ApiTimeout < _options.MaxPollInterval ? _options.ApiTimeout : _options.MaxPollInterval;
         try
         {
-            await SendAsync(offsets, _cluster.Runtime.NowMs + (long)max.TotalMilliseconds, cancellation);
+            await SendAsync(offsets, _cluster.Runtime.NowMs + (long)max.TotalMilliseconds, cancellation).NoContext();
         }
         catch (KafkaException)
         {

@@ -32,16 +32,25 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for a response, a wake-up or the given time.</summary>
-    public async ValueTask WaitUntilAsync(long untilMs, CancellationToken cancellation)
+    /// <summary>Returns true, once, if a wait would end at once.</summary>
+    public bool TakeWakeUp() => _signal.TryReset();
+
+    /// <summary>Replaces the time of the next wake-up.</summary>
+    public void WakeAt(long untilMs)
     {
         _timer ??= runtime.Time.CreateTimer(
             static state => ((AsyncSignal)state!).Set(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(
             TimeSpan.FromMilliseconds(Math.Clamp(untilMs - runtime.NowMs, 1, int.MaxValue)), Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Waits for a response, a wake-up or the given time.</summary>
+    public async ValueTask WaitUntilAsync(long untilMs, CancellationToken cancellation)
+    {
+        WakeAt(untilMs);
         using CancellationTokenRegistration registration = cancellation.UnsafeRegister(
             static state => ((AsyncSignal)state!).Set(), _signal);
-        await _signal.WaitAsync();
+        await _signal.WaitAsync().NoContext();
         cancellation.ThrowIfCancellationRequested();
         if (_isClosed)
         {
@@ -62,7 +71,7 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
     {
         if (_timer is not null)
         {
-            await _timer.DisposeAsync();
+            await _timer.DisposeAsync().NoContext();
         }
 
         while (_responses.TryDequeue(out (BrokerResponse? Response, Action Handle) response))
@@ -73,7 +82,7 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
 
     private async Task ReceiveAsync(Task<BrokerResponse> pending, Action<BrokerResponse> handle)
     {
-        BrokerResponse response = await pending;
+        BrokerResponse response = await pending.NoContext();
         _responses.Enqueue((response, () => handle(response)));
         _signal.Set();
     }
@@ -84,7 +93,7 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
         KafkaException? failure = null;
         try
         {
-            result = await pending;
+            result = await pending.NoContext();
         }
         catch (KafkaException error)
         {
@@ -93,6 +102,10 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
         catch (ObjectDisposedException)
         {
             failure = new KafkaException(ErrorCode.NetworkException, "the client is closed");
+        }
+        catch (Exception error)
+        {
+            failure = new KafkaException(error.Message, error);
         }
 
         _responses.Enqueue((null, () => handle(result, failure)));

@@ -17,13 +17,18 @@ namespace KRaftSharp.Client.Consumer;
 ///     BootstrapServers = "127.0.0.1:19092", GroupId = "billing", OffsetReset = OffsetReset.Earliest,
 /// });
 /// consumer.Subscribe("flights");
-/// await foreach (ConsumerRecord record in consumer.ReadAsync(cancellation)) { Use(record.Key, record.Value); }
+/// await consumer.ConsumeAsync((record, stopping) => SaveAsync(record.Value, stopping), cancellation);
 /// </code>
 /// While the caller processes records, the consumer prefetches the next ones, up to
 /// <see cref="ConsumerOptions.PrefetchMaxBytes"/>. Heartbeats run in the background.
 /// </remarks>
-public sealed class KafkaConsumer : IAsyncDisposable
+public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
 {
+    private const long MaxStepIntervalMs = 100;
+
+    // With the grace of the last requests, a close stays within the 30 s of Java's consumer.
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(28);
+
     private readonly ConsumerOptions _options;
     private readonly ClientRuntime _runtime;
     private readonly ClusterClient _cluster;
@@ -35,7 +40,6 @@ public sealed class KafkaConsumer : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly MessagingTelemetry _telemetry;
     private readonly ExclusiveUse _polls = new("poll");
-    private readonly ExclusiveUse _streams = new("ReadAsync loop");
     private bool _closed;
 
     private KafkaConsumer(ConsumerOptions options, ClientRuntime runtime)
@@ -47,7 +51,8 @@ public sealed class KafkaConsumer : IAsyncDisposable
         _cluster = new ClusterClient(options, runtime);
         _inbox = new Inbox(runtime);
         _assignment = new Assignment(_cluster, options);
-        _fetches = new Fetches(_cluster, options, _assignment, _inbox);
+        _fetches = new Fetches(_cluster, options, _assignment, _inbox, new FetchBudget(options));
+        Loop = new ReadLoop(_assignment, options.CommitsAutomatically);
         _group = options.GroupId is null
             ? null
             : new ConsumerGroupClient(this, _cluster, options, _assignment, _inbox);
@@ -57,6 +62,13 @@ public sealed class KafkaConsumer : IAsyncDisposable
                 ? null
                 : partitions => group.Commits.CommittedAsync(partitions, DeadlineMs(), CancellationToken.None),
         };
+        if (options is { ExpectsOffsetStore: true, CommitsAutomatically: true })
+        {
+            _cluster.Waits.Warn(
+                "enable.auto.offset.store=false has no effect, so records can be committed before they are processed. "
+                + "Read with ConsumeAsync, or set enable.auto.commit=false and call CommitAsync");
+        }
+
         runtime.Continuations.Attach();
     }
 
@@ -73,6 +85,8 @@ public sealed class KafkaConsumer : IAsyncDisposable
     /// <summary>A partition, topic or coordinator that the consumer keeps trying, with its error; null if there is
     /// none. Any thread can read it.</summary>
     public string? WaitReason => _cluster.Waits.Reason ?? _group?.MissingTopic;
+
+    internal ReadLoop Loop { get; }
 
     private ConsumerGroupClient Group =>
         _group ?? throw new InvalidOperationException("the consumer has no GroupId");
@@ -117,7 +131,7 @@ public sealed class KafkaConsumer : IAsyncDisposable
     {
         if (_group is { IsSubscribed: true } group)
         {
-            await group.LeaveAsync(isPermanent: true, notifiesCoordinator: true, cancellation);
+            await group.LeaveAsync(isPermanent: true, notifiesCoordinator: true, cancellation).NoContext();
         }
 
         _assignment.Assign([]);
@@ -154,7 +168,7 @@ public sealed class KafkaConsumer : IAsyncDisposable
     public void SeekToTime(TopicPartition partition, DateTimeOffset time) =>
         _assignment[partition].Reset(time.ToUnixTimeMilliseconds());
 
-    /// <summary>Stops fetching an assigned partition and discards its prefetched records.</summary>
+    /// <summary>Stops fetching and returning the records of an assigned partition.</summary>
     /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
     public void Pause(TopicPartition partition) => _assignment[partition].IsPaused = true;
 
@@ -180,7 +194,27 @@ public sealed class KafkaConsumer : IAsyncDisposable
     /// from earlier polls count as processed. Dispose the result.</summary>
     /// <exception cref="KafkaException">A partition is missing, unauthorized or corrupt; it has no valid position and
     /// the policy is <see cref="OffsetReset.None"/>; or the group membership failed.</exception>
-    public async ValueTask<FetchedRecords> PollAsync(TimeSpan timeout, CancellationToken cancellation = default)
+    public ValueTask<FetchedRecords> PollAsync(TimeSpan timeout, CancellationToken cancellation = default) =>
+        TakeAsync(_options.MaxPollRecords, timeout, cancellation);
+
+    /// <summary>Sets the time from which a step of a loop must do the work of a poll. A response or a rebalance makes
+    /// it due earlier. So a fast loop does not even read the clock for each record.</summary>
+    internal void ScheduleStep()
+    {
+        long intervalMs = Math.Min((long)_options.MaxPollInterval.TotalMilliseconds / 100, MaxStepIntervalMs);
+        _inbox.WakeAt(Math.Min(_runtime.NowMs + intervalMs, _group?.Commits.DueMs ?? long.MaxValue));
+    }
+
+    internal bool TakeDueStep() => _inbox.TakeWakeUp();
+
+    /// <summary>Does all the work of a poll, but takes no records.</summary>
+    internal async ValueTask StepAsync(CancellationToken cancellation)
+    {
+        await TakeAsync(maxRecords: 0, TimeSpan.Zero, cancellation).NoContext();
+        ScheduleStep();
+    }
+
+    private async ValueTask<FetchedRecords> TakeAsync(int maxRecords, TimeSpan timeout, CancellationToken cancellation)
     {
         ObjectDisposedException.ThrowIf(_closed, this);
         cancellation.ThrowIfCancellationRequested();
@@ -188,6 +222,8 @@ public sealed class KafkaConsumer : IAsyncDisposable
         long beganMs = _runtime.NowMs;
         long deadlineMs = Inbox.DeadlineMs(beganMs, timeout);
         string? errorType = null;
+        FetchedRecords? fetched = null;
+        Loop.OnPoll();
         _group?.OnPollStarted();
         try
         {
@@ -196,7 +232,7 @@ public sealed class KafkaConsumer : IAsyncDisposable
                 _inbox.Drain();
                 if (_group is not null)
                 {
-                    await _group.RunPendingStepsAsync(cancellation);
+                    await _group.RunPendingStepsAsync(cancellation).NoContext();
                 }
 
                 _assignment.ThrowFailure();
@@ -204,7 +240,7 @@ public sealed class KafkaConsumer : IAsyncDisposable
                 long nextMs = Math.Min(deadlineMs, _group?.Commits.DueMs ?? long.MaxValue);
                 _group?.WatchMissingTopics(nowMs, ref nextMs);
                 _lookups.Start(nowMs, ref nextMs);
-                FetchedRecords fetched = _fetches.Take(_options.MaxPollRecords);
+                fetched = _fetches.Take(maxRecords);
                 _fetches.Start(nowMs, ref nextMs);
                 _assignment.RefreshIfNeeded(nowMs, _inbox, ref nextMs); // last: the calls above may need metadata
                 if (fetched.Partitions.Count > 0 || nowMs >= deadlineMs)
@@ -212,12 +248,14 @@ public sealed class KafkaConsumer : IAsyncDisposable
                     return ReportConsumed(fetched);
                 }
 
-                await _inbox.WaitUntilAsync(nextMs, cancellation);
+                await _inbox.WaitUntilAsync(nextMs, cancellation).NoContext();
             }
         }
-        catch (KafkaException error)
+        catch (Exception error)
         {
-            errorType = KafkaTracing.ErrorTypeOf(error);
+            fetched?.Rewind(); // the caller has not received these
+            fetched?.Dispose();
+            errorType = error is KafkaException ? KafkaTracing.ErrorTypeOf(error) : null;
             throw;
         }
         finally
@@ -232,11 +270,12 @@ public sealed class KafkaConsumer : IAsyncDisposable
     public Activity? StartProcess(ConsumerRecord record) => record.StartProcess(_telemetry);
 
     /// <summary>Reserves the consumer for one stream of records.</summary>
-    internal ExclusiveUse.Scope BeginStream()
+    internal ReadLoop BeginLoop(bool hasHandler, CancellationToken cancellation)
     {
         ObjectDisposedException.ThrowIf(_closed, this);
+        cancellation.ThrowIfCancellationRequested();
         return _group is { IsSubscribed: true } || Assigned.Count > 0
-            ? _streams.Enter()
+            ? Loop.Begin(hasHandler, cancellation)
             : throw new InvalidOperationException("the consumer has nothing to read: call Subscribe or Assign first");
     }
 
@@ -283,13 +322,20 @@ public sealed class KafkaConsumer : IAsyncDisposable
     public ValueTask<TopicView> TopicAsync(string topic, CancellationToken cancellation = default) =>
         _cluster.CurrentTopicAsync(topic, DeadlineMs(), cancellation);
 
-    /// <summary>Calls <see cref="CloseAsync"/>. A static member stays in its group until its session expires.</summary>
+    /// <summary>Closes the consumer. A static member stays in its group until its session expires.</summary>
     public ValueTask DisposeAsync() => CloseAsync(leavesGroup: _options.GroupInstanceId is null);
 
-    /// <summary>Commits if auto commit is enabled, revokes the partitions and closes all connections.</summary>
+    /// <summary>Like <see cref="DisposeAsync"/>, but blocks.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    /// <summary>Commits if auto commit is enabled, revokes the partitions and closes all connections. It waits for the
+    /// cluster for at most 30 s.</summary>
     /// <param name="leavesGroup">True to leave the group. With false, the group waits until the session expires
     /// (KIP-1092), and a static KIP-848 member announces a temporary leave.</param>
-    public async ValueTask CloseAsync(bool leavesGroup)
+    public ValueTask CloseAsync(bool leavesGroup) => CloseAsync(leavesGroup, CloseTimeout);
+
+    /// <summary>Like <see cref="CloseAsync(bool)"/>, with another limit for the wait.</summary>
+    public async ValueTask CloseAsync(bool leavesGroup, TimeSpan timeout)
     {
         if (_closed)
         {
@@ -302,23 +348,25 @@ public sealed class KafkaConsumer : IAsyncDisposable
         {
             if (_group is not null)
             {
+                _group.Commits.Link.CloseWithin(timeout);
                 bool notifiesCoordinator = leavesGroup
                     || (_options.GroupProtocol == GroupProtocol.Consumer && _options.GroupInstanceId is not null);
-                await _group.LeaveAsync(isPermanent: leavesGroup, notifiesCoordinator, CancellationToken.None);
+                await _group.LeaveAsync(isPermanent: leavesGroup, notifiesCoordinator, CancellationToken.None)
+                    .NoContext();
             }
         }
         finally
         {
             _group?.Close();
-            await _cluster.DisposeAsync();
+            await _cluster.DisposeAsync().NoContext();
             if (_group is not null)
             {
-                await _group.WhenEnded();
+                await _group.WhenEnded().NoContext();
             }
 
             _inbox.Drain();
             _fetches.Clear();
-            await _inbox.DisposeAsync();
+            await _inbox.DisposeAsync().NoContext();
             _runtime.Continuations.Detach();
         }
     }
@@ -361,10 +409,11 @@ public sealed class KafkaConsumer : IAsyncDisposable
         long deadlineMs = DeadlineMs();
         foreach (string topic in requested.Select(partition => partition.Topic).Distinct())
         {
-            await _cluster.TopicAsync(topic, deadlineMs, cancellation);
+            await _cluster.TopicAsync(topic, deadlineMs, cancellation).NoContext();
         }
 
-        return await PartitionOffsets.RequestAsync(_cluster, requested, timestamp, deadlineMs, cancellation);
+        return await PartitionOffsets.RequestAsync(_cluster, requested, timestamp, deadlineMs, cancellation)
+            .NoContext();
     }
 
     private long DeadlineMs() => _runtime.NowMs + (long)_options.ApiTimeout.TotalMilliseconds;

@@ -65,7 +65,7 @@ internal sealed class MetadataRefresher(ClusterClient cluster)
     {
         try
         {
-            await cluster.RefreshAsync();
+            await cluster.RefreshAsync().NoContext();
         }
         catch (KafkaException error)
         {

@@ -116,12 +116,20 @@ internal sealed class OffsetLookups(
             return;
         }
 
-        states.ForEach(state => state.IsLookupInFlight = true);
+        foreach (AssignedPartitionState state in states)
+        {
+            state.IsLookupInFlight = true;
+            state.LookingUp = (state.Version, state.FetchEpoch);
+        }
+
         inbox.Expect(channel.SendAsync(request, VersionRange.All, options.RequestTimeout), response =>
         {
             using (response)
             {
                 states.ForEach(state => state.IsLookupInFlight = false);
+
+                // The response is stale after a seek, or after records of a new leader have arrived.
+                states.RemoveAll(state => state.LookingUp != (state.Version, state.FetchEpoch));
                 if (response.Message is { } result)
                 {
                     handle(states, result);
@@ -143,11 +151,6 @@ internal sealed class OffsetLookups(
                 .Find(topic => topic.Name == state.Partition.Topic)?.Partitions
                 .Find(partition => partition.PartitionIndex == state.Partition.Partition);
             ErrorCode error = part?.ErrorCode ?? ErrorCode.UnknownServerError;
-            if (state.Position >= 0)
-            {
-                continue; // a seek made the response stale
-            }
-
             if (error == ErrorCode.None && part!.Offset >= 0)
             {
                 state.MoveTo(part.Offset, epoch: -1);
@@ -198,7 +201,6 @@ internal sealed class OffsetLookups(
             OffsetForLeaderEpochRequest.OffsetForLeaderTopic entry = new() { Topic = topic.Key };
             foreach (AssignedPartitionState state in topic)
             {
-                state.Validating = (state.Version, state.FetchEpoch);
                 entry.Partitions.Add(new OffsetForLeaderEpochRequest.OffsetForLeaderPartition
                 {
                     Partition = state.Partition.Partition,
@@ -229,9 +231,8 @@ internal sealed class OffsetLookups(
             {
                 HandleError(state, error);
             }
-            else if (state.Position >= 0 && state.Validating == (state.Version, state.FetchEpoch))
+            else
             {
-                // The response is stale after a seek, or after records of the new leader have arrived.
                 ApplyValidation(state, part!.LeaderEpoch, part.EndOffset);
             }
         }

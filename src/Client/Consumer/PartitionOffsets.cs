@@ -28,8 +28,10 @@ internal static class PartitionOffsets
                     continue;
                 }
 
-                using BrokerResponse response = await channel.SendAsync(
-                    Request(cluster, leader, timestamp), VersionRange.All, cluster.Options.RequestTimeout);
+                using BrokerResponse response = await cluster.WithinAsync(
+                    channel.SendAsync(
+                        Request(cluster, leader, timestamp), VersionRange.All, cluster.Options.RequestTimeout),
+                    deadlineMs, channel.Address, cancellation).NoContext();
                 last = response.Message is ListOffsetsResponse result
                     ? Collect(result, found) ?? last
                     : response.TransportError;
@@ -46,15 +48,9 @@ internal static class PartitionOffsets
             }
 
             TopicPartition missing = partitions.First(partition => !found.ContainsKey(partition));
-            await cluster.BackOffAsync(attempt, deadlineMs, $"{missing}: {ErrorCodes.Message(last)}", cancellation);
-            try
-            {
-                await cluster.RefreshAsync().WaitAsync(cancellation);
-            }
-            catch (KafkaException error) when (error.IsRetriable)
-            {
-                // The cluster may be restarting; the next round tries again.
-            }
+            await cluster.BackOffAsync(attempt, deadlineMs, $"{missing}: {ErrorCodes.Message(last)}", cancellation)
+                .NoContext();
+            await cluster.TryRefreshAsync(deadlineMs, cancellation).NoContext();
         }
     }
 

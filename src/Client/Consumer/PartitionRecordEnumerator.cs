@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Client.Consumer;
@@ -10,28 +11,26 @@ public ref struct PartitionRecordEnumerator : IDisposable
 {
     private readonly long _firstOffset;
     private readonly long _endOffset;
-    private readonly bool _checkCrcs;
     private readonly AbortedRanges? _aborted;
-    private readonly FetchedPart? _part;
+    private readonly PartitionRecords _slice;
     private RecordBatchEnumerator _batches;
     private RecordReader _records;
     private bool _isInBatch;
 
-    internal PartitionRecordEnumerator(
-        ReadOnlySpan<byte> batches, long firstOffset, long endOffset, bool checkCrcs, AbortedRanges? aborted,
-        FetchedPart? part = null)
+    internal PartitionRecordEnumerator(PartitionRecords slice)
     {
-        _batches = new RecordBatchEnumerator(batches);
-        _firstOffset = firstOffset;
-        _endOffset = endOffset;
-        _checkCrcs = checkCrcs;
-        _aborted = aborted;
-        _part = part;
+        _batches = new RecordBatchEnumerator(slice.Batches.Span[slice.StartAt..]);
+        _firstOffset = slice.FirstOffset;
+        _endOffset = slice.NextOffset;
+        _aborted = slice.Part.Aborted is { Count: > 0 } aborted ? new AbortedRanges(aborted) : null;
+        _slice = slice;
     }
 
     /// <summary>The record; its spans are valid until the next call.</summary>
     [UnscopedRef]
     public readonly ref readonly RecordView Current => ref _records.Current;
+
+    private readonly int BatchAt => _slice.StartAt + _batches.Position;
 
     /// <exception cref="KafkaException">A batch is malformed or has a wrong checksum.</exception>
     public bool MoveNext()
@@ -45,7 +44,7 @@ public ref struct PartitionRecordEnumerator : IDisposable
                     long offset = _records.Current.Offset;
                     if (offset >= _endOffset)
                     {
-                        _part?.Bookmark = new BatchBookmark(_batches.Position, offset, _records.Position);
+                        _slice.Part.Bookmark = new BatchBookmark(BatchAt, offset, _records.Position);
                         return false;
                     }
 
@@ -98,11 +97,19 @@ public ref struct PartitionRecordEnumerator : IDisposable
             return true;
         }
 
-        BatchBookmark? mark = _part?.Bookmark;
-        bool resumes = mark?.BatchAt == _batches.Position && mark.Offset <= _firstOffset;
-        ThrowOn(_checkCrcs && !resumes && !batch.IsCrcValid() ? RecordErrorKind.CorruptBatch : RecordErrorKind.None);
+        BatchBookmark? mark = _slice.Part.Bookmark;
+        bool resumes = mark?.BatchAt == BatchAt && mark.Offset <= _firstOffset;
+        if (_slice.Open is { } open && open.At == BatchAt)
+        {
+            _ = RecordBatchView.TryParse(open.Bytes.Span, out batch);
+        }
+        else if (_slice.Part.CheckCrcs && !resumes && !batch.IsCrcValid())
+        {
+            ThrowOn(RecordErrorKind.CorruptBatch);
+        }
+
         _records = new RecordReader(batch);
-        _records.StartAt(resumes ? mark!.Position : default);
+        _records.StartAt(resumes && batch.Compression == CompressionCodec.None ? mark!.Position : default);
         _isInBatch = true;
         return true;
     }
@@ -111,6 +118,7 @@ public ref struct PartitionRecordEnumerator : IDisposable
     {
         if (fault != RecordErrorKind.None)
         {
+            _slice.Part.IsCorrupt = true;
             throw new KafkaException(
                 ErrorCode.CorruptMessage, $"a batch near offset {_firstOffset} cannot be read: {fault}");
         }

@@ -8,43 +8,43 @@ internal sealed class RecordCursor
 {
     private readonly IReadOnlyList<PartitionRecords> _partitions;
     private readonly Queue<ConsumerRecord> _records = [];
+    private PartitionRecords? _open;
     private KafkaException? _failure;
+    private long _position;
     private int _next;
 
     public RecordCursor(FetchedRecords fetched)
     {
         _partitions = fetched.Partitions;
-        foreach (PartitionRecords partition in _partitions)
+        foreach (PartitionRecords partition in _partitions.Where(static partition => partition.IsCurrent))
         {
-            Place(partition, partition.FirstOffset);
+            partition.State.AdvancePosition(partition.FirstOffset, partition.LastEpoch);
         }
     }
 
-    /// <summary>Returns the next record, or null at the end.</summary>
+    /// <summary>Returns the next record, which is then in hand; or null at the end.</summary>
     /// <exception cref="KafkaException">The record is corrupt. The position stays at it.</exception>
     public ConsumerRecord? Next()
     {
         while (true)
         {
-            if (_records.TryDequeue(out ConsumerRecord? record))
+            if (_open is { } open && Continues(open))
             {
-                if (Place(_partitions[_next - 1], record.Offset + 1))
+                if (_records.TryDequeue(out ConsumerRecord? record))
                 {
+                    _position = record.Offset + 1;
+                    open.State.AdvancePosition(_position, open.LastEpoch);
+                    open.State.InHandFrom = record.Offset;
                     return record;
                 }
 
-                _records.Clear(); // a seek invalidated the rest
-                continue;
-            }
+                if (_failure is not null)
+                {
+                    open.State.Rewind();
+                    throw _failure;
+                }
 
-            if (_failure is not null)
-            {
-                throw _failure;
-            }
-
-            if (_next > 0)
-            {
-                Place(_partitions[_next - 1], _partitions[_next - 1].NextOffset);
+                open.State.AdvancePosition(open.NextOffset, open.LastEpoch);
             }
 
             if (_next == _partitions.Count)
@@ -56,38 +56,22 @@ internal sealed class RecordCursor
         }
     }
 
-    /// <summary>Rewinds, so that the unread records are fetched again.</summary>
-    public void RewindUnread()
-    {
-        foreach (PartitionRecords partition in _partitions)
-        {
-            AssignedPartitionState state = partition.Part.State;
-            if (state.Version == partition.Part.Version && state.Position < partition.NextOffset)
-            {
-                state.Rewind();
-            }
-        }
-    }
+    /// <summary>Counts the record in hand as processed.</summary>
+    public void Finish() => _open!.State.InHandFrom = null;
 
-    private static bool Place(PartitionRecords partition, long position)
-    {
-        AssignedPartitionState state = partition.Part.State;
-        if (state.Version != partition.Part.Version)
-        {
-            return false;
-        }
+    // After a pause, a seek or a revocation, the rest of the slice is left to later polls.
+    private bool Continues(PartitionRecords slice) =>
+        slice.State is { IsPaused: false } state && state.Position == _position && state.Buffer.First == slice.Part;
 
-        state.AdvancePosition(position, partition.LastEpoch);
-        return true;
-    }
-
-    private void Open(PartitionRecords partition)
+    private void Open(PartitionRecords slice)
     {
+        (_open, _position, _failure) = (slice, slice.FirstOffset, null);
+        _records.Clear();
         try
         {
-            foreach (RecordView record in partition)
+            foreach (RecordView record in slice)
             {
-                _records.Enqueue(new ConsumerRecord(partition.Partition, record, partition.LastEpoch));
+                _records.Enqueue(new ConsumerRecord(slice.Partition, record, slice.LastEpoch));
             }
         }
         catch (KafkaException failure)

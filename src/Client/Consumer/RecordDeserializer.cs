@@ -24,12 +24,12 @@ internal sealed class RecordDeserializer<TKey, TValue>(
         IAsyncEnumerable<ConsumerRecord> records, Action<ConsumerRecord> refuse,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await foreach (ConsumerRecord record in records.WithCancellation(cancellation))
+        await foreach (ConsumerRecord record in records.NoContext().WithCancellation(cancellation))
         {
             TypedRecord<TKey, TValue> typed;
             try
             {
-                typed = await DeserializeAsync(record, cancellation);
+                typed = await DeserializeAsync(record, cancellation).NoContext();
             }
             catch
             {
@@ -41,14 +41,26 @@ internal sealed class RecordDeserializer<TKey, TValue>(
         }
     }
 
+    /// <summary>Returns a handler that deserializes a record, and passes it on.</summary>
+    public Func<ConsumerRecord, CancellationToken, ValueTask> Before(
+        Func<TypedRecord<TKey, TValue>, CancellationToken, ValueTask> handler)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return async (record, cancellation) =>
+        {
+            TypedRecord<TKey, TValue> typed = await DeserializeAsync(record, cancellation).NoContext();
+            await handler(typed, cancellation).NoContext();
+        };
+    }
+
     public async ValueTask<TypedRecord<TKey, TValue>> DeserializeAsync(
         ConsumerRecord record, CancellationToken cancellation)
     {
         try
         {
-            TKey key = await ReadPartAsync(keys, record, isKey: true, cancellation);
+            TKey key = await ReadPartAsync(keys, record, isKey: true, cancellation).NoContext();
             return new TypedRecord<TKey, TValue>(
-                key, await ReadPartAsync(values, record, isKey: false, cancellation), record);
+                key, await ReadPartAsync(values, record, isKey: false, cancellation).NoContext(), record);
         }
         catch (Exception error) when (error is not (OutOfMemoryException or OperationCanceledException))
         {

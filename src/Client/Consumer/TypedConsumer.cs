@@ -2,7 +2,7 @@ using KRaftSharp.Client.Serialization;
 
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>Reads typed keys and values from a <see cref="KafkaConsumer"/>. Use that consumer to subscribe, commit and
+/// <summary>Reads typed keys and values from a <see cref="KafkaConsumer"/>. Use that consumer to subscribe, seek and
 /// close.</summary>
 /// <remarks><code>
 /// TypedConsumer&lt;string?, Order?&gt; orders = new(consumer, Deserializers.Utf8,
@@ -29,6 +29,14 @@ public sealed class TypedConsumer<TKey, TValue>
         ConsumerRecord record, CancellationToken cancellation = default) =>
         _deserializer.DeserializeAsync(record, cancellation);
 
+    /// <inheritdoc cref="ConsumerStreams.ConsumeAsync"/>
+    /// <exception cref="RecordDeserializationException">A deserializer failed, which counts like a failed handler.
+    /// </exception>
+    public Task ConsumeAsync(
+        Func<TypedRecord<TKey, TValue>, CancellationToken, ValueTask> handler,
+        CancellationToken cancellation = default) =>
+        _consumer.ConsumeAsync(_deserializer.Before(handler), cancellation);
+
     /// <summary>Streams single records, like <see cref="ConsumerStreams.ReadAsync"/>.</summary>
     /// <exception cref="RecordDeserializationException">A deserializer failed; the position stays at the
     /// record.</exception>
@@ -37,4 +45,7 @@ public sealed class TypedConsumer<TKey, TValue>
             _consumer.ReadAsync(cancellation),
             record => _consumer.Seek(record.TopicPartition, record.Offset), // neither committed nor skipped
             cancellation);
+
+    /// <inheritdoc cref="KafkaConsumer.CommitAsync(CancellationToken)"/>
+    public Task CommitAsync(CancellationToken cancellation = default) => _consumer.CommitAsync(cancellation);
 }

@@ -9,23 +9,39 @@ namespace KRaftSharp.Client.Coordination;
 internal sealed class CoordinatorLink(
     ClusterClient cluster, CoordinatorKind kind, string key, ChannelLane lane = ChannelLane.Shared)
 {
+    private static readonly TimeSpan MaxLeaveTime = TimeSpan.FromSeconds(5);
+
     private CachedAddress? _cached;
+    private Lazy<long>? _closeDeadlineMs;
+
+    /// <summary>Returns the wait for a farewell. It is short, because brokers also notice a member that is gone.
+    /// </summary>
+    public static TimeSpan LeaveTimeout(ClientOptions options) =>
+        options.RequestTimeout < MaxLeaveTime ? options.RequestTimeout : MaxLeaveTime;
+
+    /// <summary>Limits all further calls together. The time counts from the first, so that an application that
+    /// finishes its work first can still commit it.</summary>
+    public void CloseWithin(TimeSpan timeout) => _closeDeadlineMs = timeout == Timeout.InfiniteTimeSpan
+        ? null
+        : new Lazy<long>(() => cluster.Runtime.NowMs + (long)timeout.TotalMilliseconds);
 
     /// <summary>Sends a request and retries retriable errors until the deadline.</summary>
     /// <param name="request">A request that is safe to repeat.</param>
     /// <param name="errorOf">Extracts the error code from a response.</param>
     /// <param name="deadlineMs">On the runtime's clock.</param>
-    /// <param name="cancellation">Checked between attempts.</param>
+    /// <param name="cancellation">Ends the wait. A request that was sent can still take effect.</param>
     /// <exception cref="KafkaException">A final error, or the last error before the deadline.</exception>
     public async Task<T> CallAsync<T>(
         IApiMessage request, VersionRange versions, Func<T, ErrorCode> errorOf, long deadlineMs,
         CancellationToken cancellation)
         where T : class, IApiMessage
     {
+        deadlineMs = Limited(deadlineMs);
         for (int attempt = 1; ; attempt++)
         {
             cancellation.ThrowIfCancellationRequested();
-            (ErrorCode error, string? message, T? response) = await TryAsync(request, versions, errorOf);
+            (ErrorCode error, string? message, T? response) =
+                await TryAsync(request, versions, errorOf, deadlineMs, cancellation).NoContext();
             if (response is not null && error == ErrorCode.None)
             {
                 return response;
@@ -41,20 +57,30 @@ internal sealed class CoordinatorLink(
                 attempt, deadlineMs,
                 $"the coordinator of '{key}' did not complete {request.Key} in time: "
                     + (message ?? ErrorCodes.Message(error)),
-                cancellation);
+                cancellation).NoContext();
         }
     }
 
+    /// <summary>Sends the farewell of a member, and waits briefly for the response, which does not matter.</summary>
+    public async Task NotifyAsync(IApiMessage request, VersionRange versions, CancellationToken cancellation)
+    {
+        TimeSpan timeout = LeaveTimeout(cluster.Options);
+        long deadlineMs = Limited(cluster.Runtime.NowMs + (long)timeout.TotalMilliseconds);
+        Task sent = SendAsync(request, versions, timeout, CancellationToken.None);
+        await cluster.WithinAsync(sent, deadlineMs, address: null, cancellation).Settled();
+    }
+
     /// <summary>Sends a request without retries.</summary>
+    /// <param name="abandoned">Keeps the request from being sent late, when it could overtake a newer one.</param>
     /// <returns>An error, or a response. The caller disposes it and passes its error to
     /// <see cref="InvalidateIfMoved"/>.</returns>
     public async Task<(ErrorCode Error, string? Reason, BrokerResponse? Response)> SendAsync(
-        IApiMessage request, VersionRange versions, TimeSpan timeout)
+        IApiMessage request, VersionRange versions, TimeSpan timeout, CancellationToken abandoned = default)
     {
         CachedAddress? place = Volatile.Read(ref _cached);
         if (place is null)
         {
-            CoordinatorLookupResult found = (await CoordinatorLookup.FindAsync(cluster, kind, [key]))[0];
+            CoordinatorLookupResult found = (await CoordinatorLookup.FindAsync(cluster, kind, [key]).NoContext())[0];
             if (found.Address is not { } address)
             {
                 return (found.Error, found.Message, null);
@@ -64,7 +90,9 @@ internal sealed class CoordinatorLink(
             Volatile.Write(ref _cached, place);
         }
 
-        BrokerResponse response = await cluster.ChannelTo(place.Address, lane).SendAsync(request, versions, timeout);
+        abandoned.ThrowIfCancellationRequested();
+        BrokerResponse response =
+            await cluster.ChannelTo(place.Address, lane).SendAsync(request, versions, timeout).NoContext();
         if (response.Message is not null)
         {
             return (ErrorCode.None, null, response);
@@ -85,15 +113,31 @@ internal sealed class CoordinatorLink(
         }
     }
 
+    private long Limited(long deadlineMs) => Math.Min(deadlineMs, _closeDeadlineMs?.Value ?? long.MaxValue);
+
     private async Task<(ErrorCode Error, string? Message, T? Answer)> TryAsync<T>(
-        IApiMessage request, VersionRange versions, Func<T, ErrorCode> errorOf)
+        IApiMessage request, VersionRange versions, Func<T, ErrorCode> errorOf, long deadlineMs,
+        CancellationToken cancellation)
         where T : class, IApiMessage
     {
-        (ErrorCode error, string? message, BrokerResponse? response) = await SendAsync(
-            request, versions, cluster.Options.RequestTimeout);
-        using (response)
+        using CancellationTokenSource abandon = new();
+        try
         {
-            return response?.Message is T result ? (errorOf(result), null, result) : (error, message, null);
+            (ErrorCode error, string? message, BrokerResponse? response) = await cluster.WithinAsync(
+                SendAsync(request, versions, cluster.Options.RequestTimeout, abandon.Token), deadlineMs,
+                _cached?.Address, cancellation).NoContext();
+            using (response)
+            {
+                return response?.Message is T result ? (errorOf(result), null, result) : (error, message, null);
+            }
+        }
+        catch (KafkaException late) when (late.Code == ErrorCode.RequestTimedOut)
+        {
+            return (late.Code, late.Message, null);
+        }
+        finally
+        {
+            abandon.Cancel();
         }
     }
 

@@ -19,10 +19,10 @@ internal static class CoordinatorLookup
         FindCoordinatorRequest request = new() { KeyType = (sbyte)kind };
         request.CoordinatorKeys.AddRange(keys);
         using BrokerResponse response = await cluster.SendToAnyAsync(
-            request, ManyKeys, cluster.Options.RequestTimeout);
+            request, ManyKeys, cluster.Options.RequestTimeout).NoContext();
         if (response.Status == ResponseStatus.UnsupportedVersion)
         {
-            return await Task.WhenAll(keys.Select(key => FindByOneKeyAsync(cluster, kind, key)));
+            return await Task.WhenAll(keys.Select(key => FindByOneKeyAsync(cluster, kind, key))).NoContext();
         }
 
         if (response.Message is not FindCoordinatorResponse result)
@@ -41,7 +41,8 @@ internal static class CoordinatorLookup
         ClusterClient cluster, CoordinatorKind kind, string key)
     {
         using BrokerResponse response = await cluster.SendToAnyAsync(
-            new FindCoordinatorRequest { KeyType = (sbyte)kind, Key = key }, OneKey, cluster.Options.RequestTimeout);
+            new FindCoordinatorRequest { KeyType = (sbyte)kind, Key = key }, OneKey, cluster.Options.RequestTimeout)
+            .NoContext();
         return response.Message is FindCoordinatorResponse result
             ? ToResult(key, result.ErrorCode, result.ErrorMessage, result.Host, result.Port)
             : new CoordinatorLookupResult(key, null, response.TransportError, response.Reason);

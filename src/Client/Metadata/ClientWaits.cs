@@ -59,6 +59,13 @@ internal sealed class ClientWaits(ClientOptions options, ClientRuntime runtime)
         Note(partition, error, error == ErrorCode.None ? "no leader is known" : null);
     }
 
+    /// <summary>Warns of a setting that puts records at risk, with or without a logger.</summary>
+    public void Warn(string text)
+    {
+        ClientLogMessages.RiskySetting(_logger, text);
+        TellWithoutLogger(text);
+    }
+
     /// <summary>Writes a line to standard error if nothing else would tell the user.</summary>
     public void TellWithoutLogger(string text)
     {

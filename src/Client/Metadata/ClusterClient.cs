@@ -12,10 +12,6 @@ namespace KRaftSharp.Client.Metadata;
 /// it.</remarks>
 internal sealed class ClusterClient : IAsyncDisposable
 {
-    // Awaits completion only. The task's own callers observe its exception.
-    private const ConfigureAwaitOptions Settled =
-        ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
-
     // A hanging broker must not delay the discovery of new leaders.
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(5);
 
@@ -82,6 +78,7 @@ internal sealed class ClusterClient : IAsyncDisposable
             if (!_channels.TryGetValue((address, lane), out IBrokerChannel? channel))
             {
                 channel = _runtime.Connector.Open(address);
+                (channel as BrokerSocketChannel)?.OnUnconfirmedLoss = () => _ = RefreshAfterLossAsync();
                 _channels.Add((address, lane), channel);
             }
 
@@ -159,15 +156,22 @@ internal sealed class ClusterClient : IAsyncDisposable
 
             ThrowIfUnreachable(deadlineMs);
             TrackTopic(topic);
-            string reason = await TryRefreshAsync(topic, deadlineMs, cancellation)
-                ?? $"topic '{topic}' is not known to the cluster";
+            KafkaException? failure = await TryRefreshAsync(deadlineMs, cancellation).NoContext();
+            if (failure is not null && _runtime.NowMs >= deadlineMs)
+            {
+                throw failure;
+            }
+
+            string reason = failure is null
+                ? $"topic '{topic}' is not known to the cluster"
+                : $"no metadata for topic '{topic}': {failure.Message}";
             if (View.Topics.TryGetValue(topic, out known) && known.Error == ErrorCode.None
                 && known.Partitions.Count > 0)
             {
                 return known;
             }
 
-            await BackOffAsync(attempt, deadlineMs, reason, cancellation);
+            await BackOffAsync(attempt, deadlineMs, reason, cancellation).NoContext();
         }
     }
 
@@ -176,10 +180,10 @@ internal sealed class ClusterClient : IAsyncDisposable
     {
         if (IsKnown(topic))
         {
-            await TryRefreshAsync(topic, long.MaxValue, cancellation);
+            await TryRefreshAsync(deadlineMs, cancellation).NoContext();
         }
 
-        return await TopicAsync(topic, deadlineMs, cancellation);
+        return await TopicAsync(topic, deadlineMs, cancellation).NoContext();
     }
 
     /// <summary>Includes a topic in future metadata requests.</summary>
@@ -226,7 +230,7 @@ internal sealed class ClusterClient : IAsyncDisposable
         List<BrokerResponse> failures = [];
         foreach (BrokerAddress address in Candidates(preferred ?? Favourite))
         {
-            BrokerResponse response = await ChannelTo(address).SendAsync(request, versions, timeout);
+            BrokerResponse response = await ChannelTo(address).SendAsync(request, versions, timeout).NoContext();
             if (response.Status == ResponseStatus.Ok)
             {
                 Bootstrap.Complete();
@@ -261,7 +265,7 @@ internal sealed class ClusterClient : IAsyncDisposable
             throw new KafkaException(ErrorCode.RequestTimedOut, what);
         }
 
-        await Task.Delay(pause, _runtime.Time, cancellation);
+        await Task.Delay(pause, _runtime.Time, cancellation).NoContext();
     }
 
     public async ValueTask DisposeAsync()
@@ -278,12 +282,12 @@ internal sealed class ClusterClient : IAsyncDisposable
 
         foreach (IBrokerChannel channel in channels)
         {
-            await channel.DisposeAsync();
+            await channel.DisposeAsync().NoContext();
         }
 
         if (running is not null)
         {
-            await running.ConfigureAwait(Settled);
+            await running.Settled();
         }
     }
 
@@ -295,23 +299,41 @@ internal sealed class ClusterClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Refreshes the metadata. Returns null, or the reason of a failure that may be retried.</summary>
-    private async ValueTask<string?> TryRefreshAsync(string topic, long deadlineMs, CancellationToken cancellation)
+    /// <summary>Refreshes the metadata. Returns null, or a failure that may be retried.</summary>
+    public async ValueTask<KafkaException?> TryRefreshAsync(long deadlineMs, CancellationToken cancellation)
+    {
+        if (!Bootstrap.IsComplete)
+        {
+            // A limit that suits a running client can be too short for its first connection and login.
+            deadlineMs = Math.Max(deadlineMs, _runtime.NowMs + (long)RefreshTimeout.TotalMilliseconds);
+        }
+
+        try
+        {
+            await this.WithinAsync(RefreshAsync(), deadlineMs, address: null, cancellation).NoContext();
+            return null;
+        }
+        catch (KafkaException error) when (error.IsRetriable)
+        {
+            return error;
+        }
+    }
+
+    private async Task RefreshAfterLossAsync()
     {
         try
         {
-            await RefreshAsync().WaitAsync(cancellation);
-            return null;
+            await RefreshAsync().NoContext();
         }
-        catch (KafkaException error) when (error.IsRetriable && _runtime.NowMs < deadlineMs)
+        catch (Exception error) when (error is KafkaException or ObjectDisposedException)
         {
-            return $"no metadata for topic '{topic}': {error.Message}";
+            // The next record that goes to the wrong broker loses its connection too.
         }
     }
 
     private async Task RefreshAfterAsync(Task earlier)
     {
-        await earlier.ConfigureAwait(Settled);
+        await earlier.Settled();
         Task next;
         lock (_gate)
         {
@@ -319,7 +341,7 @@ internal sealed class ClusterClient : IAsyncDisposable
             next = _running = RefreshOnceAsync();
         }
 
-        await next;
+        await next.NoContext();
     }
 
     /// <summary>Refreshes the metadata through one channel or any, regardless of a refresh in progress.</summary>
@@ -342,7 +364,8 @@ internal sealed class ClusterClient : IAsyncDisposable
         VersionRange versions = new(4, short.MaxValue);
         TimeSpan timeout = Shorter(_options.RequestTimeout, RefreshTimeout);
         using BrokerResponse response =
-            await (channel?.SendAsync(request, versions, timeout) ?? SendToAnyAsync(request, versions, timeout));
+            await (channel?.SendAsync(request, versions, timeout) ?? SendToAnyAsync(request, versions, timeout))
+                .NoContext();
         if (response.Message is not MetadataResponse result)
         {
             ClientLogMessages.RefreshFailed(_logger, response.Reason ?? "no broker responded");

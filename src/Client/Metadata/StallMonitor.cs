@@ -110,12 +110,12 @@ internal sealed class StallMonitor(ClusterClient cluster) : IDisposable
             }
 
             using BrokerResponse response = await witness.SendAsync(
-                new MetadataRequest { Topics = [] }, new VersionRange(4, short.MaxValue), ProbeTimeout);
+                new MetadataRequest { Topics = [] }, new VersionRange(4, short.MaxValue), ProbeTimeout).NoContext();
             if (response.Message is MetadataResponse { ErrorCode: ErrorCode.None, Brokers: [_, ..] brokers }
                 && stalled.Except(brokers.Select(broker => new BrokerAddress(broker.Host, broker.Port))).Any())
             {
                 // The retries must find the new leaders.
-                await cluster.RefreshOnceAsync(witness);
+                await cluster.RefreshOnceAsync(witness).NoContext();
                 cluster.Leave([.. stalled.Except(cluster.View.Brokers.Values.Select(broker => broker.Address))]);
             }
         }

@@ -43,6 +43,9 @@ public sealed class BrokerResponse(
     /// <summary>The broker that responded to a request for any broker.</summary>
     internal BrokerAddress? From { get; set; }
 
+    /// <summary>The memory that this response keeps alive; 0 if unknown.</summary>
+    internal int BufferBytes => (_buffer as FrameBytes)?.Capacity ?? 0;
+
     internal bool IsPortClosed { get; init; }
 
     /// <summary>True if this repeats the result of an earlier attempt during the reconnect backoff.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 
@@ -32,6 +33,8 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
     private int _responseThreadId;
     private bool _isWriting;
     private bool _timedOut;
+    private bool _hasUnconfirmed;
+    private Exception? _writeError;
 
     public BrokerSocketChannel(BrokerAddress address, ClientOptions options)
     {
@@ -46,6 +49,13 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
     }
 
     public BrokerAddress Address { get; }
+
+    /// <summary>The addresses that have responded to this client on any channel.</summary>
+    public ConcurrentDictionary<BrokerAddress, bool> Responders { get; init; } = new();
+
+    /// <summary>Called when a connection is lost that has carried requests without a response. No request fails then,
+    /// but with <c>acks=0</c> a broker has no other way to say that it is not the leader.</summary>
+    public Action? OnUnconfirmedLoss { get; set; }
 
     public int InFlight => Read(static calls => calls.Count);
 
@@ -104,8 +114,8 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
             connection = _connection;
         }
 
-        await connection;
-        await _timer.DisposeAsync();
+        await connection.NoContext();
+        await _timer.DisposeAsync().NoContext();
     }
 
     public void Abort() => Interlocked.Exchange(ref _aborting, new()).Cancel();
@@ -139,7 +149,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
             limit.CancelAfter(timeout);
             _options.Observer?.OnConnecting(Address);
             ChannelConnection connection = await ChannelConnection.OpenAsync(
-                _dialer, Address, _options, _telemetry.BeginSetup(), limit.Token);
+                _dialer, Address, _options, _telemetry.BeginSetup(), limit.Token).NoContext();
             using SocketLink link = connection.Link;
             using CancellationTokenRegistration abort = ending.Token.Register(link.Dispose);
             lock (_gate)
@@ -154,22 +164,31 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
 
             _telemetry.Made();
             _ = WriteAsync(connection);
-            while (await link.ReceiveAsync() is { } frame)
+            while (await link.ReceiveAsync().NoContext() is { } frame)
             {
                 OnResponse(frame, link.HasFrame);
-                hasResponded = true;
+                if (!hasResponded)
+                {
+                    Responders[Address] = hasResponded = true;
+                }
             }
 
-            throw new IOException(hasResponded || _options.UsesSasl
-                ? "the broker closed the connection"
-                : ChannelConnection.MayRequireSasl);
+            throw hasResponded || _options.UsesSasl
+                ? new IOException("the broker closed the connection")
+                : new EarlyCloseException(ChannelConnection.MayRequireSasl);
         }
-        catch (Exception error) when (ConnectionErrors.IsExpected(error))
+        catch (Exception error)
         {
-            string reason = ending.IsCancellationRequested
-                ? $"{Address} does not respond, and the cluster has fenced it"
-                : ConnectionErrors.Describe(error, Address, timeout, _telemetry.SlowestStep);
-            await EndAsync(IsClosed ? "the client is closed" : reason, error, hasResponded);
+            string reason = error switch
+            {
+                _ when IsClosed => "the client is closed",
+                _ when ending.IsCancellationRequested => $"{Address} does not respond, and the cluster has fenced it",
+                _ when _timedOut => $"{Address} did not respond in time",
+                EarlyCloseException when Responders.ContainsKey(Address) =>
+                    $"{Address}: the connection was closed before the first response",
+                _ => ConnectionErrors.Describe(_writeError ?? error, Address, timeout, _telemetry.SlowestStep),
+            };
+            await EndAsync(reason, error, hasResponded).NoContext();
         }
     }
 
@@ -191,6 +210,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
                 : $"the response to {call.Request.Key} v{call.Version} is malformed");
         }
 
+        _options.Observer?.OnResponse(_options, call.Request, body);
         lock (_gate)
         {
             _calls.Sent.Dequeue();
@@ -205,7 +225,6 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
             }
         }
 
-        _options.Observer?.OnResponse(_options, call.Request, body);
         call.End(new BrokerResponse(ResponseStatus.Ok, body, call.Version, null, frame) { HasNextResponse = hasNext });
         if (!hasNextFrame)
         {
@@ -242,12 +261,13 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         {
             while (connection is not null && EncodeUnsent(connection, out oneWay))
             {
-                await connection.Link.FlushAsync();
+                await connection.Link.FlushAsync().NoContext();
                 oneWay?.ForEach(call => call.End(new(ResponseStatus.Ok, null, call.Version, null, null)));
             }
         }
-        catch (Exception error) when (ConnectionErrors.IsExpected(error))
+        catch (Exception error)
         {
+            _writeError = error is ObjectDisposedException ? null : error;
             connection!.Link.Dispose(); // the reader notices and ends the connection
             oneWay?.ForEach(call => call.Fail(ResponseStatus.Disconnected, $"{Address}: {error.Message}"));
             lock (_gate)
@@ -267,10 +287,12 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         {
             long nowMs = NowMs;
             bool maySend = _state == ChannelState.Ready && nowMs < _renewAtMs && nowMs >= _calls.ThrottledUntilMs;
-            while (maySend && _calls.Unsent.TryDequeue(out PendingCall? call))
+            while (maySend && _calls.Unsent.TryPeek(out PendingCall? call))
             {
                 call.CorrelationId = _correlationId++;
-                if (connection.TryEncode(call, _options.ClientId) is { } reason)
+                string? reason = connection.TryEncode(call, _options.ClientId);
+                _calls.Unsent.Dequeue(); // only now, so that after an exception it fails with the connection
+                if (reason is not null)
                 {
                     (unsupported ??= []).Add((call, $"{Address}: {reason}"));
                 }
@@ -281,6 +303,7 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
                 else
                 {
                     (oneWay ??= []).Add(call);
+                    _hasUnconfirmed = true;
                 }
             }
 
@@ -324,13 +347,14 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
             }
         }
 
-        await writing; // from now on nothing refers to the requests' memory
+        await writing.NoContext(); // from now on nothing refers to the requests' memory
         List<PendingCall> sent = [], unsent = [];
-        bool timedOut;
+        bool timedOut, hadUnconfirmed;
         BrokerResponse failure = BrokerResponse.Failed(ResponseStatus.Unreachable, reason);
         lock (_gate)
         {
             (_current, _state, timedOut, _timedOut) = (null, ChannelState.Idle, _timedOut, false);
+            (hadUnconfirmed, _hasUnconfirmed, _writeError) = (_hasUnconfirmed, false, null);
             if (before == ChannelState.Connecting)
             {
                 _dialer.SkipAddress();
@@ -370,6 +394,10 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         }
 
         unsent.ForEach(call => call.End(failure));
+        if (hadUnconfirmed && before == ChannelState.Ready && !IsClosed)
+        {
+            OnUnconfirmedLoss?.Invoke();
+        }
     }
 
     private void Arm(long dueMs)

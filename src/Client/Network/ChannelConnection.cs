@@ -23,23 +23,23 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
         // Some gateways close the connection at an ApiVersions version that they do not know.
         foreach (short version in new short[] { ApiTable.Get(ApiKey.ApiVersions)!.HighestVersion, 3, 0 })
         {
-            SocketLink link = await SocketLink.ConnectAsync(dialer, address, options, setup, cancellation);
+            SocketLink link = await SocketLink.ConnectAsync(dialer, address, options, setup, cancellation).NoContext();
             NegotiatedVersions? versions = null;
             try
             {
                 using CancellationTokenRegistration abort = cancellation.Register(link.Dispose);
                 setup.Enter(SetupStep.Versions);
-                versions = await NegotiatedVersions.RequestAsync(version, ExchangeAsync);
+                versions = await NegotiatedVersions.RequestAsync(version, ExchangeAsync).NoContext();
                 long lifetimeMs = 0;
                 if (options.UsesSasl)
                 {
                     setup.Enter(SetupStep.Login);
                     lifetimeMs = await SaslLogin.RunAsync(
-                        CallAsync, versions, SaslClients.Create(options.Sasl!, address.Host), cancellation);
+                        CallAsync, versions, SaslClients.Create(options.Sasl!, address.Host), cancellation).NoContext();
                 }
 
-                return options.Observer?.Admit(address, await AskForClusterAsync(CallAsync, versions, options))
-                    is { } refusal
+                return options.Observer?.Admit(
+                    address, await AskForClusterAsync(CallAsync, versions, options).NoContext()) is { } refusal
                     ? throw new IOException(refusal)
                     : new ChannelConnection(link, versions, lifetimeMs);
             }
@@ -56,18 +56,18 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
             async Task<byte[]> ExchangeAsync(IApiMessage request, short at)
             {
                 link.Requests.Add(RequestFrame.Encode(request, at, HandshakeId, options.ClientId));
-                await link.FlushAsync();
-                using FrameBytes frame = await link.ReceiveAsync()
+                await link.FlushAsync().NoContext();
+                using FrameBytes frame = await link.ReceiveAsync().NoContext()
                     ?? throw new IOException($"the connection was closed during {request.Key}");
                 return frame.Memory.ToArray();
             }
 
             async Task<IApiMessage> CallAsync(IApiMessage request, short at) =>
-                ResponseFrame.Decode(await ExchangeAsync(request, at), request.Key, at, HandshakeId)
+                ResponseFrame.Decode(await ExchangeAsync(request, at).NoContext(), request.Key, at, HandshakeId)
                 ?? throw new InvalidDataException($"the response to {request.Key} v{at} is malformed");
         }
 
-        throw new IOException(
+        throw new EarlyCloseException(
             "the connection was closed before the first response; check that the port is a Kafka listener, and "
             + (options.UsesTls
                 ? "that the client certificate (ssl.keystore.location) is set and in the broker's truststore"
@@ -102,12 +102,12 @@ internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Ver
             // Version 4 is the first that can forbid topic creation.
             return versions.TryChoose(ApiKey.Metadata, 4, short.MaxValue, out short version)
                 ? (MetadataResponse)await call(
-                    new MetadataRequest { Topics = [], AllowAutoTopicCreation = false }, version)
+                    new MetadataRequest { Topics = [], AllowAutoTopicCreation = false }, version).NoContext()
                 : null;
         }
         catch (Exception error) when (error is IOException or SocketException && !options.UsesSasl)
         {
-            throw new IOException(MayRequireSasl, error);
+            throw new EarlyCloseException(MayRequireSasl, error);
         }
     }
 

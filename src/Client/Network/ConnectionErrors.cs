@@ -7,9 +7,6 @@ namespace KRaftSharp.Client.Network;
 /// <summary>Classifies and describes connection errors.</summary>
 internal static class ConnectionErrors
 {
-    public static bool IsExpected(Exception error) => error is SocketException or InvalidDataException or IOException
-        or ObjectDisposedException or OperationCanceledException || IsAuthenticationError(error);
-
     /// <summary>True for a TLS or SASL failure, which a retry does not fix.</summary>
     public static bool IsAuthenticationError(Exception error) => error is SaslException or AuthenticationException;
 
@@ -20,6 +17,7 @@ internal static class ConnectionErrors
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
             $"{address}: the host name cannot be resolved ({error.Message})",
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } => $"{address}: Connection refused",
+        OutOfMemoryException => $"{address}: this process has no memory left for a request or its response",
         SaslException => $"{address}: SASL: {error.Message}",
         AuthenticationException { InnerException: { } inner } => $"{address}: TLS: {error.Message} {inner.Message}",
         AuthenticationException => $"{address}: TLS: {error.Message}",

@@ -1,10 +1,10 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Client.Network;
 
@@ -67,12 +67,12 @@ internal sealed class SocketLink : IDisposable
         Dialer dialer, BrokerAddress address, ClientOptions options, SetupProgress setup,
         CancellationToken cancellation)
     {
-        Socket socket = await dialer.DialAsync(setup, cancellation);
+        Socket socket = await dialer.DialAsync(setup, cancellation).NoContext();
         try
         {
             setup.Enter(options.UsesTls ? SetupStep.Tls : SetupStep.Versions);
             SslStream? tls = options.UsesTls
-                ? await TlsStreams.OpenAsync(socket, address.Host, options.Tls, cancellation)
+                ? await TlsStreams.OpenAsync(socket, address.Host, options.Tls, cancellation).NoContext()
                 : null;
             return new SocketLink($"kafka {address}", socket, tls, options.MaxResponseBytes);
         }
@@ -96,7 +96,7 @@ internal sealed class SocketLink : IDisposable
 
         while (_to - _from < LengthBytes)
         {
-            if (await FillAsync() == 0)
+            if (await FillAsync().NoContext() == 0)
             {
                 return _to == _from ? null : throw new InvalidDataException("the connection ended within a frame");
             }
@@ -109,7 +109,7 @@ internal sealed class SocketLink : IDisposable
         }
 
         _from += LengthBytes;
-        byte[] frame = ArrayPool<byte>.Shared.Rent(Math.Min(length, _trustedBytes));
+        byte[] frame = BytePool.Rent(Math.Min(length, _trustedBytes));
         try
         {
             int have = Math.Min(length, _to - _from);
@@ -119,10 +119,10 @@ internal sealed class SocketLink : IDisposable
             {
                 if (have == frame.Length)
                 {
-                    frame = Grow(frame, length);
+                    frame = FrameBytes.Grow(frame, length);
                 }
 
-                int read = await ReadAsync(frame.AsMemory(have, Math.Min(frame.Length, length) - have));
+                int read = await ReadAsync(frame.AsMemory(have, Math.Min(frame.Length, length) - have)).NoContext();
                 have += read > 0 ? read : throw new InvalidDataException("the connection ended within a frame");
             }
 
@@ -131,7 +131,7 @@ internal sealed class SocketLink : IDisposable
         }
         catch
         {
-            ArrayPool<byte>.Shared.Return(frame);
+            BytePool.Return(frame);
             throw;
         }
     }
@@ -181,14 +181,6 @@ internal sealed class SocketLink : IDisposable
         }
     }
 
-    private static byte[] Grow(byte[] frame, int length)
-    {
-        byte[] larger = ArrayPool<byte>.Shared.Rent((int)Math.Min(2L * frame.Length, length));
-        frame.CopyTo(larger, 0);
-        ArrayPool<byte>.Shared.Return(frame);
-        return larger;
-    }
-
     private async ValueTask<int> FillAsync()
     {
         if (_from > 0)
@@ -198,7 +190,7 @@ internal sealed class SocketLink : IDisposable
             _from = 0;
         }
 
-        int read = await ReadAsync(_chunk.AsMemory(_to));
+        int read = await ReadAsync(_chunk.AsMemory(_to)).NoContext();
         _to += read;
         return read;
     }

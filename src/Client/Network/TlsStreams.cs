@@ -23,29 +23,29 @@ internal static class TlsStreams
             SslClientAuthenticationOptions handshake = OptionsOf(host, options, () => needsNewConnection = true);
             handshake.RemoteCertificateValidationCallback = options.Validate ?? ((_, certificate, chain, errors) =>
                 (rejection = Check(host, options, certificate as X509Certificate2, chain, errors)) is null);
-            await stream.AuthenticateAsClientAsync(handshake, cancellation);
+            await stream.AuthenticateAsClientAsync(handshake, cancellation).NoContext();
             return needsNewConnection ? throw new IOException() : stream;
         }
         catch (Exception error) when (error is AuthenticationException or IOException && needsNewConnection)
         {
-            await stream.DisposeAsync();
+            await stream.DisposeAsync().NoContext();
             throw new IOException("the broker asks for a key of ssl.keystore.location that needs a new connection");
         }
         catch (AuthenticationException error) when (options.Validate is null)
         {
-            await stream.DisposeAsync();
+            await stream.DisposeAsync().NoContext();
             throw new AuthenticationException(rejection ?? Describe(error, options));
         }
         catch (IOException error)
         {
-            await stream.DisposeAsync();
+            await stream.DisposeAsync().NoContext();
             throw new IOException(
                 "the connection was closed during the TLS handshake; if the listener is plaintext, set "
                 + "security.protocol to PLAINTEXT or SASL_PLAINTEXT", error);
         }
         catch
         {
-            await stream.DisposeAsync();
+            await stream.DisposeAsync().NoContext();
             throw;
         }
     }

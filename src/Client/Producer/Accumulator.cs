@@ -23,6 +23,7 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
     private readonly Lock _growing = new();
     private readonly ConcurrentQueue<PartitionQueue> _all = new();
     private bool _isClosed;
+    private int _reportingThreadId;
 
     public MemoryBudget Memory => memory;
 
@@ -34,6 +35,9 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
     public SendSchedule Schedule { get; } = new(runtime, memory);
 
     public bool IsClosed => Volatile.Read(ref _isClosed);
+
+    /// <summary>True within a delivery callback, for whose return the sender waits.</summary>
+    public bool IsInCallback => _reportingThreadId == Environment.CurrentManagedThreadId;
 
     public PartitionQueue QueueOf(TopicPartition partition)
     {
@@ -199,7 +203,9 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
 
         Memory.Release(batch.ReservedBytes);
         Schedule.OnCompleted(count);
+        _reportingThreadId = Environment.CurrentManagedThreadId;
         batch.ReportResult(result, count, _logger, Unobserved);
+        _reportingThreadId = 0;
         lock (batch.Queue.Gate)
         {
             batch.Queue.Open.Remove(batch);

@@ -30,7 +30,7 @@ internal sealed class BatchResultHandler(
             if (response.Status != ResponseStatus.Ok)
             {
                 isStale = true;
-                batch.UnsentAttempts += response.Status == ResponseStatus.Unreachable ? 1 : 0;
+                batch.UncountedAttempts += response.Status == ResponseStatus.Unreachable ? 1 : 0;
                 OnError(batch, response.TransportError, response.Reason, nowMs);
             }
             else if (options.Acks == Acks.None)
@@ -125,6 +125,8 @@ internal sealed class BatchResultHandler(
 
     private void OnError(ProducerBatch batch, ErrorCode error, string? message, long nowMs)
     {
+        bool isBehindGap = error == ErrorCode.OutOfOrderSequenceNumber && batch.Queue.MayHaveGap;
+        batch.UncountedAttempts += isBehindGap ? 1 : 0;
         if (error == ErrorCode.DuplicateSequenceNumber)
         {
             // The batch was written earlier, and the broker no longer has its offset.
@@ -135,12 +137,13 @@ internal sealed class BatchResultHandler(
             ClientMetrics.BatchSplit(options.ClientId, batch.Queue.Partition.Topic);
             accumulator.Split(batch);
         }
-        else if (error == ErrorCode.OutOfOrderSequenceNumber && batch.Split is { Original.Attempts: > 1 })
+        else if (error == ErrorCode.OutOfOrderSequenceNumber && !isBehindGap
+            && batch.Split is { Original.Attempts: > 1 })
         {
             FailParts(batch, error);
         }
-        else if (batch.Attempts - batch.SplitDepth - batch.UnsentAttempts > options.Retries || nowMs >= batch.DeadlineMs
-            || !CanRetry(batch, error))
+        else if (batch.Attempts - batch.SplitDepth - batch.UncountedAttempts > options.Retries
+            || nowMs >= batch.DeadlineMs || !CanRetry(batch, error))
         {
             bool isTimeout = error == ErrorCode.RequestTimedOut;
             Fail(batch, error, isTimeout ? batch.Queue.WithLastError(message ?? ErrorCodes.Message(error)) : message);
@@ -181,9 +184,7 @@ internal sealed class BatchResultHandler(
             return !isLost || transaction is null;
         }
 
-        // A failure starts a new epoch, under which an earlier batch that is being retried could be written twice.
-        return ErrorCodes.IsRetriable(error)
-            || (IsTooLarge(error) && identity.IsIdempotent && batch.Queue.Unacknowledged[0] != batch);
+        return ErrorCodes.IsRetriable(error);
     }
 
     private static bool IsTooLarge(ErrorCode error) =>
@@ -201,8 +202,7 @@ internal sealed class BatchResultHandler(
 
     private void Fail(ProducerBatch batch, ErrorCode error, string? message)
     {
-        // The batch may or may not be written, so the following sequences are unreliable.
-        batch.Queue.NeedsNewEpoch |= batch.IsStamped;
+        batch.Queue.MayHaveGap |= batch.IsStamped;
         transaction?.BatchFailed(error, message, batch.IsStamped);
         LogFailure(batch, error, message);
         Finish(batch, new BatchResult(error, message, -1, -1));

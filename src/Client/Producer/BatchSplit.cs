@@ -37,7 +37,7 @@ internal sealed class BatchSplit(ProducerBatch original)
                     FirstIndex = batch.FirstIndex + index,
                     SplitDepth = batch.SplitDepth + 1,
                     Attempts = batch.Attempts,
-                    UnsentAttempts = batch.UnsentAttempts,
+                    UncountedAttempts = batch.UncountedAttempts,
                     IsSealed = true,
                 });
                 if (batch.IsStamped)

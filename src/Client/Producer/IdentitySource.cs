@@ -54,7 +54,7 @@ internal sealed class IdentitySource(
             return false;
         }
 
-        if (queue.NeedsNewEpoch)
+        if (queue.NeedsNewEpoch || queue is { MayHaveGap: true, Unacknowledged.Count: 0 })
         {
             if (queue.Unacknowledged.Exists(batch => batch.IsInFlight))
             {
@@ -69,8 +69,7 @@ internal sealed class IdentitySource(
         }
         else if (queue.Identity != _identity && queue.Unacknowledged.Count == 0)
         {
-            queue.Identity = _identity;
-            queue.NextSequence = 0;
+            queue.RestartSequences(_identity);
         }
 
         return MaySendNext(queue);
@@ -96,9 +95,14 @@ internal sealed class IdentitySource(
             first = queue.First;
         }
 
-        if (first is null || queue.Unacknowledged.Count == 0)
+        if (first is null || (queue.MayHaveGap && !first.IsStamped))
         {
-            return first is not null;
+            return false;
+        }
+
+        if (queue.Unacknowledged.Count == 0)
+        {
+            return true;
         }
 
         // A retried batch is sent alone: the broker detects duplicates only among the last five batches. The very first
@@ -132,9 +136,7 @@ internal sealed class IdentitySource(
         _identity = open.Identity;
         if (queue.Identity != _identity && queue.Unacknowledged.Count == 0)
         {
-            queue.Identity = _identity;
-            queue.NextSequence = 0;
-            queue.NeedsNewEpoch = false;
+            queue.RestartSequences(_identity);
         }
 
         return MaySendNext(queue);
@@ -154,9 +156,7 @@ internal sealed class IdentitySource(
             }
         }
 
-        queue.Identity = _identity;
-        queue.NextSequence = 0;
-        queue.NeedsNewEpoch = false;
+        queue.RestartSequences(_identity);
         foreach (ProducerBatch batch in queue.Unacknowledged)
         {
             batch.Stamp(_identity, queue.NextSequence);
@@ -210,7 +210,7 @@ internal sealed class IdentitySource(
     {
         using BrokerResponse response = await cluster.SendToAnyAsync(
             new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue },
-            VersionRange.All, options.RequestTimeout);
+            VersionRange.All, options.RequestTimeout).NoContext();
         if (response.Message is not InitProducerIdResponse result)
         {
             throw new KafkaException(response.TransportError, response.Reason);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Diagnostics;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Network;
@@ -17,7 +18,7 @@ namespace KRaftSharp.Client.Producer;
 /// With the defaults (acks=all, idempotent) a record is written exactly once, in the order of the sends for its
 /// partition, and an acknowledged one survives as long as one replica in sync does.
 /// </remarks>
-public sealed class KafkaProducer : IAsyncDisposable
+public sealed class KafkaProducer : IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromMilliseconds(int.MaxValue);
 
@@ -47,6 +48,12 @@ public sealed class KafkaProducer : IAsyncDisposable
         _appender = new RecordAppender(_cluster, options, _accumulator, _sender.Transactions?.State);
         Failures = new SendFailures(options, runtime, _interceptors, _sender.Transactions?.State);
         _pending = new PendingSends(_appender, Failures, runtime, Unobserved);
+        Unserialized = new UnserializedSends(runtime);
+        if (options is { ExpectsCrc32: true, Partitioner: null })
+        {
+            _cluster.Waits.Warn($"the setting partitioner has no effect: {LibrdkafkaKeys.PartitionerAdvice}");
+        }
+
         runtime.Continuations.Attach();
         _loop = runtime.Start(_sender.RunAsync);
     }
@@ -61,6 +68,8 @@ public sealed class KafkaProducer : IAsyncDisposable
     public TimeProvider Time => _runtime.Time;
 
     internal SendFailures Failures { get; }
+
+    internal UnserializedSends Unserialized { get; }
 
     internal UnobservedSends? Unobserved => _accumulator.Unobserved;
 
@@ -79,12 +88,15 @@ public sealed class KafkaProducer : IAsyncDisposable
 
     /// <summary>Sends a record and completes when it is acknowledged.</summary>
     /// <remarks>
-    /// Sends that start in order keep that order within a partition. Cancellation stops only the wait for memory or
-    /// metadata: a record that is already in a batch is still sent. Await the task only once, or convert it with
+    /// Sends that start in order keep that order within a partition. Cancellation ends the wait within half a second,
+    /// but a record that is already in a batch is still sent. Await the task only once, or convert it with
     /// <see cref="ValueTask{TResult}.AsTask"/>.
     /// </remarks>
     /// <exception cref="KafkaException">The record was not written, or its result is unknown.</exception>
     public ValueTask<RecordMetadata> SendAsync(ProducerRecord record, CancellationToken cancellation = default) =>
+        CancellableSend.Wrap(StartSend(record, cancellation), Time, cancellation);
+
+    private ValueTask<RecordMetadata> StartSend(in ProducerRecord record, CancellationToken cancellation) =>
         KafkaTracing.Source.HasListeners()
             ? Watched(record.Topic, SendTracedAsync(record, cancellation))
             : SendUntracedAsync(record, cancellation);
@@ -94,13 +106,13 @@ public sealed class KafkaProducer : IAsyncDisposable
     {
         if (Unobserved is null || _interceptors.Any || KafkaTracing.Source.HasListeners())
         {
-            return SendAsync(record, cancellation).AsTask();
+            return StartSend(record, cancellation).AsTask();
         }
 
         if (_accumulator.Schedule.Rounds.IsSerial)
         {
             // The task below resumes on the thread pool, which would spin between the sends.
-            return Unobserved.Wrap(record.Topic, SendAsync(record, cancellation).AsTask());
+            return Unobserved.Wrap(record.Topic, StartSend(record, cancellation).AsTask());
         }
 
         TaskCompletionSource<RecordMetadata> completion = new(_runtime.Completion);
@@ -142,8 +154,28 @@ public sealed class KafkaProducer : IAsyncDisposable
     /// <summary>Sends a record and blocks until it is acknowledged. Servers should use
     /// <see cref="SendAsync"/>.</summary>
     /// <exception cref="KafkaException">The record was not written, or its result is unknown.</exception>
-    public RecordMetadata Send(ProducerRecord record, CancellationToken cancellation = default) =>
-        SendAsync(record, cancellation).AsTask().GetAwaiter().GetResult();
+    /// <exception cref="InvalidOperationException">It is called within a delivery callback.</exception>
+    public RecordMetadata Send(ProducerRecord record, CancellationToken cancellation = default)
+    {
+        ThrowIfInCallback(nameof(Send));
+        return SendAsync(record, cancellation).AsTask().GetAwaiter().GetResult();
+    }
+
+    /// <summary>Like <see cref="FlushAsync"/>, but blocks.</summary>
+    /// <exception cref="InvalidOperationException">It is called within a delivery callback.</exception>
+    public void Flush(CancellationToken cancellation = default)
+    {
+        ThrowIfInCallback(nameof(Flush));
+        FlushAsync(cancellation).AsTask().GetAwaiter().GetResult();
+    }
+
+    /// <summary>Like <see cref="DisposeAsync"/>, but blocks.</summary>
+    /// <exception cref="InvalidOperationException">It is called within a delivery callback.</exception>
+    public void Dispose()
+    {
+        ThrowIfInCallback(nameof(Dispose));
+        DisposeAsync().AsTask().GetAwaiter().GetResult();
+    }
 
     /// <summary>Obtains the producer id for <c>transactional.id</c>, fences earlier producers and ends their open
     /// transaction. Call it once, before the first transaction.</summary>
@@ -170,9 +202,10 @@ public sealed class KafkaProducer : IAsyncDisposable
     public async Task CommitTransactionAsync(CancellationToken cancellation = default)
     {
         Flow.State.Require(TransactionPhase.InTransaction, TransactionPhase.Committing);
-        await FlushAsync(cancellation);
+        long deadlineMs = DeadlineMs();
+        await FlushWithinAsync(deadlineMs, cancellation).NoContext();
         Flow.State.BeginCommit();
-        await Flow.EndAsync(commit: true, cancellation);
+        await Flow.EndAsync(commit: true, deadlineMs, cancellation).NoContext();
     }
 
     /// <summary>Fails the unsent records, waits for those in flight, and aborts the transaction.</summary>
@@ -181,20 +214,23 @@ public sealed class KafkaProducer : IAsyncDisposable
     public async Task AbortTransactionAsync(CancellationToken cancellation = default)
     {
         Flow.State.BeginAbort();
+        Unserialized.Abandon(Flow.State.SendError!);
         _pending.Abandon(Flow.State.SendError!);
-        await FlushAsync(cancellation);
-        await Flow.EndAsync(commit: false, cancellation);
+        long deadlineMs = DeadlineMs();
+        await FlushWithinAsync(deadlineMs, cancellation).NoContext();
+        await Flow.EndAsync(commit: false, deadlineMs, cancellation).NoContext();
     }
 
     /// <summary>Waits until all earlier records are acknowledged or have failed, and their callbacks have
     /// returned.</summary>
     public async ValueTask FlushAsync(CancellationToken cancellation = default)
     {
-        await _pending.FlushAsync(cancellation);
+        await Unserialized.FlushAsync().WaitAsync(cancellation).NoContext();
+        await _pending.FlushAsync(cancellation).NoContext();
         Task end = _accumulator.BeginFlush();
         try
         {
-            await end.WaitAsync(cancellation);
+            await end.WaitAsync(cancellation).NoContext();
         }
         finally
         {
@@ -205,8 +241,8 @@ public sealed class KafkaProducer : IAsyncDisposable
     /// <summary>Returns the metadata of a topic, cached for up to <c>metadata.max.age.ms</c>.</summary>
     public async ValueTask<TopicView> TopicAsync(string topic, CancellationToken cancellation = default) =>
         _runtime.NowMs - _cluster.RefreshedAtMs < _options.MetadataMaxAge.TotalMilliseconds
-            ? await _cluster.TopicAsync(topic, DeadlineMs(), cancellation)
-            : await _cluster.CurrentTopicAsync(topic, DeadlineMs(), cancellation);
+            ? await _cluster.TopicAsync(topic, DeadlineMs(), cancellation).NoContext()
+            : await _cluster.CurrentTopicAsync(topic, DeadlineMs(), cancellation).NoContext();
 
     /// <summary>Waits until every record, awaited or not, is acknowledged or has failed, then closes.</summary>
     public ValueTask DisposeAsync() =>
@@ -227,15 +263,51 @@ public sealed class KafkaProducer : IAsyncDisposable
             _closing.SetResult(CloseOnceAsync());
         }
 
-        Task closed = await _closing.Task;
+        Task closed = await _closing.Task.NoContext();
         try
         {
-            await closed.WaitAsync(timeout < MaxTimerDelay ? timeout : MaxTimerDelay, _runtime.Time);
+            await closed.WaitAsync(timeout < MaxTimerDelay ? timeout : MaxTimerDelay, _runtime.Time).NoContext();
         }
         catch (TimeoutException)
         {
             _closeTimedOut.TrySetResult();
-            await closed;
+            await closed.NoContext();
+        }
+    }
+
+    /// <summary>Returns the task of a typed send that has failed before it was queued.</summary>
+    /// <param name="isSerialized">True if this producer has thrown the error, and so has reported it.</param>
+    internal Task<RecordMetadata> FailedSend(string topic, Exception error, bool isSerialized)
+    {
+        if (!isSerialized)
+        {
+            Failures.ReportUnserialized(topic, error);
+        }
+
+        Unobserved?.Watch(topic, error);
+        return Task.FromException<RecordMetadata>(error);
+    }
+
+    /// <summary>Throws unless the producer takes a new send.</summary>
+    internal void RequireOpen()
+    {
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _closing) is not null, this);
+        _sender.Transactions?.State.Require(TransactionPhase.InTransaction);
+    }
+
+    private async Task FlushWithinAsync(long deadlineMs, CancellationToken cancellation)
+    {
+        try
+        {
+            await _cluster.WithinAsync(FlushAsync(cancellation).AsTask(), deadlineMs, address: null, cancellation)
+                .NoContext();
+        }
+        catch (KafkaException late)
+        {
+            throw new KafkaException(
+                late.Code,
+                "records of the transaction are still pending after max.block.ms, so repeat this call: "
+                + (WaitReason ?? late.Message));
         }
     }
 
@@ -245,12 +317,15 @@ public sealed class KafkaProducer : IAsyncDisposable
         Task drained = _closeTimedOut.Task.IsCompleted ? Task.CompletedTask : DrainAsync(abandon.Token);
         try
         {
-            await Task.WhenAny(drained, _closeTimedOut.Task);
-            _pending.Close(new KafkaException(ErrorCode.NetworkException, "the producer was closed"));
+            await Task.WhenAny(drained, _closeTimedOut.Task).NoContext();
+            KafkaException closed = new(ErrorCode.NetworkException, "the producer was closed");
+            Unserialized.Abandon(closed);
+            _pending.Close(closed);
             _sender.Close(abandon: true);
             abandon.Cancel();
-            await _cluster.DisposeAsync(); // fails the requests in flight
-            await Task.WhenAll(drained, _loop, _pending.FlushAsync(CancellationToken.None));
+            await _cluster.DisposeAsync().NoContext(); // fails the requests in flight
+            await Task.WhenAll(drained, _loop, Unserialized.FlushAsync(), _pending.FlushAsync(CancellationToken.None))
+                .NoContext();
         }
         finally
         {
@@ -264,14 +339,15 @@ public sealed class KafkaProducer : IAsyncDisposable
     {
         if (_sender.Transactions is { State.IsOpen: true })
         {
-            await AbortForCloseAsync(abandon);
+            await AbortForCloseAsync(abandon).NoContext();
         }
 
         // No batch may linger while a send to another topic waits for metadata.
         _ = _accumulator.BeginFlush();
-        await _pending.FlushAsync(CancellationToken.None);
+        await Unserialized.FlushAsync().NoContext();
+        await _pending.FlushAsync(CancellationToken.None).NoContext();
         _sender.Close(abandon: false);
-        await _loop;
+        await _loop.NoContext();
     }
 
     // Consumers would otherwise wait for the transaction timeout.
@@ -281,7 +357,7 @@ public sealed class KafkaProducer : IAsyncDisposable
         ProducerLogMessages.AbortedOnClose(logger, _options.TransactionalId);
         try
         {
-            await AbortTransactionAsync(abandon);
+            await AbortTransactionAsync(abandon).NoContext();
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException or ObjectDisposedException)
         {
@@ -323,7 +399,7 @@ public sealed class KafkaProducer : IAsyncDisposable
     {
         try
         {
-            await PostNowAsync(record, request, cancellation);
+            await PostNowAsync(record, request, cancellation).NoContext();
             return default;
         }
         catch (Exception error)
@@ -338,7 +414,7 @@ public sealed class KafkaProducer : IAsyncDisposable
         Activity? span = SendSpan.Start(ref record, _telemetry);
         try
         {
-            RecordMetadata where = await SendUntracedAsync(record, cancellation);
+            RecordMetadata where = await SendUntracedAsync(record, cancellation).NoContext();
             SendSpan.Succeed(span, where);
             return where;
         }
@@ -370,9 +446,20 @@ public sealed class KafkaProducer : IAsyncDisposable
 
     private long DeadlineMs() => _runtime.NowMs + (long)_options.MaxBlock.TotalMilliseconds;
 
+    private void ThrowIfInCallback(string call)
+    {
+        if (_accumulator.IsInCallback)
+        {
+            throw new InvalidOperationException(
+                $"{call} would wait forever in a delivery callback, because the producer waits for that callback; "
+                + $"call {call}Async, and do not wait for it there");
+        }
+    }
+
     private void ThrowIfClosed()
     {
-        ObjectDisposedException.ThrowIf(Volatile.Read(ref _closing) is not null, this);
+        // Sends from before the close arrive here when their serializer is ready.
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _closing) is not null && Unserialized.IsEmpty, this);
         if (_loop.IsFaulted)
         {
             throw new InvalidOperationException("the producer has stopped", _loop.Exception!.InnerException);

@@ -73,7 +73,7 @@ internal sealed class MemoryBudget : IDisposable
 
         try
         {
-            await waiter.Turn.Task.WaitAsync(timeout, _runtime.Time, cancellation);
+            await waiter.Turn.Task.WaitAsync(timeout, _runtime.Time, cancellation).NoContext();
         }
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
         {

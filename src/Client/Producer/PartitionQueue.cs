@@ -34,7 +34,12 @@ internal sealed class PartitionQueue(TopicPartition partition)
     /// <summary>The producer id under which a batch was last acknowledged; -1 when none was.</summary>
     public long AcknowledgedId { get; set; } = RecordBatchLayout.NoProducerId;
 
-    /// <summary>True when the sequences are unreliable and must restart under the next epoch.</summary>
+    /// <summary>True after a batch with a sequence has failed. New batches then wait for the next epoch. Those that
+    /// were sent keep their sequences until the broker responds, because it may have written them.</summary>
+    public bool MayHaveGap { get; set; }
+
+    /// <summary>True when the broker has rejected the oldest sequence, so all must restart under the next epoch.
+    /// </summary>
     public bool NeedsNewEpoch { get; set; }
 
     /// <summary>The cause of the last retry since a batch was acknowledged. Any thread may read it.</summary>
@@ -42,6 +47,9 @@ internal sealed class PartitionQueue(TopicPartition partition)
 
     /// <summary>The broker's text for <see cref="LastError"/>, or null.</summary>
     public string? LastMessage { get; set; }
+
+    public void RestartSequences(ProducerIdentity identity) =>
+        (Identity, NextSequence, MayHaveGap, NeedsNewEpoch) = (identity, 0, false, false);
 
     /// <summary>Adds the cause of the retries to the message of a timeout.</summary>
     public string WithLastError(string timeout) => LastError is not ErrorCode.None and var error

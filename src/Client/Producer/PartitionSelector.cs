@@ -15,7 +15,8 @@ internal static class PartitionSelector
             return (uint)given < (uint)route.Count ? route.QueueOf(given) : throw Unknown(route);
         }
 
-        return route.QueueOf(record.Key is { } key && !options.IgnoreKeys
+        bool usesMurmur = options is { IgnoreKeys: false, Partitioner: not Crc32Partitioner };
+        return route.QueueOf(record.Key is { } key && usesMurmur
             ? Murmur2.PartitionOf(key.Span, route.Count)
             : route.Sticky.Choose(route, recordBytes));
     }

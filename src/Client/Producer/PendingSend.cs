@@ -27,8 +27,7 @@ internal readonly struct PendingSend
         (_bytes, _keyLength, _hasValue) = (bytes, record.Key?.Length ?? Null, record.Value.HasValue);
         record.Key?.CopyTo(bytes);
         record.Value?.CopyTo(bytes[Math.Max(_keyLength, 0)..]);
-        _headers = record.Headers?.Select(
-            static header => new RecordHeader(header.Key.ToArray(), header.Value?.ToArray())).ToArray();
+        _headers = Copy(record.Headers);
         (_timestampMs, Partition, DeadlineMs) = (record.TimestampMs, record.Partition, deadlineMs);
         (_wantsAcknowledgement, _callback) = (request.WantsTask, request.Callback);
         _registration = cancellation.UnsafeRegister(
@@ -45,6 +44,9 @@ internal readonly struct PendingSend
     public CancellationToken Cancellation => _registration.Token;
 
     public AppendRequest Request => new(WantsTask: false, _callback, _wantsAcknowledgement ? _completion : null);
+
+    public static RecordHeader[]? Copy(IReadOnlyList<RecordHeader>? headers) =>
+        headers?.Select(static header => new RecordHeader(header.Key.ToArray(), header.Value?.ToArray())).ToArray();
 
     public ProducerRecord ToRecord(string topic) => new()
     {

@@ -52,8 +52,8 @@ internal sealed class PendingSends(
     {
         if (_laneCount > 0)
         {
-            await WhenServed(static lane => lane.Partition is null).WaitAsync(cancellation);
-            await WhenServed(static lane => lane.Partition is not null).WaitAsync(cancellation);
+            await WhenServed(static lane => lane.Partition is null).WaitAsync(cancellation).NoContext();
+            await WhenServed(static lane => lane.Partition is not null).WaitAsync(cancellation).NoContext();
         }
     }
 
@@ -122,14 +122,14 @@ internal sealed class PendingSends(
             try
             {
                 error = !send.TryClaim() ? new OperationCanceledException()
-                    : _closeError ?? lane.AbandonError ?? await appender.WaitForMetadataAsync(lane, send);
+                    : _closeError ?? lane.AbandonError ?? await appender.WaitForMetadataAsync(lane, send).NoContext();
                 if (error is null && TryMoveToPartitionLane(lane, send))
                 {
                     next = Dequeue(lane);
                     continue;
                 }
 
-                error ??= await appender.AppendAsync(lane, send);
+                error ??= await appender.AppendAsync(lane, send).NoContext();
             }
             catch (Exception thrown)
             {

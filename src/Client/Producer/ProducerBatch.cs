@@ -51,8 +51,9 @@ internal sealed class ProducerBatch(
     /// <summary>The number of times it was sent.</summary>
     public int Attempts { get; set; }
 
-    /// <summary>The attempts that found no connection. They do not count against <c>retries</c>.</summary>
-    public int UnsentAttempts { get; set; }
+    /// <summary>The attempts that found no connection, or the gap of a failed batch. They do not count against
+    /// <c>retries</c>.</summary>
+    public int UncountedAttempts { get; set; }
 
     /// <summary>The end of its retry backoff.</summary>
     public long RetryAtMs { get; set; }

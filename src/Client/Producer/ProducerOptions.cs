@@ -90,6 +90,9 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary><c>interceptor.classes</c>: the interceptors, called in order. Default: none.</summary>
     public IReadOnlyList<IProducerInterceptor> Interceptors { get; init; } = [];
 
+    /// <summary>True if the properties named one of librdkafka's CRC32 partitioners.</summary>
+    internal bool ExpectsCrc32 { get; init; }
+
     /// <summary>True when batches carry a producer id and a sequence.</summary>
     internal bool IsIdempotent =>
         TransactionalId is not null || (EnableIdempotence ?? IsIdempotentByDefault);

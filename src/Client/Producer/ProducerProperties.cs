@@ -7,6 +7,7 @@ namespace KRaftSharp.Client.Producer;
 /// <summary>Reads a producer's options from Kafka's properties.</summary>
 internal static class ProducerProperties
 {
+    private const string PartitionerClass = "partitioner.class";
     private const int GzipDefaultLevel = -1;
     private const int GzipMaxLevel = 9;
 
@@ -14,6 +15,7 @@ internal static class ProducerProperties
     {
         ProducerOptions options = ClientProperties.Read(reader, defaults);
         (CompressionCodec codec, int? level) = Compression(reader, defaults);
+        bool usesCrc32 = reader.Text(PartitionerClass) == nameof(Crc32Partitioner);
         options = options with
         {
             Acks = ReadAcks(reader, defaults.Acks),
@@ -34,6 +36,9 @@ internal static class ProducerProperties
             CompressionLevel = level,
             TransactionalId = reader.NonEmpty("transactional.id") ?? defaults.TransactionalId,
             TransactionTimeout = reader.IntMs("transaction.timeout.ms", defaults.TransactionTimeout, int.MinValue),
+            Partitioner = usesCrc32 ? new Crc32Partitioner() : defaults.Partitioner,
+            ExpectsCrc32 =
+                reader.Peek("partitioner")?.StartsWith("consistent", StringComparison.OrdinalIgnoreCase) == true,
             IgnoreKeys = reader.Bool("partitioner.ignore.keys", defaults.IgnoreKeys),
         };
         if (!reader.Has("delivery.timeout.ms"))
@@ -55,7 +60,8 @@ internal static class ProducerProperties
             }
         }
 
-        ClientProperties.Finish(reader, IgnoredClientKeys.Producer, options);
+        ClientProperties.Finish(
+            reader, [.. IgnoredClientKeys.Producer.Where(one => !usesCrc32 || one.Key != PartitionerClass)], options);
         return options;
     }
 

@@ -14,6 +14,8 @@ public readonly record struct ProducerRecord
     public ReadOnlyMemory<byte>? Key { get; init => field = RecordHeader.NullIfNoArray(value); }
 
     /// <summary>The value. Null or a null array is a tombstone in a compacted topic; an empty array is not.</summary>
+    /// <remarks><c>ReadOnlyMemory&lt;byte&gt;.Empty</c> is a tombstone too, because .NET converts a null array to it.
+    /// </remarks>
     public ReadOnlyMemory<byte>? Value { get; init => field = RecordHeader.NullIfNoArray(value); }
 
     /// <summary>The timestamp, in Unix milliseconds. Default: null, for the current time.</summary>

@@ -46,7 +46,7 @@ internal sealed class RecordAppender(
         while ((route = FindRoute(lane.Topic, send.Partition)) is null)
         {
             // A broker with older metadata has responded in the meantime.
-            if (await RequestMetadataAsync(lane, send, send.Partition) is { } unknown)
+            if (await RequestMetadataAsync(lane, send, send.Partition).NoContext() is { } unknown)
             {
                 return unknown;
             }
@@ -63,7 +63,7 @@ internal sealed class RecordAppender(
 
         if (!accumulator.TryAppend(queue, record, recordBytes, 0, send.Request, out _))
         {
-            if (!await TryTakeMemoryAsync(lane, send, queue, needed))
+            if (!await TryTakeMemoryAsync(lane, send, queue, needed).NoContext())
             {
                 return new KafkaException(
                     ErrorCode.RequestTimedOut,
@@ -87,7 +87,7 @@ internal sealed class RecordAppender(
         using CancellationTokenSource stop = Link(lane, send);
         try
         {
-            TopicView topic = await cluster.TopicAsync(lane.Topic, send.DeadlineMs, stop.Token);
+            TopicView topic = await cluster.TopicAsync(lane.Topic, send.DeadlineMs, stop.Token).NoContext();
             for (int attempt = 0; partition >= topic.Partitions.Count; attempt++)
             {
                 long leftMs = send.DeadlineMs - cluster.Runtime.NowMs;
@@ -99,8 +99,8 @@ internal sealed class RecordAppender(
                         + $"{partition} did not appear within max.block.ms");
                 }
 
-                await RefreshAsync(attempt, leftMs, stop.Token);
-                topic = await cluster.TopicAsync(lane.Topic, send.DeadlineMs, stop.Token);
+                await RefreshAsync(attempt, send.DeadlineMs, stop.Token).NoContext();
+                topic = await cluster.TopicAsync(lane.Topic, send.DeadlineMs, stop.Token).NoContext();
             }
 
             return transaction?.SendError;
@@ -117,24 +117,18 @@ internal sealed class RecordAppender(
         }
     }
 
-    private async Task RefreshAsync(int attempt, long leftMs, CancellationToken cancellation)
+    private async Task RefreshAsync(int attempt, long deadlineMs, CancellationToken cancellation)
     {
         if (attempt > 0)
         {
+            long leftMs = Math.Max(deadlineMs - cluster.Runtime.NowMs, 0);
             TimeSpan backoff = cluster.Rng.Backoff(options.RetryBackoff, options.RetryBackoffMax, attempt);
             await Task.Delay(
                 TimeSpan.FromMilliseconds(Math.Min(backoff.TotalMilliseconds, leftMs)), cluster.Runtime.Time,
-                cancellation);
+                cancellation).NoContext();
         }
 
-        try
-        {
-            await cluster.RefreshAsync().WaitAsync(cancellation);
-        }
-        catch (KafkaException error) when (error.IsRetriable)
-        {
-            // The caller retries until its deadline.
-        }
+        await cluster.TryRefreshAsync(deadlineMs, cancellation).NoContext();
     }
 
     private async ValueTask<bool> TryTakeMemoryAsync(SendLane lane, PendingSend send, PartitionQueue queue, int bytes)
@@ -151,7 +145,7 @@ internal sealed class RecordAppender(
         accumulator.Schedule.Signal.Set(); // batches do not linger while a send waits for memory
         try
         {
-            await turn;
+            await turn.NoContext();
             return true;
         }
         catch (TimeoutException)

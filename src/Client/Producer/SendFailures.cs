@@ -31,8 +31,15 @@ internal sealed class SendFailures(
         Log(topic, error);
     }
 
+    /// <summary>Reports a record that was not serialized, just before its task fails with the error.</summary>
+    public void ReportUnserialized(string topic, Exception error)
+    {
+        transaction?.SerializerFailed(error.Message, UnobservedSends.ReceiptOf(error));
+        Log(topic, error);
+    }
+
     /// <summary>Logs and counts a failed record.</summary>
-    public void Log(string topic, Exception error)
+    private void Log(string topic, Exception error)
     {
         string errorType = KafkaTracing.ErrorTypeOf(error);
         ClientMetrics.RecordFailed(options.ClientId, topic, errorType);

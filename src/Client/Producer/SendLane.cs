@@ -10,7 +10,7 @@ internal sealed class SendLane(string topic, int? partition, CancellationTokenSo
 
     private readonly Queue<Queue<PendingSend>> _segments = new();
     private Queue<PendingSend>? _tail;
-    private Memory<byte> _free;
+    private Memory<byte> _free = Array.Empty<byte>(); // memory without an array would turn empty into null
     private int _chunkBytes;
     private volatile KafkaException? _abandonError;
 

@@ -75,7 +75,7 @@ internal sealed class Sender
                 }
 
                 SendReady(_runtime.NowMs);
-                await _schedule.Signal.WaitAsync();
+                await _schedule.Signal.WaitAsync().NoContext();
                 if (AsyncSignal.IsOnCallersThread && (!_schedule.Rounds.IsSerial || _accumulator.IsClosed))
                 {
                     await Task.Yield(); // that caller may hold locks, so no code of another caller may run here
@@ -225,7 +225,7 @@ internal sealed class Sender
     // Not awaited directly: the loop counts the requests in flight and does not stop before the last completes.
     private async Task DeliverAsync(ProduceFlight flight, Task<BrokerResponse> pending)
     {
-        BrokerResponse response = await pending;
+        BrokerResponse response = await pending.NoContext();
         _responses.Enqueue((flight, response));
         if (!response.HasNextResponse)
         {
@@ -261,7 +261,7 @@ internal sealed class Sender
     {
         try
         {
-            await _cluster.RefreshAsync();
+            await _cluster.RefreshAsync().NoContext();
         }
         catch (KafkaException)
         {

@@ -5,10 +5,10 @@ namespace KRaftSharp.Client.Producer;
 
 /// <summary>Sends typed records to one topic through a <see cref="KafkaProducer"/>, which can be shared. Its creation
 /// never waits: a schema is registered at the first send.</summary>
-/// <remarks>If the registry fails, the sends that waited for it fail, and the next one tries again. Thread-safe.
-/// </remarks>
+/// <remarks>If the registry fails, the sends that waited for it fail, and the next one tries again. A send that
+/// waits is serialized later, so do not change its key or value before its task completes. Thread-safe.</remarks>
 public sealed class TopicProducer<TKey, TValue>(
-    KafkaProducer producer, string topic, Serde<TKey> keys, Serde<TValue> values)
+    KafkaProducer producer, string topic, Serde<TKey> keys, Serde<TValue> values) : ITopicProducer<TKey, TValue>
 {
     private readonly Lock _lock = new();
     private Task<Writer>? _resolving;
@@ -17,40 +17,81 @@ public sealed class TopicProducer<TKey, TValue>(
 
     public string Topic => topic;
 
-    /// <summary>Sends a record and completes when it is acknowledged. Sends that start in order keep that order within
-    /// a partition.</summary>
-    /// <exception cref="KafkaException">The record was not written, or its result is unknown.</exception>
+    /// <inheritdoc/>
     public ValueTask<RecordMetadata> SendAsync(
         TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null,
+        CancellationToken cancellation = default) =>
+        SendRecordAsync(new(key, value) { Headers = headers }, cancellation);
+
+    /// <inheritdoc/>
+    public ValueTask<RecordMetadata> SendRecordAsync(
+        OutgoingRecord<TKey, TValue> record, CancellationToken cancellation = default) => _ready is { } writer
+            ? writer.Typed.SendRecordAsync(topic, writer.WithHeaders(record), cancellation)
+            : CancellableSend.Wrap(new(SendLater(record, cancellation)), producer.Time, cancellation);
+
+    /// <inheritdoc cref="TypedProducer{TKey, TValue}.PostAsync"/>
+    public ValueTask PostAsync(
+        TKey key, TValue value, Action<RecordMetadata, KafkaException?>? onDone = null,
+        CancellationToken cancellation = default) => PostRecordAsync(new(key, value), onDone, cancellation);
+
+    /// <inheritdoc cref="TypedProducer{TKey, TValue}.PostRecordAsync"/>
+    public ValueTask PostRecordAsync(
+        OutgoingRecord<TKey, TValue> record, Action<RecordMetadata, KafkaException?>? onDone = null,
         CancellationToken cancellation = default) => _ready is { } writer
-            ? Send(writer, key, value, headers, cancellation)
-            : SendInTurnAsync(key, value, headers, cancellation);
+            ? writer.Typed.PostRecordAsync(topic, writer.WithHeaders(record), onDone, cancellation)
+            : new(PostLater(record, onDone, cancellation));
 
-    private ValueTask<RecordMetadata> Send(
-        Writer writer, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers, CancellationToken cancellation) =>
-        writer.Typed.SendAsync(
-            topic, key, value, writer.Headers.Length == 0 ? headers : [.. headers ?? [], .. writer.Headers],
-            partition: null, cancellation);
+    /// <inheritdoc/>
+    public ValueTask FlushAsync(CancellationToken cancellation = default) => producer.FlushAsync(cancellation);
 
-    private async ValueTask<RecordMetadata> SendInTurnAsync(
-        TKey key, TValue value, IReadOnlyList<RecordHeader>? headers, CancellationToken cancellation)
+    private Task<RecordMetadata> SendLater(OutgoingRecord<TKey, TValue> record, CancellationToken cancellation) =>
+        InTurnAsync(record, (typed, whole) => typed.SendAsTask(topic, whole, cancellation), Failed, cancellation)
+            .Unwrap();
+
+    private Task PostLater(
+        OutgoingRecord<TKey, TValue> record, Action<RecordMetadata, KafkaException?>? onDone,
+        CancellationToken cancellation) => InTurnAsync<Task>(
+            record, (typed, whole) => typed.PostRecordAsync(topic, whole, onDone, cancellation).AsTask(), Failed,
+            cancellation).Unwrap();
+
+    private Task<RecordMetadata> Failed(Exception error) => producer.FailedSend(topic, error, isSerialized: false);
+
+    /// <summary>Waits for the serializers and the earlier sends, and returns the task of this one.</summary>
+    /// <remarks>It awaits no failed task, because the error would then count as received by the application.</remarks>
+    private async Task<TTask> InTurnAsync<TTask>(
+        OutgoingRecord<TKey, TValue> record,
+        Func<TypedProducer<TKey, TValue>, OutgoingRecord<TKey, TValue>, TTask> send, Func<Exception, TTask> fail,
+        CancellationToken cancellation)
     {
-        TaskCompletionSource queued = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        (Task previous, Task own, Task<Writer> resolving) = TakeTurn(queued.Task);
-        Task<RecordMetadata> send;
+        UnserializedSends.Entry entry = producer.Unserialized.Add();
         try
         {
-            await previous.WaitAsync(cancellation);
-            Writer writer = await resolving.WaitAsync(cancellation);
-            send = Send(writer, key, value, headers, cancellation).AsTask();
+            producer.RequireOpen();
+            record = record with { Headers = PendingSend.Copy(record.Headers) };
+            (Task previous, Task own, Task<Writer> resolving) = TakeTurn(entry.Removed.Task);
+            Task<KafkaException> abandoned = entry.Abandoned.Task;
+            await Task.WhenAny(previous, abandoned).WaitAsync(cancellation).NoContext();
+            await Task.WhenAny(resolving, abandoned).WaitAsync(cancellation).NoContext();
+            Exception? error =
+                abandoned.IsCompleted ? await abandoned.NoContext() : resolving.Exception?.InnerException;
+            if (error is not null)
+            {
+                return fail(error);
+            }
+
+            Writer writer = await resolving.NoContext();
+            TTask sent = send(writer.Typed, writer.WithHeaders(record));
             EndTurns(own, writer);
+            return sent;
+        }
+        catch (Exception error) when (!(error is OperationCanceledException && cancellation.IsCancellationRequested))
+        {
+            return fail(error);
         }
         finally
         {
-            queued.SetResult();
+            producer.Unserialized.Remove(entry);
         }
-
-        return await send;
     }
 
     private (Task Previous, Task Own, Task<Writer> Resolving) TakeTurn(Task queued)
@@ -83,18 +124,15 @@ public sealed class TopicProducer<TKey, TValue>(
 
     private async Task<Writer> ResolveAsync()
     {
-        try
-        {
-            var key = await keys.ResolveAsync(topic, isKey: true);
-            var value = await values.ResolveAsync(topic, isKey: false);
-            return new(new(producer, key.Serializer, value.Serializer), [.. key.Headers, .. value.Headers]);
-        }
-        catch (Exception error)
-        {
-            producer.Failures.Log(topic, error);
-            throw;
-        }
+        var key = await keys.ResolveAsync(topic, isKey: true).NoContext();
+        var value = await values.ResolveAsync(topic, isKey: false).NoContext();
+        return new(new(producer, key.Serializer, value.Serializer), [.. key.Headers, .. value.Headers]);
     }
 
-    private sealed record Writer(TypedProducer<TKey, TValue> Typed, RecordHeader[] Headers);
+    private sealed record Writer(TypedProducer<TKey, TValue> Typed, RecordHeader[] Headers)
+    {
+        public OutgoingRecord<TKey, TValue> WithHeaders(in OutgoingRecord<TKey, TValue> record) => Headers.Length == 0
+            ? record
+            : record with { Headers = (RecordHeader[])[.. record.Headers ?? [], .. Headers] };
+    }
 }

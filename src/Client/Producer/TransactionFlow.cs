@@ -37,7 +37,7 @@ internal sealed class TransactionFlow(
     {
         state.Require(TransactionPhase.Uninitialized);
         (ProducerIdentity identity, bool isImplicit) = await ObtainAsync(
-            ProducerIdentity.None, DeadlineMs(), cancellation);
+            ProducerIdentity.None, DeadlineMs(), cancellation).NoContext();
         state.Initialized(identity, isImplicit);
     }
 
@@ -74,13 +74,13 @@ internal sealed class TransactionFlow(
                         ProducerEpoch = state.Identity.Epoch,
                         GroupId = group.GroupId,
                     },
-                    new VersionRange(0, 3), response => response.ErrorCode, deadlineMs, cancellation);
+                    new VersionRange(0, 3), response => response.ErrorCode, deadlineMs, cancellation).NoContext();
             }
 
             await new CoordinatorLink(cluster, CoordinatorKind.Group, group.GroupId)
                 .CallAsync<TxnOffsetCommitResponse>(
                     OffsetCommit(offsets, group), state.IsImplicit ? ImplicitOffsets : ExplicitOffsets, FirstError,
-                    deadlineMs, cancellation);
+                    deadlineMs, cancellation).NoContext();
         }
         catch (KafkaException error) when (!error.IsRetriable)
         {
@@ -89,13 +89,12 @@ internal sealed class TransactionFlow(
     }
 
     /// <summary>Commits or aborts the transaction. All its batches must be complete.</summary>
-    public async Task EndAsync(bool commit, CancellationToken cancellation)
+    public async Task EndAsync(bool commit, long deadlineMs, CancellationToken cancellation)
     {
         // A partition that is added after EndTxn would start a transaction that never ends.
-        await (_adding ?? Task.CompletedTask).WaitAsync(cancellation);
+        await cluster.WithinAsync(_adding ?? Task.CompletedTask, deadlineMs, address: null, cancellation).NoContext();
         ProducerIdentity? next = null;
         bool isImplicit = state.IsImplicit;
-        long deadlineMs = DeadlineMs();
         try
         {
             if (state.HasWork)
@@ -108,7 +107,7 @@ internal sealed class TransactionFlow(
                         ProducerEpoch = state.Identity.Epoch,
                         Committed = commit,
                     },
-                    isImplicit ? ImplicitEnd : ExplicitEnd, end => end.ErrorCode, deadlineMs, cancellation);
+                    isImplicit ? ImplicitEnd : ExplicitEnd, end => end.ErrorCode, deadlineMs, cancellation).NoContext();
                 next = response.ProducerId >= 0 ? new ProducerIdentity(response.ProducerId, response.ProducerEpoch)
                     : null;
             }
@@ -126,7 +125,7 @@ internal sealed class TransactionFlow(
 
         if (next is null && state.NeedsNewIdentity)
         {
-            (next, isImplicit) = await ObtainAsync(state.Identity, deadlineMs, cancellation);
+            (next, isImplicit) = await ObtainAsync(state.Identity, deadlineMs, cancellation).NoContext();
         }
 
         state.Ended(next, isImplicit);
@@ -145,8 +144,8 @@ internal sealed class TransactionFlow(
                     ProducerId = known.Id,
                     ProducerEpoch = known.Epoch,
                 },
-                WithEpoch, init => init.ErrorCode, deadlineMs, cancellation);
-            bool isImplicit = await IsImplicitAsync(deadlineMs, cancellation);
+                WithEpoch, init => init.ErrorCode, deadlineMs, cancellation).NoContext();
+            bool isImplicit = await IsImplicitAsync(deadlineMs, cancellation).NoContext();
             return (new ProducerIdentity(response.ProducerId, response.ProducerEpoch), isImplicit);
         }
         catch (KafkaException error) when (!error.IsRetriable)
@@ -159,7 +158,7 @@ internal sealed class TransactionFlow(
     {
         ApiVersionsResponse response = await _coordinator.CallAsync<ApiVersionsResponse>(
             new ApiVersionsRequest { ClientSoftwareName = "kraftsharp", ClientSoftwareVersion = "0" },
-            VersionRange.All, versions => versions.ErrorCode, deadlineMs, cancellation);
+            VersionRange.All, versions => versions.ErrorCode, deadlineMs, cancellation).NoContext();
         return response.FinalizedFeatures.Exists(
             feature => feature.Name == Feature && feature.MaxVersionLevel >= ImplicitLevel);
     }
@@ -181,8 +180,11 @@ internal sealed class TransactionFlow(
                 request.V3AndBelowTopics.Add(entry);
             }
 
+            // No caller waits here, so a short max.block.ms must not cut off a slow response.
+            long deadlineMs = Math.Max(
+                DeadlineMs(), cluster.Runtime.NowMs + (long)options.RequestTimeout.TotalMilliseconds);
             await _coordinator.CallAsync<AddPartitionsToTxnResponse>(
-                request, OneTransaction, FirstError, DeadlineMs(), CancellationToken.None);
+                request, OneTransaction, FirstError, deadlineMs, CancellationToken.None).NoContext();
             state.Added(wanted);
         }
         catch (KafkaException error)

@@ -25,11 +25,15 @@ internal sealed class UnobservedSends(TimeProvider time, Action<string> writeLin
 
     /// <summary>Watches an exception that is about to fail one task.</summary>
     /// <param name="isWrapped">Separates a wrapper's errors from the inner ones, which the wrapper receives.</param>
-    public void Watch(string topic, Exception error, bool isWrapped = false)
+    public void Watch(string topic, Exception error, bool isWrapped = false) =>
+        Watch(topic, error, 1, ReceiptOf(error), isWrapped);
+
+    /// <summary>Returns a check whether the task that is about to fail with an exception has been awaited.</summary>
+    public static Func<bool> ReceiptOf(Exception error)
     {
         // A task does not tell if it was awaited, but each await extends the stack trace of its exception.
         string? before = error.StackTrace;
-        Watch(topic, error, 1, () => error.StackTrace != before, isWrapped);
+        return () => error.StackTrace != before;
     }
 
     public void Watch(string topic, Exception error, int records, Func<bool> isReceived, bool isWrapped = false)

@@ -56,9 +56,13 @@ internal sealed class AsyncSignal(ClientRuntime runtime) : IValueTaskSource
         }
     }
 
+    /// <summary>Takes a signal without waiting. Returns false if there is none.</summary>
+    public bool TryReset() =>
+        Volatile.Read(ref _state) == Signalled && Interlocked.CompareExchange(ref _state, Idle, Signalled) == Signalled;
+
     public ValueTask WaitAsync()
     {
-        if (Interlocked.CompareExchange(ref _state, Idle, Signalled) == Signalled)
+        if (TryReset())
         {
             return ValueTask.CompletedTask;
         }

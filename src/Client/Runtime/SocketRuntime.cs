@@ -8,8 +8,17 @@ public static class SocketRuntime
         TimeProvider.System,
         (ulong)Random.Shared.NextInt64(),
         TaskCreationOptions.RunContinuationsAsynchronously,
-        static loop => Task.Run(loop))
+        Start)
     {
         WriteError = static line => Console.Error.WriteLine(line),
     };
+
+    // A loop serves all callers, so it must not keep the AsyncLocal values of the one that has started it.
+    private static Task Start(Func<Task> loop)
+    {
+        using (ExecutionContext.SuppressFlow())
+        {
+            return Task.Run(loop);
+        }
+    }
 }

@@ -33,7 +33,8 @@ internal static class SaslClients
         try
         {
             // A provider that ignores the cancellation must not block the connection for good.
-            OAuthBearerToken token = await options.TokenProvider!(cancellation).AsTask().WaitAsync(cancellation);
+            OAuthBearerToken token =
+                await options.TokenProvider!(cancellation).AsTask().WaitAsync(cancellation).NoContext();
             return (token.Value, token.Extensions);
         }
         catch (Exception error) when (

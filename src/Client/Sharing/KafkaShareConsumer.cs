@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Consumer.Groups;
+using KRaftSharp.Client.Coordination;
 using KRaftSharp.Client.Diagnostics;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Network;
@@ -28,11 +29,8 @@ namespace KRaftSharp.Client.Sharing;
 /// delivered more than once (<see cref="ConsumerRecord.DeliveryCount"/>), and records of one partition are not in
 /// order.
 /// </remarks>
-public sealed class KafkaShareConsumer : IAsyncDisposable
+public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
 {
-    // Closing waits only briefly, because brokers also detect the closed connection.
-    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(5);
-
     private readonly ShareConsumerOptions _options;
     private readonly ClientRuntime _runtime;
     private readonly ClusterClient _cluster;
@@ -78,6 +76,9 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
     /// Its exceptions are logged.</summary>
     public Action<AcknowledgementOutcome>? OnAcknowledged { get; set; }
 
+    /// <summary>The record in hand when a cancelled loop was left. Only a commit accepts it implicitly.</summary>
+    internal ConsumerRecord? Interrupted { get; set; }
+
     /// <summary>Creates a share consumer. It connects on first use.</summary>
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static KafkaShareConsumer Create(ShareConsumerOptions options) =>
@@ -95,7 +96,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
     public void Subscribe(string topic) => Subscribe([topic]);
 
     /// <summary>Leaves the group. Acquired records can still be acknowledged.</summary>
-    public ValueTask UnsubscribeAsync() => _group.LeaveAsync(Shorter(_options.RequestTimeout, LeaveTimeout));
+    public ValueTask UnsubscribeAsync() => _group.LeaveAsync();
 
     /// <summary>Returns up to <see cref="ShareConsumerOptions.MaxPollRecords"/> records, or none after the timeout. In
     /// implicit mode it accepts the records of earlier polls.</summary>
@@ -166,7 +167,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
                     ErrorCode.RequestTimedOut, "acknowledgements did not complete within default.api.timeout.ms");
             }
 
-            await _inbox.WaitUntilAsync(nextMs, cancellation);
+            await _inbox.WaitUntilAsync(nextMs, cancellation).NoContext();
         }
     }
 
@@ -193,29 +194,37 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
 
         _closed = true;
         _inbox.Close();
-        TimeSpan timeout = Shorter(_options.RequestTimeout, LeaveTimeout);
         try
         {
-            await _exchange.CloseAsync(timeout);
+            await _exchange.CloseAsync(CoordinatorLink.LeaveTimeout(_options)).NoContext();
             _inbox.Drain();
             ReportResults();
-            await _group.LeaveAsync(timeout);
+            await _group.LeaveAsync().NoContext();
         }
         finally
         {
             _group.Close();
-            await _cluster.DisposeAsync();
-            await _group.WhenEnded();
-            await _inbox.DisposeAsync();
+            await _cluster.DisposeAsync().NoContext();
+            await _group.WhenEnded().NoContext();
+            await _inbox.DisposeAsync().NoContext();
             _runtime.Continuations.Detach();
         }
     }
+
+    /// <summary>Like <see cref="DisposeAsync"/>, but blocks.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     internal async ValueTask<IReadOnlyList<ConsumerRecord>> TakeAsync(
         int maxRecords, TimeSpan timeout, CancellationToken cancellation)
     {
         ObjectDisposedException.ThrowIf(_closed, this);
         using ExclusiveUse.Scope poll = _polls.Enter();
+        if (Interrupted is not null && _options.AcknowledgementMode == AcknowledgementMode.Implicit)
+        {
+            Release(Interrupted);
+        }
+
+        Interrupted = null;
         AcceptIfImplicit();
         cancellation.ThrowIfCancellationRequested();
         if (_exchange.Held.Delivered is { Count: > 0 } unacknowledged)
@@ -259,7 +268,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
                     return records;
                 }
 
-                await _inbox.WaitUntilAsync(nextMs, cancellation);
+                await _inbox.WaitUntilAsync(nextMs, cancellation).NoContext();
             }
         }
         catch (KafkaException error)
@@ -287,17 +296,17 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
             : throw new InvalidOperationException("the consumer has nothing to read: call Subscribe first");
     }
 
-    /// <summary>Releases a record that could not be deserialized, in either mode.</summary>
-    internal void Release(ConsumerRecord record)
+    internal void Release(ConsumerRecord record) => Settle(record, AcknowledgeType.Release);
+
+    /// <summary>Acknowledges a record in either mode, unless the application has done so.</summary>
+    internal void Settle(ConsumerRecord record, AcknowledgeType type)
     {
         if (_exchange.Held.Find(record.TopicPartition, record.Offset) is { } held
             && ReferenceEquals(held.Record, record))
         {
-            StageAcknowledgement(held, AcknowledgeType.Release);
+            StageAcknowledgement(held, type);
         }
     }
-
-    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     private void RequireExplicit()
     {

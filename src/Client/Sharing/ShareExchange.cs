@@ -106,7 +106,7 @@ internal sealed class ShareExchange
             pending.Add(sent);
         }
 
-        await Task.WhenAll(pending);
+        await Task.WhenAll(pending).NoContext();
     }
 
     private AckRun? TakeStaged(SharedPartition partition, long offset) =>

@@ -63,6 +63,7 @@ internal sealed class ShareGroupClient
     /// <exception cref="KafkaException">The membership failed.</exception>
     public void ApplyAssignment()
     {
+        _loop.ThrowIfStopped();
         while (_loop.Invoke(static member => member.TakeStep()) is { } step)
         {
             _assignment.Assign(step.Owned);
@@ -81,16 +82,14 @@ internal sealed class ShareGroupClient
     }
 
     /// <summary>Leaves the group. If the request fails, the session timeout removes the member.</summary>
-    public async ValueTask LeaveAsync(TimeSpan timeout)
+    public async ValueTask LeaveAsync()
     {
         _assignment.Assign([]);
         GroupAction.Send? leaveRequest = _loop.Invoke(member => member.Leave(isPermanent: true));
         Subscribe(GroupSubscription.Nothing);
         if (leaveRequest is not null)
         {
-            (_, _, BrokerResponse? response) =
-                await _link.SendAsync(leaveRequest.Request, leaveRequest.Versions, timeout);
-            response?.Dispose();
+            await _link.NotifyAsync(leaveRequest.Request, leaveRequest.Versions, CancellationToken.None).NoContext();
         }
     }
 

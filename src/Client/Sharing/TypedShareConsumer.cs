@@ -29,6 +29,14 @@ public sealed class TypedShareConsumer<TKey, TValue>
         KafkaShareConsumer consumer, IDeserializer<TKey> keys, IAsyncDeserializer<TValue> values) =>
         (_consumer, _deserializer) = (consumer, new RecordDeserializer<TKey, TValue>(keys, values));
 
+    /// <inheritdoc cref="ShareConsumerStreams.ConsumeAsync"/>
+    /// <exception cref="RecordDeserializationException">A deserializer failed, which counts like a failed handler.
+    /// </exception>
+    public Task ConsumeAsync(
+        Func<TypedRecord<TKey, TValue>, CancellationToken, ValueTask> handler,
+        CancellationToken cancellation = default) =>
+        _consumer.ConsumeAsync(_deserializer.Before(handler), cancellation);
+
     /// <summary>Streams single records, like <see cref="ShareConsumerStreams.ReadAsync"/>.</summary>
     /// <exception cref="RecordDeserializationException">A deserializer failed. The record is released and redelivered
     /// up to the group's delivery limit.</exception>

@@ -74,6 +74,18 @@ public sealed class TidyTests
         Assert.Empty(found);
     }
 
+    /// <summary>One plain await can hang a desktop program that waits for the client.</summary>
+    [Fact]
+    public void Client_NeverAwaitsInItsCallersContext() => Assert.Empty(
+        from file in SourceTree.CSharpFiles
+        where file.StartsWith("src/Client/", StringComparison.Ordinal)
+        from wait in SourceTree.Nodes<AwaitExpressionSyntax>(file)
+        where wait.Expression is not (ObjectCreationExpressionSyntax or InvocationExpressionSyntax
+        {
+            Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "NoContext" or "Settled" or "Yield" },
+        })
+        select $"{file}: {wait}");
+
     /// <summary>Servers send Kafka's error texts. Only the client and the tool use their own.</summary>
     [Fact]
     public void Servers_SendNoTextsOfTheirOwnWithACode()

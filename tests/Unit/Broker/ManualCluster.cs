@@ -21,7 +21,7 @@ namespace KRaftSharp.Tests.Unit.Broker;
 /// <summary>A controller (node 0) and three brokers (nodes 1 to 3, in rack-1 to rack-3) on the test's thread.</summary>
 /// <remarks>The nodes are real; disks, network and clock are in memory. Time passes only in <see cref="Advance"/> and
 /// <see cref="AdvanceUntil"/>, so "no response yet" is a fact and not a race.</remarks>
-internal sealed class ManualCluster : SynchronizationContext
+internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.ISimulatedContext
 {
     private const int StepMs = 10;
     private const int MaxWaitMs = 120_000;

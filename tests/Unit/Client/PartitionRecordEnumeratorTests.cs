@@ -22,8 +22,7 @@ public sealed class PartitionRecordEnumeratorTests
     [Fact]
     public void ReadCommitted_HidesAbortedRecordsAndMarkers() => Assert.Equal(
         [2, 5],
-        OffsetsOf(new AbortedRanges(
-            [new FetchResponse.AbortedTransaction { ProducerId = Aborting, FirstOffset = 0 }])));
+        OffsetsOf([new FetchResponse.AbortedTransaction { ProducerId = Aborting, FirstOffset = 0 }]));
 
     [Fact]
     public void ReadUncommitted_HidesMarkersOnly() => Assert.Equal([0, 1, 2, 5], OffsetsOf(aborted: null));
@@ -55,13 +54,35 @@ public sealed class PartitionRecordEnumeratorTests
         Assert.Throws<KafkaException>(() => OffsetsOf(PartOf(batch), 2, 4));
     }
 
+    [Theory]
+    [InlineData(CompressionCodec.Gzip)]
+    [InlineData(CompressionCodec.Snappy)]
+    [InlineData(CompressionCodec.Lz4)]
+    [InlineData(CompressionCodec.Zstd)]
+    public void Slices_OfACompressedBatch_DecompressItOnce(CompressionCodec codec)
+    {
+        byte[] batch = Data(0, Committing, count: 900, codec);
+        FetchedPart part = PartOf(batch);
+        FetchBudget budget = new(new ConsumerOptions());
+        List<long> offsets = [];
+        for (int poll = 0; poll < 3; poll++)
+        {
+            part.State.AdvancePosition(offsets.Count, epoch: -1);
+            offsets.AddRange(Read(part.Slice(300, budget).GetEnumerator()));
+            batch.AsSpan(RecordBatchLayout.HeaderSize).Clear();
+        }
+
+        Assert.Equal(Enumerable.Range(0, 900).Select(at => (long)at), offsets);
+        Assert.Throws<KafkaException>(() => Read(PartOf(batch).Slice(300, budget).GetEnumerator()));
+    }
+
     private static FetchedPart PartOf(byte[] bytes) => new(new(new("t", 0)), bytes, 0, checkCrcs: true);
 
     private static List<long> OffsetsOf(FetchedPart part, long first, long next) =>
         Read(new PartitionRecords(part, first, next, 0, 0).GetEnumerator());
 
-    private static List<long> OffsetsOf(AbortedRanges? aborted) =>
-        Read(new(Log, 0, long.MaxValue, checkCrcs: true, aborted));
+    private static List<long> OffsetsOf(FetchResponse.AbortedTransaction[]? aborted) =>
+        OffsetsOf(new FetchedPart(new(new("t", 0)), Log, 0, checkCrcs: true) { Aborted = aborted }, 0, long.MaxValue);
 
     private static List<long> Read(PartitionRecordEnumerator source)
     {

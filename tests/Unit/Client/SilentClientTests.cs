@@ -36,6 +36,19 @@ public sealed class SilentClientTests
     }
 
     [Theory]
+    [InlineData("partitioner", "consistent_random", "Crc32Partitioner")]
+    [InlineData("enable.auto.offset.store", "false", "ConsumeAsync")]
+    public void LibrdkafkaSetting_PutsRecordsAtRisk_IsNamedWithItsRemedy(string key, string value, string remedy)
+    {
+        KeyValuePair<string, string>[] all = [new("bootstrap.servers", "b:1"), new("group.id", "g"), new(key, value)];
+
+        KafkaProducer.Create(ProducerOptions.FromProperties(all), Runtime).Dispose();
+        KafkaConsumer.Create(ConsumerOptions.FromProperties(all), Runtime).Dispose();
+
+        Assert.Contains(remedy, Assert.Single(_lines));
+    }
+
+    [Theory]
     [InlineData(2999, 0)]
     [InlineData(3000, 1)]
     public async Task SubscribedTopic_StaysMissing_IsNamedOnce(long waitMs, int lines)

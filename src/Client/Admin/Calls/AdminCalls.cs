@@ -15,10 +15,6 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
     /// have the change yet.</summary>
     private const int StayMs = 2000;
 
-    /// <summary>The time that an attempt gets beyond the deadline, so that a broker can report its own timeout.
-    /// </summary>
-    private const int GraceMs = 500;
-
     private const int LongCallMs = 5000;
 
     private volatile LastChange? _lastChange;
@@ -83,7 +79,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         {
             cancellation.ThrowIfCancellationRequested();
             foreach ((TKey key, Outcome<TValue> result) in
-                await RoundAsync(call, open, deadlineMs).WaitAsync(cancellation))
+                await RoundAsync(call, open, deadlineMs).WaitAsync(cancellation).NoContext())
             {
                 results[key] = result;
             }
@@ -109,7 +105,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
                 cluster.Options.Observer?.OnLongCall(results[open[0]].Text);
             }
 
-            await Task.Delay(pause, cluster.Runtime.Time, cancellation);
+            await Task.Delay(pause, cluster.Runtime.Time, cancellation).NoContext();
         }
 
         return results;
@@ -122,7 +118,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         where TResponse : class, IApiMessage
     {
         ItemCall<TKey, TValue, TResponse> call = new(route, _ => request, (response, _) => [(key, read(response))]);
-        return (await EachAsync([key], call, cancellation))[key].Value;
+        return (await EachAsync([key], call, cancellation).NoContext())[key].Value;
     }
 
     /// <summary>Makes one attempt and returns a result for each item.</summary>
@@ -134,7 +130,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         RouteMap<TKey> map;
         try
         {
-            map = await WithinAsync(FindAsync(call.Route, keys), deadlineMs, null);
+            map = await cluster.WithinAsync(FindAsync(call.Route, keys), deadlineMs, null).NoContext();
         }
         catch (KafkaException error)
         {
@@ -144,7 +140,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         List<(TKey Key, Outcome<TValue> Outcome)> results =
             [.. map.Unroutable.Select(lost => (lost.Key, Outcome.Failed<TValue>(lost.Error, lost.Message)))];
         foreach (List<(TKey, Outcome<TValue>)> responses in await Task.WhenAll(
-            map.Destinations.Select(place => TryRequestAsync(call, place.Address, place.Keys, deadlineMs))))
+            map.Destinations.Select(place => TryRequestAsync(call, place.Address, place.Keys, deadlineMs))).NoContext())
         {
             results.AddRange(responses);
         }
@@ -154,29 +150,9 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
 
     private async Task<RouteMap<TKey>> FindAsync<TKey>(IRoute<TKey> route, List<TKey> keys)
     {
-        await (outages?.RefreshAsync() ?? Task.CompletedTask);
-        return await (UsesControllers ? ControllerLookup.FindAsync(cluster, route, keys) : route.FindAsync(keys));
-    }
-
-    /// <param name="address">The broker that the step waits for, or null if it can be any.</param>
-    /// <exception cref="KafkaException">The deadline has passed.</exception>
-    private async Task<T> WithinAsync<T>(Task<T> step, long deadlineMs, BrokerAddress? address)
-    {
-        try
-        {
-            long waitMs = Math.Clamp(deadlineMs - cluster.Runtime.NowMs, 0, int.MaxValue) + GraceMs;
-            return await step.WaitAsync(TimeSpan.FromMilliseconds(waitMs), cluster.Runtime.Time);
-        }
-        catch (TimeoutException)
-        {
-            IEnumerable<string> silent = address is { } known
-                ? [$"{known}"]
-                : cluster.BusyChannels().Select(channel => $"{channel.Address}").Distinct();
-            string cause = cluster.Options.Sasl?.TokenError?.Invoke() is { } error ? $"; {error}" : "";
-            throw new KafkaException(
-                ErrorCode.RequestTimedOut,
-                $"{string.Join(" and ", silent.DefaultIfEmpty("the cluster"))} did not respond in time{cause}");
-        }
+        await (outages?.RefreshAsync() ?? Task.CompletedTask).NoContext();
+        return await (UsesControllers ? ControllerLookup.FindAsync(cluster, route, keys) : route.FindAsync(keys))
+            .NoContext();
     }
 
     private async Task<List<(TKey Key, Outcome<TValue> Outcome)>> TryRequestAsync<TKey, TValue, TResponse>(
@@ -189,8 +165,8 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
             && outage.LostBrokers.Contains(known);
         try
         {
-            return await WithinAsync(
-                RequestAsync(call, address, keys), isLost ? cluster.Runtime.NowMs : deadlineMs, address);
+            return await cluster.WithinAsync(
+                RequestAsync(call, address, keys), isLost ? cluster.Runtime.NowMs : deadlineMs, address).NoContext();
         }
         catch (KafkaException error)
         {
@@ -216,10 +192,13 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         // lie in it.
         BrokerResponse response = address is { } known
             ? await cluster.ChannelTo(known).SendAsync(request, call.Versions, cluster.Options.RequestTimeout)
-            : await cluster.SendToAnyAsync(request, call.Versions, cluster.Options.RequestTimeout, PreferredBroker());
+                .NoContext()
+            : await cluster.SendToAnyAsync(request, call.Versions, cluster.Options.RequestTimeout, PreferredBroker())
+                .NoContext();
         if (response.Status == ResponseStatus.UnsupportedVersion && call.OlderRequest is { } older)
         {
-            return await RequestAsync(call with { BuildRequest = older, OlderRequest = null }, address, keys);
+            return await RequestAsync(call with { BuildRequest = older, OlderRequest = null }, address, keys)
+                .NoContext();
         }
 
         if (response.Message is not TResponse result)
@@ -249,7 +228,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
 
         if (address is null && results.Exists(item => item.Outcome.Error == ErrorCode.NotController))
         {
-            await PreferControllerAsync();
+            await PreferControllerAsync().NoContext();
         }
 
         return results;
@@ -269,7 +248,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
     private async Task PreferControllerAsync()
     {
         using BrokerResponse response = await cluster.SendToAnyAsync(
-            new MetadataRequest { Topics = [] }, VersionRange.All, cluster.Options.RequestTimeout);
+            new MetadataRequest { Topics = [] }, VersionRange.All, cluster.Options.RequestTimeout).NoContext();
         if (response.Message is MetadataResponse metadata
             && metadata.Brokers.Find(broker => broker.NodeId == metadata.ControllerId) is { } controller)
         {

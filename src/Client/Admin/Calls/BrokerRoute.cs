@@ -14,7 +14,7 @@ internal sealed class BrokerRoute<TKey>(ClusterClient cluster, Func<TKey, int> b
     {
         if (_isStale || keys.Any(key => !cluster.View.Brokers.ContainsKey(brokerOf(key))))
         {
-            await cluster.RefreshAsync();
+            await cluster.RefreshAsync().NoContext();
             _isStale = false;
         }
 

@@ -17,7 +17,7 @@ internal static class ControllerLookup
     {
         using BrokerResponse response = await cluster.SendToAnyAsync(
             new DescribeClusterRequest { EndpointType = ControllerEndpoints }, new VersionRange(1, short.MaxValue),
-            cluster.Options.RequestTimeout);
+            cluster.Options.RequestTimeout).NoContext();
         DescribeClusterResponse found = response.Message as DescribeClusterResponse
             ?? throw new KafkaException(response.TransportError, response.Reason);
         if (!found.Brokers.Exists(node => node.BrokerId == found.ControllerId) && response.From is { } server)

@@ -24,7 +24,8 @@ internal sealed class CoordinatorRoute(ClusterClient cluster, CoordinatorKind ki
         string[] unknown = [.. keys.Where(key => !_known.ContainsKey(key))];
         if (unknown.Length > 0)
         {
-            foreach (CoordinatorLookupResult place in await CoordinatorLookup.FindAsync(cluster, kind, unknown))
+            var places = await CoordinatorLookup.FindAsync(cluster, kind, unknown).NoContext();
+            foreach (CoordinatorLookupResult place in places)
             {
                 if (place.Address is { } address)
                 {

@@ -10,7 +10,7 @@ internal sealed class GroupRoute<TKey>(ClusterClient cluster, string group) : IR
 
     public async Task<RouteMap<TKey>> FindAsync(IReadOnlyList<TKey> keys)
     {
-        RouteMap<string> found = await _route.FindAsync([group]);
+        RouteMap<string> found = await _route.FindAsync([group]).NoContext();
         RouteMap<TKey> map = new();
         foreach (TKey key in keys)
         {

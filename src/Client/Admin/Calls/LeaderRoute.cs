@@ -22,7 +22,7 @@ internal sealed class LeaderRoute(ClusterClient cluster) : IRoute<TopicPartition
                 cluster.TrackTopic(key.Topic);
             }
 
-            await cluster.RefreshAsync();
+            await cluster.RefreshAsync().NoContext();
             _stale.Clear();
         }
 

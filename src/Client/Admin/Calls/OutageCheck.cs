@@ -40,8 +40,10 @@ internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
     private async Task CheckAsync()
     {
         Task<Finding> first = AskAsync(null);
-        await Task.WhenAny(first, Task.Delay(HeadStart, cluster.Runtime.Time));
-        Finding finding = first.IsCompleted && await first is { Outage: null } quick ? quick : await AskAllAsync(first);
+        await Task.WhenAny(first, Task.Delay(HeadStart, cluster.Runtime.Time)).NoContext();
+        Finding finding = first.IsCompleted && await first.NoContext() is { Outage: null } quick
+            ? quick
+            : await AskAllAsync(first).NoContext();
         finding.Failure?.ThrowIfFailed();
         _current = finding.Outage;
         Volatile.Write(ref _endedMs, cluster.Runtime.NowMs);
@@ -60,11 +62,11 @@ internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
         while (open.Count > 0 && (best is null || (best.Outage is not null && !limit.IsCompleted)))
         {
             Task any = Task.WhenAny(open);
-            await Task.WhenAny(any, best is null ? any : limit);
+            await Task.WhenAny(any, best is null ? any : limit).NoContext();
             foreach (Task<Finding> ended in open.FindAll(one => one.IsCompleted))
             {
                 open.Remove(ended);
-                if (await ended is { Failure: null } finding && (best is null || finding.Outage is null))
+                if (await ended.NoContext() is { Failure: null } finding && (best is null || finding.Outage is null))
                 {
                     best = finding;
                 }
@@ -77,7 +79,7 @@ internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
             cluster.Favourite = broker;
         }
 
-        return best ?? await first;
+        return best ?? await first.NoContext();
     }
 
     /// <param name="address">Null to try all brokers in turn.</param>
@@ -86,8 +88,8 @@ internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
         DescribeClusterRequest request = new() { UnknownTags = OwnMessages.Outage.ToFields([]) };
         TimeSpan timeout = cluster.Options.RequestTimeout;
         using BrokerResponse response = address is { } known
-            ? await cluster.ChannelTo(known).SendAsync(request, VersionRange.All, timeout)
-            : await cluster.SendToAnyAsync(request, VersionRange.All, timeout);
+            ? await cluster.ChannelTo(known).SendAsync(request, VersionRange.All, timeout).NoContext()
+            : await cluster.SendToAnyAsync(request, VersionRange.All, timeout).NoContext();
         return new Finding(
             address ?? response.From, response.Message is DescribeClusterResponse result ? Outage.Of(result) : null,
             response.Status is ResponseStatus.Ok or ResponseStatus.UnsupportedVersion

@@ -24,11 +24,11 @@ public sealed class ClusterAdmin
                 IncludeFencedBrokers = includeFenced,
                 EndpointType =
                     _calls.UsesControllers ? ControllerLookup.ControllerEndpoints : ControllerLookup.BrokerEndpoints,
-            });
+            }).NoContext();
         }
         catch (KafkaException error) when (includeFenced && error.Code == ErrorCode.UnsupportedVersion)
         {
-            return await DescribeAsync(includeFenced: false, cancellation);
+            return await DescribeAsync(includeFenced: false, cancellation).NoContext();
         }
         catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
         {
@@ -39,7 +39,7 @@ public sealed class ClusterAdmin
                     response.ClusterId ?? "", response.ControllerId,
                     [.. response.Brokers.OrderBy(broker => broker.NodeId).Select(
                         broker => new BrokerNode(broker.NodeId, broker.Host, broker.Port, broker.Rack))])),
-                cancellation);
+                cancellation).NoContext();
         }
 
         Task<ClusterDescription> DescribeOnceAsync(DescribeClusterRequest request) =>
@@ -86,21 +86,21 @@ public sealed class ClusterAdmin
             response => response.Results.Find(result => result.ErrorCode != ErrorCode.None) is { } failed
                 ? Items.Done(failed.ErrorCode, failed.ErrorMessage)
                 : Items.Done(response.ErrorCode, response.ErrorMessage),
-            cancellation);
+            cancellation).NoContext();
 
     /// <summary>Removes the registration of a decommissioned broker.</summary>
     /// <exception cref="KafkaException">The broker is not registered.</exception>
     public async Task UnregisterBrokerAsync(int id, CancellationToken cancellation = default) =>
         await _calls.AnyAsync<UnregisterBrokerResponse, bool>(
             new UnregisterBrokerRequest { BrokerId = id },
-            response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation);
+            response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation).NoContext();
 
     /// <summary>Removes the registration of a decommissioned controller.</summary>
     /// <exception cref="KafkaException">The controller is not registered, or is a voter.</exception>
     public async Task UnregisterControllerAsync(int id, CancellationToken cancellation = default) =>
         await _calls.AnyAsync<UnregisterControllerResponse, bool>(
             new UnregisterControllerRequest { ControllerId = id },
-            response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation);
+            response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation).NoContext();
 
     /// <summary>Returns the JSON of the route <c>/v1/health</c>, or null if no broker reports it.</summary>
     internal Task<byte[]?> DescribeHealthAsync(CancellationToken cancellation) =>
@@ -111,15 +111,17 @@ public sealed class ClusterAdmin
         OwnMessage<byte[], byte[]> message, byte[] question, CancellationToken cancellation)
     {
         DescribeClusterRequest request = new() { UnknownTags = message.ToFields(question) };
-        if (await _calls.AnyAsync<DescribeClusterResponse, byte[]?>(request, Read, cancellation) is { } json)
+        byte[]? json = await _calls.AnyAsync<DescribeClusterResponse, byte[]?>(request, Read, cancellation).NoContext();
+        if (json is not null)
         {
             return json;
         }
 
         // In a mixed cluster, another broker may know the field.
-        foreach (int id in await _calls.BrokerIdsAsync(cancellation))
+        foreach (int id in await _calls.BrokerIdsAsync(cancellation).NoContext())
         {
-            byte[]? other = await _calls.BrokerAsync<DescribeClusterResponse, byte[]?>(id, request, Read, cancellation);
+            byte[]? other =
+                await _calls.BrokerAsync<DescribeClusterResponse, byte[]?>(id, request, Read, cancellation).NoContext();
             if (other is not null)
             {
                 return other;

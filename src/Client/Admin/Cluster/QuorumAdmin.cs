@@ -51,7 +51,7 @@ public sealed class QuorumAdmin
                     Port = (ushort)listener.Value.Port,
                 })],
             },
-            response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation);
+            response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation).NoContext();
 
     /// <summary>Removes a voter from the quorum (KIP-853).</summary>
     /// <exception cref="KafkaException">The node is not a voter or is the last one, another voter change is in
@@ -59,7 +59,7 @@ public sealed class QuorumAdmin
     public async Task RemoveVoterAsync(int id, Uuid directoryId, CancellationToken cancellation = default) =>
         await _calls.AnyAsync<RemoveRaftVoterResponse, bool>(
             new RemoveRaftVoterRequest { ClusterId = null, VoterId = id, VoterDirectoryId = directoryId },
-            response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation);
+            response => Items.Done(response.ErrorCode, response.ErrorMessage), cancellation).NoContext();
 
     private static Outcome<QuorumDescription> Read(DescribeQuorumResponse response)
     {

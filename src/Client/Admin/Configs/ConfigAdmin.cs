@@ -133,7 +133,7 @@ public sealed class ConfigAdmin
                     new BrokerRoute<ConfigResource>(_calls.Cluster, resource => BrokerOf(resource)!.Value),
                     buildRequest,
                     (response, _) => read(response)),
-                cancellation));
+                cancellation)).NoContext();
         return parts.SelectMany(part => part).ToDictionary();
     }
 

@@ -26,8 +26,8 @@ public sealed class GroupAdmin
         IEnumerable<string>? states = null, IEnumerable<GroupType>? types = null,
         CancellationToken cancellation = default)
     {
-        (await CheckCoordinatorsAsync(cancellation)).ThrowIfFailed();
-        return await ListAvailableAsync(states, types, cancellation);
+        (await CheckCoordinatorsAsync(cancellation).NoContext()).ThrowIfFailed();
+        return await ListAvailableAsync(states, types, cancellation).NoContext();
     }
 
     internal Task<Outcome> CheckCoordinatorsAsync(CancellationToken cancellation = default) =>
@@ -39,7 +39,7 @@ public sealed class GroupAdmin
         CancellationToken cancellation = default)
     {
         IReadOnlyDictionary<int, Outcome<List<GroupListing>>> found = await _calls.EachAsync(
-            await _calls.BrokerIdsAsync(cancellation),
+            await _calls.BrokerIdsAsync(cancellation).NoContext(),
             new ItemCall<int, List<GroupListing>, ListGroupsResponse>(
                 new BrokerRoute<int>(_calls.Cluster, id => id),
                 _ => new ListGroupsRequest
@@ -49,7 +49,7 @@ public sealed class GroupAdmin
                 },
                 (response, requested) => [(requested[0], Outcome.Of(
                     response.ErrorCode, null, GroupRequests.Listings(response, requested[0])))]),
-            cancellation);
+            cancellation).NoContext();
         return Coordinators.Join(found.Values.Select(result => result.Value), group => group.Id);
     }
 
@@ -58,11 +58,12 @@ public sealed class GroupAdmin
     public async Task<IReadOnlyDictionary<string, Outcome<GroupDescription>>> DescribeAsync(
         IEnumerable<string> ids, CancellationToken cancellation = default)
     {
-        Dictionary<string, GroupType> types = (await ListAvailableAsync(cancellation: cancellation)).ToDictionary(
+        var listed = await ListAvailableAsync(cancellation: cancellation).NoContext();
+        Dictionary<string, GroupType> types = listed.ToDictionary(
             group => group.Id, group => group.Type, StringComparer.Ordinal);
         IReadOnlyDictionary<string, Outcome<GroupDescription>>[] parts = await Task.WhenAll(
             ids.Distinct(StringComparer.Ordinal).GroupBy(id => types.GetValueOrDefault(id, GroupType.Classic)).Select(
-                group => DescribeAsync(group, group.Key, cancellation)));
+                group => DescribeAsync(group, group.Key, cancellation))).NoContext();
         return parts.SelectMany(part => part).ToDictionary();
     }
 
@@ -103,8 +104,8 @@ public sealed class GroupAdmin
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> ListOffsetsAsync(
         string group, IReadOnlyCollection<TopicPartition>? partitions = null, bool requireStable = false,
         CancellationToken cancellation = default) =>
-        (await OffsetsOfAsync([GroupRequests.Unlisted(group)], _ => partitions, requireStable, cancellation))[group]
-        .Value;
+        (await OffsetsOfAsync(
+            [GroupRequests.Unlisted(group)], _ => partitions, requireStable, cancellation).NoContext())[group].Value;
 
     /// <summary>Commits offsets for a group without members.</summary>
     /// <remarks>If the group has members, the result is <see cref="ErrorCode.UnknownMemberId"/>.</remarks>
@@ -123,7 +124,7 @@ public sealed class GroupAdmin
             {
                 Versions = OffsetRequests.ByTopicName,
             },
-            cancellation).WithoutValuesAsync();
+            cancellation).WithoutValuesAsync().NoContext();
 
     /// <summary>Deletes a group's committed offsets for the given partitions (KIP-496).</summary>
     /// <remarks>Fails for topics that a member is subscribed to.</remarks>
@@ -185,11 +186,13 @@ public sealed class GroupAdmin
         {
             Versions = OffsetRequests.ManyGroups,
         };
-        var results = (await _calls.EachAsync(groups.Select(one => one.Id), many, cancellation)).ToDictionary();
+        var results = (await _calls.EachAsync(groups.Select(one => one.Id), many, cancellation).NoContext())
+            .ToDictionary();
         foreach (GroupListing[] some in
             groups.Where(one => results[one.Id].Error == ErrorCode.UnsupportedVersion).Chunk(ParallelGroups))
         {
-            foreach ((string id, var result) in (await Task.WhenAll(some.Select(OneAsync))).SelectMany(one => one))
+            var singles = await Task.WhenAll(some.Select(OneAsync)).NoContext();
+            foreach ((string id, var result) in singles.SelectMany(one => one))
             {
                 results[id] = result;
             }

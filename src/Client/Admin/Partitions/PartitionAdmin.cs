@@ -91,7 +91,7 @@ public sealed class PartitionAdmin
                     })],
             },
             response => Outcome.Of(response.ErrorCode, null, response),
-            cancellation);
+            cancellation).NoContext();
         return (
             from topic in result.ReplicaElectionResults
             from partition in topic.PartitionResult

@@ -125,7 +125,7 @@ public sealed class TopicAdmin
                 request.ResponsePartitionLimit = pageSize ?? request.ResponsePartitionLimit;
                 DescribeTopicPartitionsResponse page = await _calls.AnyAsync<
                     DescribeTopicPartitionsResponse, DescribeTopicPartitionsResponse>(
-                    request, Outcome.Of, cancellation);
+                    request, Outcome.Of, cancellation).NoContext();
                 TopicRequests.AddPage(found, page);
                 request = TopicRequests.Next(request, page);
             }
@@ -133,7 +133,8 @@ public sealed class TopicAdmin
         }
         catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
         {
-            return (await DescribeAsync(request.Topics.Select(topic => topic.Name), cancellation)).ToDictionary(
+            var described = await DescribeAsync(request.Topics.Select(topic => topic.Name), cancellation).NoContext();
+            return described.ToDictionary(
                 topic => topic.Key,
                 topic => topic.Value.IsOk
                     ? Outcome.Of(TopicRequests.Description(topic.Value.Value))

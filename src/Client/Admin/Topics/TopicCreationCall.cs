@@ -17,7 +17,7 @@ internal sealed class TopicCreationCall(AdminCalls calls, bool validateOnly)
     public async Task<IReadOnlyDictionary<string, Outcome<CreatedTopic>>> RunAsync(
         Dictionary<string, NewTopic> wanted, CancellationToken cancellation)
     {
-        var results = await SendAsync(wanted, cancellation);
+        var results = await SendAsync(wanted, cancellation).NoContext();
         if (!wanted.Values.Any(NeedsDefaults) || results.Values.Any(one => one.Error != ErrorCode.UnsupportedVersion))
         {
             return results;
@@ -25,7 +25,7 @@ internal sealed class TopicCreationCall(AdminCalls calls, bool validateOnly)
 
         try
         {
-            return await SendAsync(await WithDefaultsAsync(wanted, cancellation), cancellation);
+            return await SendAsync(await WithDefaultsAsync(wanted, cancellation).NoContext(), cancellation).NoContext();
         }
         catch (KafkaException error)
         {
@@ -50,8 +50,9 @@ internal sealed class TopicCreationCall(AdminCalls calls, bool validateOnly)
     private async Task<Dictionary<string, NewTopic>> WithDefaultsAsync(
         Dictionary<string, NewTopic> wanted, CancellationToken cancellation)
     {
-        int broker = (await calls.BrokerIdsAsync(cancellation)).DefaultIfEmpty().Min();
-        var configs = await new ConfigAdmin(calls).DescribeAsync(ConfigResource.Broker(broker), cancellation);
+        int broker = (await calls.BrokerIdsAsync(cancellation).NoContext()).DefaultIfEmpty().Min();
+        var configs =
+            await new ConfigAdmin(calls).DescribeAsync(ConfigResource.Broker(broker), cancellation).NoContext();
         return wanted.Values.ToDictionary(topic => topic.Name, topic => topic with
         {
             Partitions = topic.Partitions == -1 ? Read(PartitionsKey) : topic.Partitions,

@@ -20,8 +20,8 @@ public sealed class TransactionAdmin
     public async Task<IReadOnlyList<TransactionListing>> ListAsync(
         TransactionFilter? filter = null, CancellationToken cancellation = default)
     {
-        (await CheckCoordinatorsAsync(cancellation)).ThrowIfFailed();
-        return await ListAvailableAsync(filter, cancellation);
+        (await CheckCoordinatorsAsync(cancellation).NoContext()).ThrowIfFailed();
+        return await ListAvailableAsync(filter, cancellation).NoContext();
     }
 
     internal Task<Outcome> CheckCoordinatorsAsync(CancellationToken cancellation = default) =>
@@ -33,7 +33,7 @@ public sealed class TransactionAdmin
     {
         TransactionFilter wanted = filter ?? new TransactionFilter();
         IReadOnlyDictionary<int, Outcome<List<TransactionListing>>> found = await _calls.EachAsync(
-            await _calls.BrokerIdsAsync(cancellation),
+            await _calls.BrokerIdsAsync(cancellation).NoContext(),
             new ItemCall<int, List<TransactionListing>, ListTransactionsResponse>(
                 new BrokerRoute<int>(_calls.Cluster, id => id),
                 _ => new ListTransactionsRequest
@@ -44,7 +44,7 @@ public sealed class TransactionAdmin
                     TransactionalIdPattern = wanted.IdPattern,
                 },
                 (response, requested) => [(requested[0], ReadList(response, requested[0]))]),
-            cancellation);
+            cancellation).NoContext();
         return Coordinators.Join(found.Values.Select(result => result.Value), one => one.TransactionalId);
     }
 
@@ -154,7 +154,7 @@ public sealed class TransactionAdmin
                     _ => new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = FenceTimeoutMs },
                     (response, _) => [(id, Outcome.Of(
                         response.ErrorCode, null, new FencedProducer(response.ProducerId, response.ProducerEpoch)))]),
-                cancellation)));
+                cancellation))).NoContext();
         return parts.SelectMany(part => part).ToDictionary();
     }
 

@@ -24,6 +24,7 @@ internal sealed class GroupLoop
     private Task _running = Task.CompletedTask;
     private bool _isRunning;
     private volatile bool _closed;
+    private volatile Exception? _failure;
 
     /// <param name="membership">The state machine, which this loop now owns.</param>
     /// <param name="wakeApplication">Called when the application may have something to do.</param>
@@ -76,6 +77,16 @@ internal sealed class GroupLoop
 
     public Task WhenEnded() => _running;
 
+    /// <exception cref="InvalidOperationException">An unexpected exception has ended the heartbeats.</exception>
+    public void ThrowIfStopped()
+    {
+        if (_failure is { } cause)
+        {
+            throw new InvalidOperationException(
+                $"the group membership has stopped; close this consumer and create a new one: {cause.Message}", cause);
+        }
+    }
+
     private async Task RunAsync()
     {
         ITimer timer = _cluster.Runtime.Time.CreateTimer(
@@ -94,7 +105,7 @@ internal sealed class GroupLoop
 
                 if (action is not null)
                 {
-                    await ExecuteAsync(action);
+                    await ExecuteAsync(action).NoContext();
                     _wakeApplication();
                     continue;
                 }
@@ -105,16 +116,17 @@ internal sealed class GroupLoop
                         ? Timeout.InfiniteTimeSpan
                         : TimeSpan.FromMilliseconds(Math.Max(nextMs - nowMs, 1)),
                     Timeout.InfiniteTimeSpan);
-                await _signal.WaitAsync();
+                await _signal.WaitAsync().NoContext();
             }
         }
-        catch (ObjectDisposedException)
+        catch (Exception error)
         {
-            // The consumer was closed meanwhile.
+            _failure = error; // also after a close, when no poll asks for it
+            _wakeApplication();
         }
         finally
         {
-            await timer.DisposeAsync();
+            await timer.DisposeAsync().NoContext();
         }
     }
 
@@ -129,7 +141,7 @@ internal sealed class GroupLoop
     private async Task SendAsync(GroupAction.Send send)
     {
         (ErrorCode error, string? reason, BrokerResponse? response) = await _link.SendAsync(
-            send.Request, send.Versions, send.Timeout);
+            send.Request, send.Versions, send.Timeout).NoContext();
         using (response)
         {
             LeaderTopics = send.Request is JoinGroupRequest ? [] : LeaderTopics;
@@ -164,7 +176,7 @@ internal sealed class GroupLoop
 
         IReadOnlyDictionary<string, List<TopicPartition>>? assignment = null;
         string? reason = null;
-        await TryRefreshAsync();
+        await TryRefreshAsync().NoContext();
         ClusterView view = _cluster.View;
         try
         {
@@ -201,7 +213,7 @@ internal sealed class GroupLoop
     {
         if (resolve.TopicIds.Any(id => _cluster.View.NameOf(id) is null))
         {
-            await TryRefreshAsync();
+            await TryRefreshAsync().NoContext();
         }
 
         List<Uuid> unknown = [.. resolve.TopicIds.Where(id => _cluster.View.NameOf(id) is null)];
@@ -215,7 +227,7 @@ internal sealed class GroupLoop
                 ],
             };
             using BrokerResponse response = await _cluster.SendToAnyAsync(
-                request, new VersionRange(12, short.MaxValue), _cluster.Options.RequestTimeout);
+                request, new VersionRange(12, short.MaxValue), _cluster.Options.RequestTimeout).NoContext();
             foreach (string? name in (response.Message as MetadataResponse)?.Topics.Select(topic => topic.Name) ?? [])
             {
                 if (name is not null)
@@ -224,7 +236,7 @@ internal sealed class GroupLoop
                 }
             }
 
-            await TryRefreshAsync();
+            await TryRefreshAsync().NoContext();
         }
 
         ClusterView view = _cluster.View;
@@ -239,7 +251,7 @@ internal sealed class GroupLoop
     {
         try
         {
-            await _cluster.RefreshAsync();
+            await _cluster.RefreshAsync().NoContext();
         }
         catch (KafkaException)
         {

@@ -31,7 +31,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
         await _link.CallAsync<OffsetCommitResponse>(
             request, CommitVersions, response => SelectError(response.Topics.SelectMany(topic => topic.Partitions)
                 .Select(partition => partition.ErrorCode)),
-            deadlineMs, cancellation);
+            deadlineMs, cancellation).NoContext();
     }
 
     /// <summary>Returns the committed offsets. Partitions without one are omitted.</summary>
@@ -42,11 +42,11 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
     {
         try
         {
-            return await FetchBatchedAsync(partitions, by, deadlineMs, cancellation);
+            return await FetchBatchedAsync(partitions, by, deadlineMs, cancellation).NoContext();
         }
         catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
         {
-            return await FetchSingleGroupAsync(partitions, deadlineMs, cancellation);
+            return await FetchSingleGroupAsync(partitions, deadlineMs, cancellation).NoContext();
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
         request.Groups[0].MemberEpoch = by.GenerationId;
         OffsetFetchResponse response = await _link.CallAsync<OffsetFetchResponse>(
             request, OffsetRequests.ManyGroups, response => ErrorOf(FetchedOffsets.Of(response, groupId)),
-            deadlineMs, cancellation);
+            deadlineMs, cancellation).NoContext();
         return FetchedOffsets.Of(response, groupId)!.Committed();
     }
 
@@ -86,7 +86,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
     {
         OffsetFetchResponse response = await _link.CallAsync<OffsetFetchResponse>(
             OffsetRequests.FetchOne(groupId, partitions, requireStable: true), OneGroup,
-            response => ErrorOf(FetchedOffsets.Of(response)), deadlineMs, cancellation);
+            response => ErrorOf(FetchedOffsets.Of(response)), deadlineMs, cancellation).NoContext();
         return FetchedOffsets.Of(response).Committed();
     }
 }

@@ -9,6 +9,7 @@ internal sealed class ProducerTransactionState
     private readonly Lock _gate = new();
     private readonly HashSet<TopicPartition> _added = [];
     private readonly HashSet<TopicPartition> _wanted = [];
+    private readonly List<(string Reason, Func<bool> IsReceived)> _unserialized = [];
     private TransactionPhase _phase;
     private ProducerIdentity _identity = ProducerIdentity.None;
     private KafkaException? _error;
@@ -80,6 +81,13 @@ internal sealed class ProducerTransactionState
         lock (_gate)
         {
             RequireLocked(TransactionPhase.InTransaction, TransactionPhase.Committing);
+            if (_unserialized.Find(static failure => !failure.IsReceived()).Reason is { } reason)
+            {
+                throw FailLocked(
+                    ErrorCode.InvalidRecord, $"a send that was not awaited has failed: {reason}", isFatal: false);
+            }
+
+            _unserialized.Clear();
             _phase = TransactionPhase.Committing;
         }
     }
@@ -162,6 +170,19 @@ internal sealed class ProducerTransactionState
         }
     }
 
+    /// <summary>Records a send that could not be serialized. As with Java's producer, a caller that has received the
+    /// error can commit without the record. Otherwise the commit fails.</summary>
+    public void SerializerFailed(string reason, Func<bool> isReceived)
+    {
+        lock (_gate)
+        {
+            if (_phase == TransactionPhase.InTransaction)
+            {
+                _unserialized.Add((reason, isReceived));
+            }
+        }
+    }
+
     /// <summary>Records the permanent failure of a batch.</summary>
     /// <param name="hadSequence">True if the batch leaves a gap in the sequences.</param>
     public void BatchFailed(ErrorCode error, string? message, bool hadSequence)
@@ -196,6 +217,7 @@ internal sealed class ProducerTransactionState
         // Fencing is reported with one error code, whichever request detected it (KIP-588).
         ErrorCode code = isFatal && error == ErrorCode.InvalidProducerEpoch ? ErrorCode.ProducerFenced : error;
         _needsNewIdentity |= TransactionErrors.NeedsNewIdentity(error);
+        message = TransactionErrors.Explain(code, message);
         _error = new KafkaException(code, message) { IsAbortable = !isFatal, IsFatal = isFatal };
         _phase = isFatal ? TransactionPhase.Dead : TransactionPhase.MustAbort;
         return _error;
@@ -216,6 +238,7 @@ internal sealed class ProducerTransactionState
         HasWork = false;
         _added.Clear();
         _wanted.Clear();
+        _unserialized.Clear();
     }
 
     private void RequireLocked(params ReadOnlySpan<TransactionPhase> allowed)

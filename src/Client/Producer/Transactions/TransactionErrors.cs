@@ -23,4 +23,14 @@ internal static class TransactionErrors
     /// <summary>True when the next transaction needs a new producer id or epoch (KIP-360).</summary>
     public static bool NeedsNewIdentity(ErrorCode error) => error is ErrorCode.InvalidProducerIdMapping
         or ErrorCode.UnknownProducerId or ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidProducerEpoch;
+
+    /// <summary>Adds the cause that a broker does not name: it reports an expired transaction by these codes.</summary>
+    public static string? Explain(ErrorCode error, string? message)
+    {
+        const string Cause = "The coordinator may have aborted the transaction after transaction.timeout.ms";
+        return error is ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerEpoch or ErrorCode.ProducerFenced
+            && message?.EndsWith(Cause, StringComparison.Ordinal) != true
+                ? $"{(message ?? ErrorCodes.Message(error)).TrimEnd('.')}. {Cause}"
+                : message;
+    }
 }

@@ -1,7 +1,9 @@
+using KRaftSharp.Client;
+
 namespace KRaftSharp.Tests.Property.Client.Sharing;
 
 /// <summary>Queues continuations and runs them in order on the test thread.</summary>
-internal sealed class ScenarioContext : SynchronizationContext
+internal sealed class ScenarioContext : SynchronizationContext, ISimulatedContext
 {
     private readonly Queue<(SendOrPostCallback Call, object? State)> _posted = [];
 

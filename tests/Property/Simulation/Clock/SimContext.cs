@@ -1,8 +1,11 @@
+using KRaftSharp.Client;
+
 namespace KRaftSharp.Tests.Property.Simulation.Clock;
 
 /// <summary>The synchronization context of one process lifetime, or of the world. To simulate a crash, call
 /// <see cref="End"/> between two events; no continuation runs afterwards.</summary>
-internal sealed class SimContext(SimScheduler scheduler, string name, int nodeId) : SynchronizationContext
+internal sealed class SimContext(SimScheduler scheduler, string name, int nodeId)
+    : SynchronizationContext, ISimulatedContext
 {
     public string Name => name;
 

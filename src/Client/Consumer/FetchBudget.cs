@@ -1,0 +1,53 @@
+using System.Numerics;
+
+namespace KRaftSharp.Client.Consumer;
+
+/// <summary>Divides <see cref="ConsumerOptions.PrefetchMaxBytes"/> among partitions and requests. Owned by the polling
+/// caller.</summary>
+/// <remarks>Backlogs fill three quarters. The rest is for responses in flight, and for partitions that are up to date.
+/// </remarks>
+internal sealed class FetchBudget(ConsumerOptions options)
+{
+    private const int MinPartitionBytes = 64 * 1024;
+    private const int MinBatchesPerFetch = 4;
+
+    private readonly long _limit = options.PrefetchMaxBytes;
+    private int _largestBatch = 1;
+
+    /// <summary>The memory that the buffers of all partitions keep alive.</summary>
+    public long HeldBytes { get; set; }
+
+    /// <summary>The limit for paused partitions. It leaves room to read the backlogs of the others.</summary>
+    public long MaxPausedBytes => _limit * 5 / 8;
+
+    public void NoteBatch(int bytes) => _largestBatch = Math.Max(_largestBatch, bytes);
+
+    /// <summary>True if the partition's buffer is down to its last fetch, and there is memory for the next.</summary>
+    public bool MayRefill(AssignedPartitionState state) => state.Buffer.PartsAfter(state.Position) switch
+    {
+        0 => HeldBytes <= (state.HasBacklog ? _limit * 3 / 4 : _limit),
+        1 => HeldBytes <= _limit / 2,
+        _ => false,
+    };
+
+    /// <summary>Returns the bytes to request for one partition, if so many partitions have a backlog.</summary>
+    public int PartitionBytes(int backlogs)
+    {
+        long least = Math.Max(MinPartitionBytes, (long)MinBatchesPerFetch * _largestBatch);
+        int bytes = (int)Math.Min(Math.Max(ShareOf(backlogs), least), options.MaxPartitionFetchBytes);
+
+        // A broker cuts the last batch at this limit, and the next fetch gets that batch again.
+        return bytes > _largestBatch ? bytes - (bytes % _largestBatch) : bytes;
+    }
+
+    /// <summary>Returns the bytes to request from one broker, if so many brokers have a backlog.</summary>
+    public int ResponseBytes(int backlogs)
+    {
+        long share = ShareOf(Math.Max(backlogs, 2));
+        long forRecords = share - (share / 64); // with its other fields, the response still fits a pooled array
+        return (int)Math.Min(Math.Max(forRecords, 2L * options.FetchMinBytes), options.FetchMaxBytes);
+    }
+
+    // A power of two, like pooled arrays. It also changes rarely, which keeps the requests of a session small.
+    private long ShareOf(int users) => 1L << BitOperations.Log2((ulong)(_limit / 4 / Math.Max(users, 1)));
+}

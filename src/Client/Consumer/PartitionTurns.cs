@@ -1,0 +1,88 @@
+namespace KRaftSharp.Client.Consumer;
+
+/// <summary>Takes records from the buffers of the partitions in turns, so that a backlog delays no other partition for
+/// long. Owned by the polling caller.</summary>
+internal sealed class PartitionTurns(FetchBudget budget)
+{
+    private readonly List<AssignedPartitionState> _order = [];
+    private readonly HashSet<AssignedPartitionState> _members = [];
+    private long _fills;
+
+    public void Add(FetchedPart part)
+    {
+        part.State.Buffer.Add(part, ++_fills);
+        if (_members.Add(part.State))
+        {
+            _order.Add(part.State);
+        }
+    }
+
+    /// <summary>Takes records up to the limit, with one slice for each partition. The caller disposes them.</summary>
+    public FetchedRecords Take(int maxRecords)
+    {
+        DropReturned();
+        LimitPaused();
+        List<PartitionRecords> slices = [];
+        int served = 0;
+        for (int i = 0; i < _order.Count && maxRecords > 0; i++)
+        {
+            if (_order[i] is { IsPaused: false, Buffer.First: { } part })
+            {
+                PartitionRecords slice = part.Slice(maxRecords, budget);
+                slices.Add(slice);
+                maxRecords -= slice.Count;
+
+                // A turn lasts to the end of a batch, so that only one batch is held uncompressed.
+                served = slice.EndsWithinBatch ? i : i + 1;
+            }
+        }
+
+        for (int i = 0; i < served; i++)
+        {
+            _order.Add(_order[i]);
+        }
+
+        _order.RemoveRange(0, served);
+
+        // Last, so that no position has moved if a slice has found no memory.
+        slices.ForEach(static slice => slice.State.AdvancePosition(slice.NextOffset, slice.LastEpoch));
+        return new FetchedRecords(slices);
+    }
+
+    public void Clear() => _order.ForEach(static state => state.Buffer.Clear());
+
+    private void DropReturned()
+    {
+        _order.ForEach(static state => state.Buffer.DropBefore(state.Position));
+        _order.RemoveAll(state => state.Buffer.First is null && _members.Remove(state));
+    }
+
+    // Fetched bytes come before uncompressed ones, which can be restored without the network.
+    private void LimitPaused()
+    {
+        long room = budget.MaxPausedBytes;
+        foreach (AssignedPartitionState state in _order)
+        {
+            if (state.IsPaused && !TryTake(ref room, state.Buffer.LeaveResponses(budget)))
+            {
+                state.Rewind();
+            }
+        }
+
+        foreach (AssignedPartitionState state in _order)
+        {
+            if (state is { IsPaused: true, Buffer.First: { Open: { } open } part }
+                && !TryTake(ref room, open.Buffer.Bytes))
+            {
+                part.CloseBatch();
+            }
+        }
+    }
+
+    private static bool TryTake(ref long room, long bytes)
+    {
+        bool fits = bytes <= room;
+        room -= fits ? bytes : 0;
+        return fits;
+    }
+}

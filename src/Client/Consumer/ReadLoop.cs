@@ -1,0 +1,71 @@
+namespace KRaftSharp.Client.Consumer;
+
+/// <summary>The loop that reads from a consumer. Decides whether the records in its hand count as processed.</summary>
+/// <remarks><c>await foreach</c> ends in the same way for a break and for an exception, so there only the token tells
+/// that work was cut short. A handler tells it by throwing.</remarks>
+internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically) : IDisposable
+{
+    private readonly ExclusiveUse _use = new("ReadAsync loop");
+    private ExclusiveUse.Scope _scope;
+    private CancellationToken _cancellation;
+    private bool _hasHandler;
+    private bool _hasBodyEnded;
+    private bool _awaitsPoll;
+
+    /// <summary>True if automatic commits must leave out the records in hand.</summary>
+    public bool HoldsBack => _hasHandler || _cancellation.IsCancellationRequested;
+
+    public ReadLoop Begin(bool hasHandler, CancellationToken cancellation)
+    {
+        _scope = _use.Enter();
+        OnPoll();
+        (_hasHandler, _cancellation, _hasBodyEnded) = (hasHandler, cancellation, false);
+        return this;
+    }
+
+    /// <summary>Ends the loop if its token was cancelled during the body, which may have skipped its work.</summary>
+    public void OnBodyEnded()
+    {
+        if (!_hasHandler && _cancellation.IsCancellationRequested)
+        {
+            _hasBodyEnded = true;
+            _cancellation.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <summary>Settles what a cancelled loop has left in hand, because the application reads on.</summary>
+    public void OnPoll()
+    {
+        if (_awaitsPoll)
+        {
+            EmptyHand(repeats: commitsAutomatically && !_hasBodyEnded);
+        }
+    }
+
+    /// <summary>Ends the loop. After a cancellation the positions stay, so that an explicit commit includes all.
+    /// </summary>
+    public void Dispose()
+    {
+        _awaitsPoll = !_hasHandler && _cancellation.IsCancellationRequested;
+        if (!_awaitsPoll)
+        {
+            EmptyHand(repeats: _hasHandler);
+        }
+
+        _scope.Dispose();
+    }
+
+    private void EmptyHand(bool repeats)
+    {
+        _awaitsPoll = false;
+        foreach (AssignedPartitionState state in assignment.States)
+        {
+            if (repeats && state.InHandFrom is { } offset)
+            {
+                state.StepBack(offset);
+            }
+
+            state.InHandFrom = null;
+        }
+    }
+}

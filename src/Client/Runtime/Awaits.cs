@@ -1,0 +1,27 @@
+using System.Runtime.CompilerServices;
+
+namespace KRaftSharp.Client;
+
+/// <summary>Configures every await of the client. A caller may block the only thread of its context, as in a desktop
+/// program, so the client does not return there. Only a simulation keeps it on its thread.</summary>
+internal static class Awaits
+{
+    private static bool IsSimulated => SynchronizationContext.Current is ISimulatedContext;
+
+    public static ConfiguredTaskAwaitable NoContext(this Task task) => task.ConfigureAwait(IsSimulated);
+
+    public static ConfiguredTaskAwaitable<T> NoContext<T>(this Task<T> task) => task.ConfigureAwait(IsSimulated);
+
+    public static ConfiguredValueTaskAwaitable NoContext(this ValueTask task) =>
+        task.ConfigureAwait(!task.IsCompleted && IsSimulated);
+
+    public static ConfiguredValueTaskAwaitable<T> NoContext<T>(this ValueTask<T> task) =>
+        task.ConfigureAwait(!task.IsCompleted && IsSimulated);
+
+    public static ConfiguredCancelableAsyncEnumerable<T> NoContext<T>(this IAsyncEnumerable<T> stream) =>
+        stream.ConfigureAwait(IsSimulated);
+
+    /// <summary>Awaits only the completion, and ignores an exception.</summary>
+    public static ConfiguredTaskAwaitable Settled(this Task task) => task.ConfigureAwait(
+        ConfigureAwaitOptions.SuppressThrowing | (IsSimulated ? ConfigureAwaitOptions.ContinueOnCapturedContext : 0));
+}

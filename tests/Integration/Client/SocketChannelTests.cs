@@ -196,6 +196,19 @@ public sealed class SocketChannelTests
         Assert.NotEqual(ResponseStatus.Ok, response.Status);
     }
 
+    [Fact]
+    public async Task Send_EncoderThrows_FailsTheRequestAndConnectsAgain()
+    {
+        await using HostileBroker broker = new(Metadata);
+        await using IBrokerChannel channel = Open(broker.Address);
+
+        using BrokerResponse first = await channel
+            .SendAsync(new MetadataRequest { Topics = [null!] }, VersionRange.All, WaitLimit).WaitAsync(WaitLimit);
+        using BrokerResponse second = await Call(channel, WaitLimit);
+
+        Assert.Equal((ResponseStatus.Unreachable, ResponseStatus.Ok), (first.Status, second.Status));
+    }
+
     private static IBrokerChannel Open(BrokerAddress address) =>
         SocketRuntime.Create(Options).Connector.Open(address);
 

@@ -17,6 +17,8 @@ internal sealed class FetchBudget(ConsumerOptions options)
     /// <summary>The memory that the buffers of all partitions keep alive.</summary>
     public long HeldBytes { get; set; }
 
+    public bool IsAmple => HeldBytes <= _limit / 2;
+
     /// <summary>The limit for paused partitions. It leaves room to read the backlogs of the others.</summary>
     public long MaxPausedBytes => _limit * 5 / 8;
 
@@ -26,7 +28,7 @@ internal sealed class FetchBudget(ConsumerOptions options)
     public bool MayRefill(AssignedPartitionState state) => state.Buffer.PartsAfter(state.Position) switch
     {
         0 => HeldBytes <= (state.HasBacklog ? _limit * 3 / 4 : _limit),
-        1 => HeldBytes <= _limit / 2,
+        1 => IsAmple,
         _ => false,
     };
 
@@ -37,7 +39,10 @@ internal sealed class FetchBudget(ConsumerOptions options)
         int bytes = (int)Math.Min(Math.Max(ShareOf(backlogs), least), options.MaxPartitionFetchBytes);
 
         // A broker cuts the last batch at this limit, and the next fetch gets that batch again.
-        return bytes > _largestBatch ? bytes - (bytes % _largestBatch) : bytes;
+        bytes -= bytes > _largestBatch ? bytes % _largestBatch : 0;
+
+        // With less than fetch.min.bytes, the broker would park each fetch of a backlog.
+        return Math.Max(bytes, Math.Min(options.FetchMinBytes, options.MaxPartitionFetchBytes));
     }
 
     /// <summary>Returns the bytes to request from one broker, if so many brokers have a backlog.</summary>

@@ -21,7 +21,11 @@ internal sealed class PartitionTurns(FetchBudget budget)
     public FetchedRecords Take(int maxRecords)
     {
         DropReturned();
-        LimitPaused();
+        if (!budget.IsAmple)
+        {
+            LimitPaused();
+        }
+
         List<PartitionRecords> slices = [];
         int served = 0;
         for (int i = 0; i < _order.Count && maxRecords > 0; i++)

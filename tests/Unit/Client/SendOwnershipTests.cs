@@ -117,6 +117,19 @@ public sealed class SendOwnershipTests
     }
 
     [Fact]
+    public async Task Commit_CoordinatorHasAborted_NamesTheTimeout()
+    {
+        await using KafkaProducer producer = await OpenAsync(inTransaction: true);
+        await producer.SendAsync(Text("a"));
+        _cluster.Model.Respond = (_, request) =>
+            request is EndTxnRequest ? new EndTxnResponse { ErrorCode = ErrorCode.InvalidTxnState } : null;
+
+        KafkaException error = await Assert.ThrowsAsync<KafkaException>(() => producer.CommitTransactionAsync());
+
+        Assert.Contains("transaction.timeout.ms", error.Message);
+    }
+
+    [Fact]
     public async Task Send_BlockingInACallback_ThrowsAtOnce()
     {
         await using KafkaProducer producer = await OpenAsync();

@@ -55,6 +55,7 @@ public sealed class ApplicationTests : IAsyncLifetime
     public async Task InjectedProducer_WithCrc32_SendsTheWholeRecordToLibrdkafkasPartition()
     {
         const uint CheckValue = 0xCBF43926; // the CRC32 of "123456789"
+        long sentMs = _cluster.Clock.GetUtcNow().AddHours(-1).ToUnixTimeMilliseconds(); // within the retention
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddCommandLine(
             [$"ConnectionStrings:k={_cluster.BootstrapServers}", "k:Producer:partitioner.class=Crc32Partitioner"]);
@@ -62,11 +63,11 @@ public sealed class ApplicationTests : IAsyncLifetime
         using (ServiceProvider services = builder.Services.BuildServiceProvider())
         {
             await services.GetRequiredService<ITopicProducer<string, string>>()
-                .SendRecordAsync(new("123456789", "tea") { TimestampMs = 42, Headers = [new("h", null)] });
+                .SendRecordAsync(new("123456789", "tea") { TimestampMs = sentMs, Headers = [new("h", null)] });
         }
 
         ConsumerRecord record = ReadOne();
-        Assert.Equal(((int)(CheckValue % 7), 42L, 1), (record.Partition, record.TimestampMs, record.Headers.Count));
+        Assert.Equal(((int)(CheckValue % 7), sentMs, 1), (record.Partition, record.TimestampMs, record.Headers.Count));
     }
 
     [Fact]
@@ -88,7 +89,8 @@ public sealed class ApplicationTests : IAsyncLifetime
         using KafkaConsumer consumer =
             _cluster.CreateConsumer(new() { GroupId = "g", OffsetReset = OffsetReset.Earliest });
         consumer.Subscribe("t");
-        return consumer.ReadAsync().ToBlockingEnumerable().First();
+        using CancellationTokenSource limit = new(Wait.Timeout);
+        return consumer.ReadAsync(limit.Token).ToBlockingEnumerable().First();
     }
 
     private sealed class BlockedContext : SynchronizationContext

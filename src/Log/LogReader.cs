@@ -332,17 +332,12 @@ internal sealed class LogReader(LogState log)
     public IReadOnlyList<AbortedTransaction> AbortedTransactions(long startOffset, in LogReadResult read)
     {
         LogSegment[] segments = log.Segments.All;
-        int at = SegmentList.FindFloor(segments, Math.Max(startOffset, read.SegmentBaseOffset));
-        for (int i = Math.Max(0, at); i < segments.Length; i++)
-        {
-            // The upper bound can cost reads, and most fetches need none.
-            if (segments[i].Aborted.Entries is [.., var last] && last.LastOffset >= startOffset)
-            {
-                return SegmentList.AbortedBetween(segments.AsSpan(i), startOffset, UpperBoundOf(segments, read));
-            }
-        }
+        int at = Math.Max(0, SegmentList.FindFloor(segments, Math.Max(startOffset, read.SegmentBaseOffset)));
 
-        return [];
+        // The upper bound can cost reads, and most fetches need none.
+        return SegmentList.HasAbortsFrom(segments, startOffset)
+            ? SegmentList.AbortedBetween(segments.AsSpan(at), startOffset, UpperBoundOf(segments, read))
+            : Array.Empty<AbortedTransaction>();
     }
 
     private long UpperBoundOf(LogSegment[] segments, in LogReadResult read)

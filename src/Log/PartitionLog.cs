@@ -226,6 +226,9 @@ public sealed class PartitionLog : IDisposable
     public IReadOnlyList<AbortedTransaction> AbortedTransactions(long startOffset, in LogReadResult read) =>
         _reader.AbortedTransactions(startOffset, read);
 
+    /// <summary>True if a local abort marker lies at or after an offset. Any thread.</summary>
+    public bool HasAbortsFrom(long offset) => SegmentList.HasAbortsFrom(Segments, offset);
+
     /// <summary>Starts verifying a produce request with the transaction coordinator.</summary>
     /// <returns>The token for the append. 0 if the transaction is already open in this log and needs no verification.
     /// Null if the producer has written with a newer epoch.</returns>

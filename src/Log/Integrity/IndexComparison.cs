@@ -14,16 +14,20 @@ internal sealed class IndexComparison(IStorage storage, LogSegment segment)
 
     private int _offsetSlot;
     private int _timeSlot;
+    private long _newestMs = long.MinValue;
     private bool _hasSeenPosition;
 
     /// <summary>True once each entry has met its batch. An entry that matches none blocks all later ones.</summary>
     public bool IsOffsetIndexIntact => _offsets?.Length == _offsetSlot * OffsetIndex.EntrySize;
 
-    /// <inheritdoc cref="IsOffsetIndexIntact"/>
-    public bool IsTimeIndexIntact => _times?.Length == _timeSlot * TimeIndex.EntrySize;
+    /// <summary>Also false if it has lost its last entries, so that retention takes the segment for older.</summary>
+    public bool IsTimeIndexIntact => HasMetAllTimes && _newestMs <= segment.MaxTimestampMs;
+
+    private bool HasMetAllTimes => _times?.Length == _timeSlot * TimeIndex.EntrySize;
 
     public void Add(in BatchInfo batch, int position)
     {
+        _newestMs = Math.Max(_newestMs, batch.MaxTimestampMs);
         if (_offsets is not null && !IsOffsetIndexIntact)
         {
             _hasSeenPosition |= OffsetIndex.PositionAt(_offsets, _offsetSlot) == position;
@@ -33,7 +37,7 @@ internal sealed class IndexComparison(IStorage storage, LogSegment segment)
             }
         }
 
-        if (_times is not null && !IsTimeIndexIntact && Contains(batch, segment.Times.OffsetAt(_times, _timeSlot))
+        if (_times is not null && !HasMetAllTimes && Contains(batch, segment.Times.OffsetAt(_times, _timeSlot))
             && TimeIndex.TimestampAt(_times, _timeSlot) == batch.MaxTimestampMs)
         {
             _timeSlot++;

@@ -115,6 +115,7 @@ internal sealed class SegmentVerification
             (byte[] offsets, byte[] times) = _reindexed.Finish();
             Replace(Segment.Offsets.File, offsets, _indexes!.IsOffsetIndexIntact);
             Replace(Segment.Times.File, times, _indexes.IsTimeIndexIntact);
+            Segment.Restore(SegmentEnd.Read(Segment));
         }
 
         bool isFlushed = _target.Log.PendingFlush.IsCompleted || _log.Recovery.Point > Segment.NextOffset;

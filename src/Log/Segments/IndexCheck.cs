@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Indexes;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Segments;
@@ -9,8 +10,8 @@ internal static class IndexCheck
 {
     private const int ChunkBytes = 512;
 
-    // Limits the check when the largest timestamp is far from the end.
-    private const int MaxBytesSearched = 64 * 1024;
+    // Limits the check when the largest timestamp is far from the end. The scan checks the rest.
+    private const int MaxBytesSearched = 4 * 1024 * 1024;
 
     // A start does not know the topic's interval yet, and Apache Kafka may index only one batch of each append.
     private const int MaxUnindexedBytes = 2 * 1024 * 1024;
@@ -78,7 +79,7 @@ internal static class IndexCheck
             }
         }
 
-        using BatchScanner later = new(segment.File, position, indexed, chunkBytes: ChunkBytes);
+        using BatchScanner later = new(segment.File, position, indexed, chunkBytes: IndexSearch.PageBytes);
         while (later.Position - position <= MaxBytesSearched && later.MoveNext())
         {
             if (later.MaxTimestampMs > newestMs)

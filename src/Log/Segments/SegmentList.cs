@@ -69,6 +69,19 @@ internal sealed class SegmentList(
     public static bool HasBaseOffset(ReadOnlySpan<LogSegment> segments, long offset) =>
         FindFloor(segments, offset) is >= 0 and int floor && segments[floor].BaseOffset == offset;
 
+    public static bool HasAbortsFrom(ReadOnlySpan<LogSegment> segments, long offset)
+    {
+        foreach (LogSegment segment in segments[Math.Max(0, FindFloor(segments, offset))..])
+        {
+            if (segment.Aborted.Entries is [.., var last] && last.LastOffset >= offset)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Returns the aborted transactions that may overlap an offset range.</summary>
     public static List<AbortedTransaction> AbortedBetween(ReadOnlySpan<LogSegment> segments, long start, long end)
     {

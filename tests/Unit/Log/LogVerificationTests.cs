@@ -182,6 +182,31 @@ public sealed class LogVerificationTests : IDisposable
         Assert.Equal(intact, source.TimeIndex);
     }
 
+    /// <summary>The first use of a segment sees a newer record shortly after the last entry, and the scan any.
+    /// </summary>
+    [Theory]
+    [InlineData(300, true)]
+    [InlineData(1100, false)]
+    public async Task TimeIndex_HasLostTheNewestRecordOfABackfill_IsRebuilt(int older, bool isSeenAtOnce)
+    {
+        long newestMs = _node.Files.Clock.NowMs + 1;
+        for (int i = 0; i < older + 10; i++)
+        {
+            Assert.True(Log.AppendAsLeader(_node.Files.Batch(1, 4200, i == older ? newestMs : 1000), 0).IsSuccess);
+        }
+
+        Log.Roll();
+        Append(1, valueBytes: 1);
+        string path = Log.Segments[1].Times.File.Path;
+        await _node.RestartAsync(isClean: true, () => File.WriteAllBytes(path, File.ReadAllBytes(path)[..12]));
+        Assert.Equal(isSeenAtOnce, Log.Segments[1].MaxTimestampMs == newestMs);
+
+        await FinishAsync(Start());
+
+        Assert.Equal(Batches + older, Log.FindOffsetByTimestamp(newestMs)?.Offset);
+        Assert.Equal(24, new FileInfo(path).Length);
+    }
+
     [Fact]
     public void Checkpoint_IsDamaged_IsIgnoredOrUsable()
     {

@@ -118,7 +118,7 @@ internal static class EntryReader
         }
 
         if (!result.IsUrgent && entry.FetchOffset < reader.EndOffset
-            && (limit > 0 || minOneBatch || fetch.IsReadCommitted))
+            && (limit > 0 || minOneBatch || (fetch.IsReadCommitted && log.HasAbortsFrom(entry.FetchOffset))))
         {
             int deferred = fetch.MaxBytes - maxBytes < LargeResponseBytes
                 ? DeferredBytes

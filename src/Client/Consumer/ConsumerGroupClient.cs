@@ -136,6 +136,7 @@ internal sealed class ConsumerGroupClient
         {
             if (_assignment.Partitions.Count > 0)
             {
+                Reading.OnLeaving();
                 bool isLost = IsSubscribed && Metadata.GenerationId < 0;
                 await ReleaseAsync([.. _assignment.Partitions], isLost, cancellation).NoContext();
             }

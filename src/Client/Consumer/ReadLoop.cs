@@ -42,6 +42,16 @@ internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically)
         }
     }
 
+    /// <summary>Gives back what a cancelled loop has left in hand. The usual listener commits the positions when the
+    /// consumer leaves, and knows nothing of that loop.</summary>
+    public void OnLeaving()
+    {
+        if (_awaitsPoll)
+        {
+            EmptyHand(repeats: commitsAutomatically || !_hasBodyEnded);
+        }
+    }
+
     /// <summary>Ends the loop. After a cancellation the positions stay, so that an explicit commit includes all.
     /// </summary>
     public void Dispose()

@@ -192,7 +192,8 @@ public sealed class LogVerificationTests : IDisposable
         long newestMs = _node.Files.Clock.NowMs + 1;
         for (int i = 0; i < older + 10; i++)
         {
-            Assert.True(Log.AppendAsLeader(_node.Files.Batch(1, 4200, i == older ? newestMs : 1000), 0).IsSuccess);
+            byte[] batch = _node.Files.Batch(1, 4200, i == older ? newestMs : newestMs - 1000);
+            Assert.True(Log.AppendAsLeader(batch, 0).IsSuccess);
         }
 
         Log.Roll();

@@ -8,17 +8,8 @@ internal sealed class UncachedFile(IStorageFile inner) : FileWrapper(inner)
     private readonly IStorageFile _file = inner;
 
     /// <summary>Returns null if the file does not exist.</summary>
-    public static UncachedFile? TryOpen(IStorage storage, string path)
-    {
-        try
-        {
-            return new UncachedFile(storage.Open(path, StorageOpenMode.Read));
-        }
-        catch (StorageException error) when (error.Kind == StorageErrorKind.NotFound)
-        {
-            return null;
-        }
-    }
+    public static UncachedFile? TryOpen(IStorage storage, string path) =>
+        storage.TryOpen(path, StorageOpenMode.Read) is { } file ? new UncachedFile(file) : null;
 
     /// <summary>Returns the content of a file, or null if it is missing or has another length.</summary>
     public static byte[]? TryRead(IStorage storage, string path, int length)

@@ -2,7 +2,7 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Segments;
 
-/// <summary>What the last index entries of a segment and the batches after them say about it.</summary>
+/// <summary>The end of a segment, read from its last index entries and the batches after them.</summary>
 /// <param name="Newest">The largest timestamp, with the last offset of its batch.</param>
 /// <param name="LastPosition">The position of the last batch.</param>
 /// <param name="IsWhole">False if these batches are torn or out of order.</param>

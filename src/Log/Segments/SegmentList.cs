@@ -129,7 +129,11 @@ internal sealed class SegmentList(
     }
 
     /// <summary>Lets the next flush list the rolls that were collected.</summary>
-    public void MakeManifestDue() => (IsDirectoryDirty, _unlistedRolls) = (IsDirectoryDirty || _unlistedRolls > 0, 0);
+    public void MakeManifestDue()
+    {
+        IsDirectoryDirty |= _unlistedRolls > 0;
+        _unlistedRolls = 0;
+    }
 
     /// <summary>Lists the segments, and those among them that are about to change. Any thread.</summary>
     public void WriteManifest(params LogSegment[] leaving)

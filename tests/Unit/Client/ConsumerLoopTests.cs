@@ -5,7 +5,7 @@ using static KRaftSharp.Tests.Unit.Client.InlineCluster;
 
 namespace KRaftSharp.Tests.Unit.Client;
 
-/// <summary>What a consumer fetches and commits around the application's loop. A fetch brings three records.</summary>
+/// <summary>A consumer's fetches and commits around the application's loop. A fetch brings three records.</summary>
 public sealed class ConsumerLoopTests
 {
     private static readonly TopicPartition First = new(ModelCluster.Topic, 0);

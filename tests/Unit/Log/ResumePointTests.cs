@@ -7,7 +7,7 @@ using KRaftSharp.Tests.Growth;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
-/// <summary>What a start reads, and what it leaves to the readers.</summary>
+/// <summary>The reads of a start, and the checks that it leaves to readers.</summary>
 public sealed class ResumePointTests : IDisposable
 {
     private const int BatchBytes = 10_000;

@@ -18,14 +18,16 @@ internal sealed class LogMaintenance : IDisposable
     private bool _isWriting;
 
     /// <param name="retry">Runs with each checkpoint.</param>
-    public LogMaintenance(ReplicaManagerServices settings, Func<IEnumerable<Partition>> partitions, Action retry)
+    /// <param name="expireCuts">Runs with each check of the retention.</param>
+    public LogMaintenance(
+        ReplicaManagerServices settings, Func<IEnumerable<Partition>> partitions, Action retry, Action expireCuts)
     {
         _services = settings;
         _partitions = partitions;
         _strand = new Strand { OnFatalError = settings.OnStorageError };
         ReplicationOptions options = settings.Options;
         Every(options.CheckpointIntervalMs, Checkpoint + retry + SaveResumePoints);
-        Every(options.RetentionCheckIntervalMs, ApplyRetention);
+        Every(options.RetentionCheckIntervalMs, ApplyRetention + expireCuts);
         Every(options.ProducerIdCheckIntervalMs, ExpireProducers);
         Every(options.FlushCheckIntervalMs, Flush);
         Every(Math.Max(1, options.ReplicaLagTimeMaxMs / 2), CheckReplicas);

@@ -9,6 +9,7 @@ using KRaftSharp.Broker.Replication.Throttling;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
@@ -22,6 +23,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 {
     private readonly ReplicaManagerServices _managerServices;
     private readonly Strand _strand;
+    private readonly Action<Action> _offload;
     private readonly PartitionMap<Partition> _partitions = new();
     private readonly ConcurrentDictionary<(Uuid TopicId, int Index), Partition> _byId = new();
     private readonly BrokerDirectory _brokers;
@@ -42,6 +44,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     public ReplicaManager(ReplicaManagerServices settings)
     {
         _managerServices = settings;
+        _offload = settings.Offload ?? (static work => work());
         ReplicationOptions options = settings.Options;
         _strand = new Strand { OnFatalError = settings.OnStorageError };
         _brokers = new BrokerDirectory(options.InterBrokerListener, settings.BrokerEpoch);
@@ -58,7 +61,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             EndpointOf = _brokers.EndpointOf,
             BrokerEpoch = settings.BrokerEpoch,
             Throttle = _throttles.Follower,
-            Offload = settings.Offload ?? (static work => work()),
+            Offload = _offload,
             OnStorageError = settings.OnStorageError,
         });
         _services = new PartitionServices
@@ -86,7 +89,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         Deadlines = new DeadlineWheel(settings.Time);
         Sessions = new FetchSessionCache(
             options.FetchSessionCacheSlots, options.FetchSessionEvictionMs, settings.Random.NextBits());
-        _maintenance = new LogMaintenance(settings, () => _partitions.InOrder, RetryRefused);
+        _maintenance = new LogMaintenance(settings, () => _partitions.InOrder, RetryRefused, ExpireCuts);
     }
 
     public ReplicationOptions Options => _managerServices.Options;
@@ -290,6 +293,10 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
                 }
 
                 _services.ForgetTraffic(topic.Name);
+                if (HasOwnRegistration(image.Cluster))
+                {
+                    _managerServices.Logs.CutRetention.OnDeleted(topic.Id);
+                }
             }
 
             _image = image;
@@ -299,6 +306,10 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             }
 
             SetStraysAside(image);
+            if (delta.Topics.Deleted.Count > 0)
+            {
+                ExpireCuts();
+            }
         }
         catch (StorageException error)
         {
@@ -428,6 +439,17 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         }
 
         RetryRefused();
+    }
+
+    private void ExpireCuts()
+    {
+        (MetadataImage image, CutRetention cuts) = (_image, _managerServices.Logs.CutRetention);
+        if (!cuts.IsEmpty && HasOwnRegistration(image.Cluster))
+        {
+            _offload(() => cuts.Apply(Time.ExpiryClockMs(), (id, index) => image.Topics.TryGet(id, out var topic)
+                ? (OptionsOf(topic.Name, image).Log, Get(id, index)?.Log.LogStartOffset ?? 0)
+                : null));
+        }
     }
 
     private bool HasOwnRegistration(ClusterImage cluster) =>

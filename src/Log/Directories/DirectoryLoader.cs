@@ -193,6 +193,7 @@ internal sealed class DirectoryLoader(
             else if (DirectoryNames.TryParse(name, DirectoryNames.Stray, out TopicPartition strayed))
             {
                 manager.Cuts.Load(path, strayed);
+                manager.CutRetention.AddIfCut(path, strayed);
                 strays++;
             }
             else if (_failure is null && _scans.Count > 1 && ReplacementMarker.Exists(_storage, path))

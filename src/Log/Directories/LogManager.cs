@@ -28,6 +28,7 @@ public sealed partial class LogManager : IDisposable
         _options = openOptions;
         _storage = new WornStorage(openOptions.Storage, openOptions.Time, path => DirectoryOf(path)?.Path ?? "");
         Cuts = new CommittedCuts(_storage, openOptions.Conditions);
+        CutRetention = new CutRetention(_storage, openOptions.Report);
         _deletion = new DelayedDeletion(openOptions.Storage, openOptions.Time, openOptions.Conditions);
         _checkpoints = new LogCheckpoints(openOptions.Storage, LogsIn);
         Owners = new FolderOwners(openOptions.Storage, openOptions.Directories);
@@ -47,6 +48,8 @@ public sealed partial class LogManager : IDisposable
 
     /// <summary>The number of completed repairs since the start.</summary>
     public long RepairedCount => Interlocked.Read(ref _repairedCount);
+
+    public CutRetention CutRetention { get; }
 
     internal FolderOwners Owners { get; }
 
@@ -204,7 +207,9 @@ public sealed partial class LogManager : IDisposable
 
     private void KeepAside(LogCut cut)
     {
-        string path = NewPath(cut.Directory[..cut.Directory.LastIndexOf('/')], cut.Partition, DirectoryNames.Stray);
+        string name = DirectoryNames.WithSuffix(
+            cut.Partition, CutRetention.NewId(_options.Random), DirectoryNames.Stray);
+        string path = $"{cut.Directory[..cut.Directory.LastIndexOf('/')]}/{name}";
         if (cut.Tail is { } tail && SpaceOf(path)?.HasRoomToTidy(tail.End - tail.Position) == false)
         {
             throw CutKeeper.NoRoom(cut);
@@ -224,6 +229,8 @@ public sealed partial class LogManager : IDisposable
         {
             Cuts.Add(path, cut.Partition, start, committed);
         }
+
+        CutRetention.AddIfCut(path, cut.Partition);
     }
 
     private DirectorySpace? SpaceOf(string path) => (_options.Storage as GuardedStorage)?.Find(path);

@@ -1,0 +1,122 @@
+using KRaftSharp.Log.Checkpoints;
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Topics;
+
+namespace KRaftSharp.Log.Directories;
+
+/// <summary>Deletes the records that were cut from a log when their topic would have deleted them.</summary>
+/// <remarks>People rely on retention and on a topic's deletion to erase personal data. The id in the name of such a
+/// stray log begins with a mark, because all other strays stay: those of earlier releases, and whole logs that the
+/// metadata does not assign. Any thread.</remarks>
+public sealed class CutRetention(IStorage storage, Action<string>? report)
+{
+    private const long Mark = 0x6375_7400_0000_0000; // "cut"
+
+    private readonly Lock _gate = new();
+    private readonly Lock _deleting = new();
+    private volatile Cut[] _cuts = [];
+
+    public bool IsEmpty => _cuts.Length == 0;
+
+    /// <summary>Lets the next <see cref="Apply"/> delete all cuts of a topic.</summary>
+    public void OnDeleted(Uuid topicId) => Array.ForEach(_cuts, cut => cut.IsDeleted |= cut.TopicId == topicId);
+
+    /// <summary>Deletes the segments that have expired, the oldest first. Blocks on the disk.</summary>
+    /// <param name="find">Returns the options and the log start of a partition, or null if it is not known.</param>
+    public void Apply(long nowMs, Func<Uuid, int, (LogOptions Options, long StartOffset)?> find)
+    {
+        lock (_deleting)
+        {
+            foreach (Cut cut in _cuts)
+            {
+                try
+                {
+                    Expire(cut, nowMs, find(cut.TopicId, cut.Partition.Partition));
+                }
+                catch (StorageException)
+                {
+                    // An operator is deleting it, or the logs report a disk that has failed. The next call tries again.
+                }
+            }
+        }
+    }
+
+    internal static Uuid NewId(Prng random) => new(Mark, random.NextUuid().Low);
+
+    internal void AddIfCut(string path, TopicPartition partition)
+    {
+        if (path.AsSpan(path.LastIndexOf('.')).StartsWith($".{Mark:x16}"))
+        {
+            Cut cut = new(path, partition, PartitionMetadata.Read(storage, path));
+            lock (_gate)
+            {
+                _cuts = [.. _cuts, cut];
+            }
+        }
+    }
+
+    private void Expire(Cut cut, long nowMs, (LogOptions Options, long StartOffset)? topic)
+    {
+        if (storage.DirectoryExists(cut.Path))
+        {
+            bool isOver = cut.IsDeleted
+                || (topic is ({ IsDeleted: true } options, long start) && TryEmpty(cut, nowMs, options, start));
+            if (!isOver)
+            {
+                return;
+            }
+
+            storage.DeleteDirectory(cut.Path);
+            report?.Invoke($"{cut.Partition}: deleted {cut.Path}, because its "
+                + (cut.IsDeleted ? "topic was deleted" : "records have expired"));
+        }
+
+        lock (_gate)
+        {
+            _cuts = Array.FindAll(_cuts, other => other != cut);
+        }
+    }
+
+    private bool TryEmpty(Cut cut, long nowMs, LogOptions options, long startOffset)
+    {
+        foreach (long baseOffset in SegmentFiles.BaseOffsets(storage, cut.Path))
+        {
+            string path = SegmentFiles.Path(cut.Path, baseOffset, SegmentFiles.Log);
+            (long lastOffset, long newestMs) = cut.Oldest ??= Measure(path, baseOffset);
+            if (lastOffset >= startOffset && (options.RetentionMs < 0 || nowMs - newestMs <= options.RetentionMs))
+            {
+                return false;
+            }
+
+            storage.Delete(path);
+            cut.Oldest = null;
+        }
+
+        return true;
+    }
+
+    // A stray log has no indexes. The time of its file stands for the records behind damage.
+    private (long LastOffset, long NewestMs) Measure(string path, long baseOffset)
+    {
+        (long lastOffset, long newestMs) = (baseOffset, -1);
+        using IStorageFile file = storage.Open(path, StorageOpenMode.Read);
+        using BatchScanner scanner = new(file, 0, file.Length);
+        while (scanner.MoveNext())
+        {
+            (lastOffset, newestMs) = (scanner.LastOffset, Math.Max(newestMs, scanner.MaxTimestampMs));
+        }
+
+        long writtenMs = scanner.IsTorn || newestMs < 0 ? storage.InfoOf(path).WrittenAt.ToUnixTimeMilliseconds() : 0;
+        return (lastOffset, Math.Max(newestMs, writtenMs));
+    }
+
+    private sealed record Cut(string Path, TopicPartition Partition, Uuid TopicId)
+    {
+        public bool IsDeleted { get; set; }
+
+        public (long LastOffset, long NewestMs)? Oldest { get; set; }
+    }
+}

@@ -18,7 +18,11 @@ public enum DamageKind
     /// <summary>The records are intact, but contradict another replica or another file. A comparison decides.</summary>
     Differs,
 
-    /// <summary>No damage is known, but the replica may have missed records. It is compared before it joins the ISR.
+    /// <summary>No damage is known, but the offsets of the last batches may be wrong. A follower fetches them again.
     /// </summary>
     Unproven,
+
+    /// <summary>No damage of its own: it explains the first holes, whose segments are gone with their indexes.
+    /// </summary>
+    RemovedStart,
 }

@@ -17,6 +17,9 @@ public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffse
     /// <summary>True for damage that ends when its segment is written again.</summary>
     public bool IsOfSegment => Kind is DamageKind.Unreadable or DamageKind.Hole or DamageKind.Moved;
 
+    /// <summary>True for the kinds that need no repair, and that the health does not show.</summary>
+    internal bool IsNote => Kind is DamageKind.Unproven or DamageKind.RemovedStart;
+
     public string Describe(string directory)
     {
         string file = SegmentFiles.Path(directory, Segment, SegmentFiles.Log);

@@ -24,13 +24,24 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
     /// <summary>The ranges that have not been deleted, in offset order.</summary>
     public DamagedRange[] Ranges => _ranges.Length == 0
         ? []
-        : Array.FindAll(_ranges, range => range.Kind != DamageKind.Unproven
+        : Array.FindAll(_ranges, range => !range.IsNote
             && range.EndOffset > (Log?.LocalStartOffset ?? openOptions.LogStartOffset));
 
-    /// <summary>The first offsets at which the replica is <see cref="DamageKind.Unproven"/>, or null.</summary>
-    public DamagedRange? Doubt => Array.Find(_ranges, static range => range.Kind == DamageKind.Unproven);
-
     private string Path => SegmentFiles.Path(openOptions.Directory, FileName);
+
+    /// <summary>Returns the note of a kind, or null. Each fetch of a follower asks, so it allocates nothing.</summary>
+    public DamagedRange? NoteOf(DamageKind kind)
+    {
+        foreach (DamagedRange range in _ranges)
+        {
+            if (range.Kind == kind)
+            {
+                return range;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the first range of a kind that has an offset from one up to another, or null.</summary>
     public DamagedRange? Find(DamageKind kind, long from, long to)
@@ -84,7 +95,7 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
         lock (_gate)
         {
             DamagedRange doubt = new(kind, firstOffset, firstOffset, endOffset);
-            if (kind == DamageKind.Unproven ? Doubt is null : Find(kind, 0, long.MaxValue) is null)
+            if (kind == DamageKind.Unproven ? NoteOf(kind) is null : Find(kind, 0, long.MaxValue) is null)
             {
                 Store([.. _ranges.Where(known => known.Kind != kind), doubt]);
                 Report(doubt);
@@ -107,17 +118,17 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
     public DamagedRange[] OnRepaired(Predicate<DamagedRange> isRepaired)
     {
         DamagedRange[] repaired = Array.FindAll(Ranges, range => range.IsOfSegment && isRepaired(range));
-        Write([.. Ranges.Except(repaired).Append(Doubt).OfType<DamagedRange>()], isDurable: true);
+        Write([.. Ranges.Except(repaired), .. _ranges.Where(static range => range.IsNote)], isDurable: true);
         return repaired;
     }
 
-    public void Forget(Predicate<DamagedRange> isOver)
+    public void Forget(Predicate<DamagedRange> isOver, bool isDurable = true)
     {
         lock (_gate)
         {
             if (Array.Exists(_ranges, isOver))
             {
-                Store(Array.FindAll(_ranges, range => !isOver(range)));
+                Store(Array.FindAll(_ranges, range => !isOver(range)), isDurable);
             }
         }
     }
@@ -156,7 +167,7 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
 
     private void Report(DamagedRange range)
     {
-        if (range.Kind != DamageKind.Unproven)
+        if (!range.IsNote)
         {
             openOptions.Damaged?.Invoke(range.Describe(openOptions.Directory));
         }

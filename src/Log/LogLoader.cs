@@ -88,6 +88,7 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         return new LoadedLog(_segments, _epochs, producers, Snapshots, logStart, recoveryPoint, _damage)
         {
             IsMarkedFlushed = names.Contains(FlushMarker.FileName) && Losses.ConfirmFlushMarker(logEnd),
+            RemovedTo = Losses.RemovedTo,
         };
     }
 

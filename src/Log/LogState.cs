@@ -21,12 +21,13 @@ internal sealed class LogState
         _owner = owner;
         (OpenOptions, Options, CleanedTo) = (openOptions, openOptions.Options, openOptions.CleanedTo);
         (Epochs, Producers, Snapshots) = (loaded.Epochs, loaded.Producers, loaded.Snapshots);
+        RemovedTo = loaded.RemovedTo ?? Math.Max(0, CleanedTo);
         Segments = new SegmentList(
             openOptions.Storage, openOptions.Time, openOptions.Conditions, openOptions.Directory, [.. loaded.Segments])
         {
             Manifest = !openOptions.IsReplica
                 ? null
-                : new SegmentManifest(openOptions.Storage, openOptions.Directory, () => CleanedTo),
+                : new SegmentManifest(openOptions.Storage, openOptions.Directory, () => CleanedTo, () => RemovedTo),
         };
         if (Segments.Manifest is { Exists: true })
         {
@@ -83,6 +84,19 @@ internal sealed class LogState
     /// <summary>The offset below which a cleaner may have removed records, here or on a leader that sent them, and the
     /// high watermark up to which that cleaner knew the ends of transactions. On the owner's strand.</summary>
     public (long End, long HighWatermark) Compaction { get; set; }
+
+    /// <inheritdoc cref="PartitionLog.RemovedTo"/>
+    public long RemovedTo { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>The expired tombstones and markers that the last cleaning has kept for other replicas, or null.
+    /// </summary>
+    public RemovalLimit? HeldRemovals { get; set; }
+
+    /// <summary>The copy of the last move between directories, or null.</summary>
+    public PartitionLog? Future { private get; set; }
+
+    /// <summary>True while the cleaner must pause, because that copy would keep what it removes.</summary>
+    public bool IsMoving => Future is { IsClosed: false };
 
     /// <summary>True from the moment that a cut keeps records until the log no longer has them.</summary>
     public bool IsCutting { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

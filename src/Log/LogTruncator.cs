@@ -92,7 +92,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
             TruncateFully(log.StartOffset, null, cut);
         }
 
-        log.Damage.Forget(static range => range.Kind is DamageKind.Differs or DamageKind.Unproven);
+        log.Damage.Forget(static range => range.Kind == DamageKind.Differs);
         if (log.EndOffset < committed)
         {
             DamagedRange missing = new(DamageKind.LostEnd, log.Segments.Active.BaseOffset, log.EndOffset, committed);
@@ -102,9 +102,9 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         return 0;
     });
 
-    public void TruncateFullyAndStartAt(long offset, long? highWatermark = null) => log.Guard(() =>
+    public void TruncateFullyAndStartAt(long offset, long? highWatermark = null, OwnCut? own = null) => log.Guard(() =>
     {
-        TruncateFully(offset, highWatermark, own: null);
+        TruncateFully(offset, highWatermark, own);
         return 0;
     });
 
@@ -198,6 +198,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         }
 
         EndAt(Math.Min(offset, log.EndOffset));
+        log.RemovedTo = 0;
         RestartFilesAt(offset, own is null ? null : 0);
         log.EndOffset = offset;
         log.StartOffset = offset;
@@ -254,6 +255,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         log.Tiered = log.Tiered?.CopiedEnd <= end && log.Tiered.HighestOffset < end ? log.Tiered : null;
         log.Epochs.TruncateFromEnd(end);
         log.CleanedTo = Math.Min(log.CleanedTo, end);
+        log.RemovedTo = Math.Min(log.RemovedTo, end);
         log.Compaction = (Math.Min(log.Compaction.End, end), Math.Min(log.Compaction.HighWatermark, end));
         log.OnRecoveryPointLowered(); // for the other checkpoints
 

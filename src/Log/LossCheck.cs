@@ -14,6 +14,9 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
 
     private ListedSegments _listed = new();
 
+    /// <inheritdoc cref="ListedSegments.RemovedTo"/>
+    public long? RemovedTo => _listed.RemovedTo;
+
     /// <summary>Reads the manifest, and returns the files that contradict it, as a copy in two passes leaves them.
     /// </summary>
     public List<LogSegment> FindForeign(List<LogSegment> segments)
@@ -53,7 +56,7 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     }
 
     /// <summary>Judges the last batch of a log, if it does not continue the one before it. No checksum covers its
-    /// offset, and no later batch can tell a gap from damage. So a checkpoint decides, or else the other replicas.
+    /// offset, and no later batch can tell a gap from damage. So a checkpoint decides, or else the leader.
     /// </summary>
     /// <returns>True if the batch has got the expected offset again.</returns>
     public bool JudgeLastBatch(IStorageFile file, BatchLocation at)
@@ -123,7 +126,7 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     /// <summary>Loads the known damage, without the holes whose records an operator has put back.</summary>
     public void LoadKnown(List<LogSegment> segments) => damage.Load(range =>
         segments.Count == 0 || range.EndOffset <= segments[0].BaseOffset
-        || (range.Kind == DamageKind.Hole && HasBatchFrom(segments, range.FirstOffset)));
+        || (range.Kind is DamageKind.Hole or DamageKind.RemovedStart && HasBatchFrom(segments, range.FirstOffset)));
 
     /// <summary>Checks a flushed segment after its scan, and before its invalid end is cut.</summary>
     /// <param name="limitOffset">The base offset of the next segment.</param>
@@ -159,6 +162,7 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     /// </summary>
     public void CheckRemoved(List<LogSegment> segments, IReadOnlyList<string> names)
     {
+        CheckRemovedStart(segments, names);
         HashSet<long> present = [.. segments.Select(static segment => segment.BaseOffset)];
         foreach (string name in openOptions.HadCleanShutdown ? names : [])
         {
@@ -175,6 +179,7 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     public void CheckEnd(LogSegment last)
     {
         long end = last.NextOffset;
+        damage.Forget(range => range.Kind == DamageKind.Unproven && range.FirstOffset >= end);
         DamagedRange? cut = Array.FindLast(damage.Ranges, range => range.IsOfSegment && range.FirstOffset >= end);
         if (cut is not null || ((openOptions.HadCleanShutdown || openOptions.IsReplica)
             && end < openOptions.RecoveryPoint))
@@ -195,6 +200,22 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
         }
 
         return isWhole;
+    }
+
+    /// <summary>Notes the oldest segments that are gone with their indexes, as when someone has freed space.</summary>
+    private void CheckRemovedStart(List<LogSegment> segments, IReadOnlyList<string> names)
+    {
+        int kept = segments.FindIndex(segment =>
+            names.Contains(SegmentFiles.Name(segment.BaseOffset, SegmentFiles.Log))
+            || names.Contains(SegmentFiles.Name(segment.BaseOffset, SegmentFiles.OffsetIndex)));
+        if (kept > 0 && openOptions.IsReplica)
+        {
+            (long first, long end) = (segments[0].BaseOffset, segments[kept].BaseOffset);
+            damage.NoteDoubt(DamageKind.RemovedStart, first, end);
+            openOptions.Warn?.Invoke($"{openOptions.TopicPartition}: the oldest segments were removed, with the "
+                + $"offsets {first} to {end - 1}. The node copies them back if it can. To free space, use "
+                + "'kraftsharp topics delete-records'.");
+        }
     }
 
     private long? ListedSize(LogSegment segment) =>

@@ -109,12 +109,23 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The known damage, in offset order. The rest of the log stays in service. Any thread.</summary>
     public IReadOnlyList<DamagedRange> Damage => _state.Damage.Ranges;
 
-    /// <summary>The offsets from which a comparison must clear this replica before it joins the ISR, or null. Any
-    /// thread.</summary>
-    public DamagedRange? Doubt => _state.Damage.Doubt;
+    /// <summary>The offset from which a follower fetches. It is the log end, unless the last batches are
+    /// <see cref="DamageKind.Unproven"/>. Any thread.</summary>
+    public long FetchOffset => _state.Damage.NoteOf(DamageKind.Unproven) is { } doubt
+        ? Math.Min(Math.Max(doubt.FirstOffset, LocalStartOffset), LogEndOffset)
+        : LogEndOffset;
 
-    /// <summary>Null unless a repair has failed. Any thread.</summary>
-    public RepairObstacle? Obstacle { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    /// <summary>The offset below which this log may lack tombstones and markers, and has nothing that they would
+    /// delete. In a copy that is still catching up, it can lie beyond the log end. Set on the owner's strand.</summary>
+    public long RemovedTo
+    {
+        get => _state.RemovedTo;
+        set
+        {
+            _state.Segments.IsDirectoryDirty |= value != _state.RemovedTo; // so that the next flush stores it
+            _state.RemovedTo = value;
+        }
+    }
 
     public LeaderEpochCache Epochs => _state.Epochs;
 
@@ -152,7 +163,14 @@ public sealed class PartitionLog : IDisposable
         Epochs.EndOffsetFor(epoch, LogEndOffset) is var (found, end) ? new LogPoint(found, end) : LogPoint.Undefined;
 
     /// <summary>Starts a leader epoch at the log end, before it has any batch.</summary>
-    public void AssignEpochStart(int leaderEpoch) => Epochs.Assign(leaderEpoch, LogEndOffset);
+    public void AssignEpochStart(int leaderEpoch)
+    {
+        Epochs.Assign(leaderEpoch, LogEndOffset);
+        RemovedTo = Math.Min(RemovedTo, LogEndOffset);
+
+        // The followers will copy these batches as they are.
+        _state.Damage.Forget(static range => range.Kind == DamageKind.Unproven, isDurable: false);
+    }
 
     /// <summary>Validates one batch, gives it offsets and epoch in place, and writes it.</summary>
     public LogAppendResult AppendAsLeader(
@@ -278,6 +296,10 @@ public sealed class PartitionLog : IDisposable
     /// ISR. Until they are back, they count as a lost end.</summary>
     /// <inheritdoc cref="TruncateTo" path="/exception"/>
     public void GiveUp(long offset, OwnCut cut) => _truncator.GiveUp(offset, cut);
+
+    /// <summary>Removes all records of a replica that is behind the high watermark, and keeps its start.</summary>
+    /// <inheritdoc cref="TruncateTo" path="/exception"/>
+    public void StartEmpty(OwnCut cut) => _truncator.TruncateFullyAndStartAt(LogStartOffset, own: cut);
 
     /// <summary>Removes everything and starts at <paramref name="offset"/>.</summary>
     /// <remarks>An offset at or beyond the log end declares all records deleted. A lower one is a cut, as in

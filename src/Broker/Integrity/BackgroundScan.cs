@@ -44,7 +44,10 @@ internal sealed class BackgroundScan(ScanServices services, ScanLedger ledger, l
     {
         long startedMs = from.Partition is null ? services.Time.WallClockMs() : from.StartedMs;
         TopicPartition[] left = [.. services.Partitions.SkipWhile(partition => partition < from.Partition)];
-        ScanRun run = new(services, ledger, left, left.FirstOrDefault() == from.Partition ? from.Offset : 0);
+        ScanRun run = new(services, ledger, left, left.FirstOrDefault() == from.Partition ? from.Offset : 0)
+        {
+            IsScrubbing = true,
+        };
         double allBytes = Math.Max(1, services.Logs.Logs.Sum(static log => log.SizeBytes));
         long savedAtMs = services.Time.MonotonicMs();
         while (!run.IsDone && !_pacer.IsStopped)

@@ -1,263 +1,149 @@
+using KRaftSharp.Broker.Integrity.Comparing;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
-using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Integrity.Comparing;
 using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Topics;
+using static KRaftSharp.Broker.Integrity.RepairStep;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>Takes one damaged replica out of the ISR, repairs its log from the other copies, and serves it again. It
-/// rewrites the damaged segments if it can, and leaves the rest to a <see cref="ReplicaRenewal"/>.</summary>
-internal sealed class ReplicaRepair(Partition partition, RepairServices services, SlicePacer pacer)
+/// <summary>Makes the attempts to repair one replica. It asks <see cref="RepairRules"/> for each step, carries it out,
+/// and posts the result to the partition's <see cref="RepairState"/>.</summary>
+internal sealed class ReplicaRepair(RepairedReplica replica)
 {
-    /// <summary>The repaired log gets its role from the metadata, which should have the new leader by then.</summary>
-    public static readonly TimeSpan MetadataDelay = TimeSpan.FromMilliseconds(100);
-
     private const int FirstPauseMs = 500;
     private const int MaxPauseMs = 10_000;
+    private const int CompareStepBytes = 8 << 20;
 
     // An attempt can read whole logs on several brokers.
     private const int PausePerWork = 10;
 
-    private readonly ReplicaManager _replicas = services.Replicas;
-    private readonly PartitionLog _log = partition.Log;
-    private readonly LogRepair _repair = new(partition.Log, services.Logs);
-    private readonly RepairSources _sources = new(partition, services, pacer);
-    private readonly ReplicaRenewal _renewal = new(partition, services, pacer);
-    private volatile DamagedRange[] _tried = [];
-    private int _pauseMs = FirstPauseMs;
-    private long _nextAttemptMs = long.MinValue;
-    private RepairObstacle? _unnoted;
+    private readonly ReplicaManager _replicas = replica.Services.Replicas;
+    private readonly PartitionLog _log = replica.Partition.Log;
+    private long _readingMs;
 
-    public bool IsDue => _replicas.Time.MonotonicMs() >= _nextAttemptMs || HasNewDamage || HasJoinedTooEarly;
-
-    /// <summary>True if no attempt has ended since the damage has changed. Any thread.</summary>
-    public bool HasNewDamage => !_tried.SequenceEqual(_log.Damage);
-
-    /// <summary>The offsets that an accepted loss would give up, if no copy of them exists. Any thread.</summary>
-    public IReadOnlyList<(long First, long End)>? Unavailable { get; private set; }
+    public bool IsDue => _replicas.Time.MonotonicMs() >= replica.State.NextAttemptMs || replica.HasNewDamage
+        || Describe(acceptsLoss: false).HasJoinedTooEarly;
 
     /// <summary>The offsets that the last attempt has given up.</summary>
     public List<(long First, long End)> GivenUp { get; private set; } = [];
 
-    private int BrokerId => _replicas.Options.BrokerId;
+    private ReplicaRewrite Rewriting => field ??= new ReplicaRewrite(replica, ReportLoss);
 
-    // A fetch that was delayed in the network can show the leader the end of the copy that was given up.
-    private bool HasJoinedTooEarly =>
-        _log.LogEndOffset < _renewal.CommittedEnd && partition.View.Isr.Contains(BrokerId) && Has(DamageKind.LostEnd);
-
-    /// <summary>Makes one attempt, and leaves its obstacle in the log.</summary>
     public async Task AttemptAsync(bool acceptsLoss)
     {
-        (long readBeforeMs, DamagedRange[] damage) = (_renewal.ReadingMs, [.. _log.Damage]);
+        IReadOnlyList<DamagedRange> damage = _log.Damage;
         RepairObstacle? obstacle;
-        GivenUp = [];
+        (GivenUp, _readingMs) = ([], 0);
         try
         {
-            obstacle = await RepairAsync(acceptsLoss);
+            if (acceptsLoss)
+            {
+                ReportLoss(damage.Where(static range => range.Kind == DamageKind.LostEnd)
+                    .Select(static range => (range.FirstOffset, range.EndOffset)));
+                _log.Forget(DamageKind.LostEnd);
+            }
+
+            obstacle = await RunAsync(Describe(acceptsLoss));
         }
         catch (StorageException error)
         {
             // The log is unchanged, or has reported its failure. The folder may just have been deleted.
             obstacle = new($"the copy cannot be written: {error.Message}");
         }
-        finally
+
+        if (obstacle is not null && obstacle.Reason != replica.State.Obstacle?.Reason && !replica.Pacer.IsStopped)
         {
-            _sources.Release();
+            RepairLogMessages.Waits(_replicas.Logger, _log.TopicPartition, obstacle.Reason);
         }
 
-        if (obstacle is not null && obstacle.Reason != _log.Obstacle?.Reason && !pacer.IsStopped)
+        int pauseMs = obstacle is null ? 0 : Math.Clamp(2 * replica.State.PauseMs, FirstPauseMs, MaxPauseMs);
+        long delayMs = obstacle is null ? _readingMs : Math.Max(pauseMs, PausePerWork * _readingMs);
+        await replica.ChangeAsync(state => state with
         {
-            RepairLogMessages.Waits(_replicas.Logger, partition.TopicPartition, obstacle.Reason);
-        }
-
-        long workMs = _renewal.ReadingMs - readBeforeMs;
-        _nextAttemptMs = _replicas.Time.MonotonicMs()
-            + (obstacle is null ? workMs : Math.Max(_pauseMs, PausePerWork * workMs));
-        _pauseMs = obstacle is null ? FirstPauseMs : Math.Min(2 * _pauseMs, MaxPauseMs);
-        (_log.Obstacle, _tried) = (obstacle, damage);
+            Obstacle = obstacle,
+            Tried = damage,
+            Unavailable = _log.Damage.Any(static range => range.IsOfSegment) ? state.Unavailable : null,
+            PauseMs = pauseMs,
+            NextAttemptMs = _replicas.Time.MonotonicMs() + delayMs,
+        });
     }
 
-    private bool Has(DamageKind kind) => _log.Damage.Any(range => range.Kind == kind);
+    private RepairCase Describe(bool acceptsLoss) =>
+        new(replica.BrokerId, replica.State, _log.Damage, replica.Partition.View, acceptsLoss)
+        {
+            LogStartOffset = _log.LogStartOffset,
+            LogEndOffset = _log.LogEndOffset,
+            HasRoom = replica.Partition.Space.HasRoom(SpaceUse.Upkeep),
 
-    private async Task<RepairObstacle?> RepairAsync(bool acceptsLoss)
+            // The oldest records of these logs are still a part of the present state.
+            RemovedStartEnd = _log.Options.IsCompacted || _log.TopicPartition.Topic == TopicNames.RemoteLogMetadata
+                ? 0
+                : _log.RemovedStartEnd(),
+        };
+
+    private async Task<RepairObstacle?> RunAsync(RepairCase known)
     {
-        _unnoted = null;
-        if (acceptsLoss)
+        switch (RepairRules.Next(known))
         {
-            Report(_log.Damage.Where(IsLostEnd).Select(static range => (range.FirstOffset, range.EndOffset)));
-            _log.Forget(DamageKind.LostEnd);
-        }
+            case Rewrite:
+                known = known with { Rewritten = await Rewriting.RunAsync(known.AcceptsLoss) };
+                return await RunAsync(known with { State = replica.State, View = replica.Partition.View });
+            case Compare step:
+                return await RunAsync(known with { Compared = await CompareAsync(step.Brokers) });
+            case CopyAgain step:
+                return await new ReplicaRenewal(replica, step).RunAsync() is { } reason
+                    ? known.Rewritten?.Obstacle ?? new RepairObstacle(reason)
+                    : null;
+            case MoveStart step when await replica.RunAsync(() => _log.AdvanceLogStartOffset(step.Offset)):
+                RepairLogMessages.MovedStart(
+                    _replicas.Logger, _log.TopicPartition, known.LogStartOffset, step.Offset - 1);
+                return null;
+            case Clear:
+                _log.Forget(DamageKind.Differs);
+                await replica.ResumeAsync();
+                return null;
+            case Fetch step:
+                if (step.LeavesIsrFirst)
+                {
+                    await replica.StepBackAsync(StepBackCause.UnreadableEnd);
+                }
 
-        if (_log.Damage.Any(static range => range.IsOfSegment))
-        {
-            return await RewriteOrRenewAsync(acceptsLoss);
+                await replica.ResumeAsync();
+                return step.Obstacle;
+            default:
+                return known.Rewritten?.Obstacle;
         }
-
-        Unavailable = null;
-        if (Has(DamageKind.Differs) || partition.Fitness.AwaitsProof)
-        {
-            return await _renewal.DecideAsync(acceptsLoss) is { } reason ? new(reason) : null;
-        }
-
-        if (HasJoinedTooEarly)
-        {
-            await StepBackAsync(StepBackCause.UnreadableEnd, holder: null);
-        }
-
-        partition.Fitness.SetDamage(null);
-        return partition.View.IsLeader && Has(DamageKind.LostEnd)
-            ? new("no replica can send the end of the leader's log again", IsLoss: true)
-            : null;
     }
 
-    private async Task<RepairObstacle?> RewriteOrRenewAsync(bool acceptsLoss)
+    private async Task<ComparisonResult> CompareAsync(int[] brokers)
     {
-        await RewriteAsync(acceptsLoss);
-        if (_unnoted is not null)
+        Comparison comparison = new(replica.Services.Digests, replica.Partition, brokers, DigestRange.MaxParts)
         {
-            return _unnoted;
+            MinReplicas = brokers.Contains(replica.BrokerId) ? 2 : brokers.Length,
+        };
+        while (!comparison.IsDone && !replica.Pacer.IsStopped)
+        {
+            long startMs = _replicas.Time.MonotonicMs();
+            int bytes = await comparison.StepAsync(CompareStepBytes);
+            _readingMs += bytes > 0 ? _replicas.Time.MonotonicMs() - startMs : 0;
+            await replica.Pacer.NextSliceAsync(bytes);
         }
 
-        // One failure can be chance, and a renewal copies far more.
-        bool isStuck = _log.Obstacle is not null && !_repair.AwaitsSource && !acceptsLoss;
-        if (_repair.Obstacle is not { } reason || _log.IsClosed || (isStuck && await _renewal.ReplaceDamagedAsync()))
-        {
-            return null;
-        }
-
-        ReplicaView view = partition.View;
-        if (!_repair.LacksCopy || _repair.AwaitsSource)
-        {
-            Unavailable = null;
-        }
-        else if (Unavailable is null || HasNewDamage || reason != _log.Obstacle?.Reason)
-        {
-            Unavailable = await new LogRepair(_log, services.Logs)
-                .RehearseLossAsync(_sources.In(view), view.Isr.Contains(BrokerId), pacer);
-        }
-
-        return new RepairObstacle(reason, IsLoss: _repair.LacksCopy && view.IsLeader);
+        return comparison.Result;
     }
 
-    private async Task RewriteAsync(bool acceptsLoss)
-    {
-        ReplicaView view = partition.View;
-        bool isPossible = await _repair.PlanAsync(_sources.In(view), view.Isr.Contains(BrokerId), acceptsLoss);
-
-        // Only records that another replica has really sent are a reason to step back.
-        if (isPossible && _repair.Source is { IsInSync: true } source)
-        {
-            await StepBackAsync(StepBackCause.Damaged, source.Broker);
-        }
-        else
-        {
-            if (!isPossible && view.IsLeader && _log.Damage.Any(BlocksFollowers))
-            {
-                await StepBackAsync(StepBackCause.UnreadableEnd, holder: null);
-            }
-
-            partition.Fitness.SetDamage(null);
-        }
-
-        if (!isPossible || !await new CleanerTarget(_log, partition.Post).RunAsync(
-            () => _repair.Prepare(bytes => partition.Space.HasRoom(SpaceUse.NewData, bytes))))
-        {
-            return;
-        }
-
-        try
-        {
-            await pacer.NextSliceAsync(0); // leaves the strand
-            if (!await _repair.CopyAsync(pacer) || !await TryNoteLossAsync())
-            {
-                partition.Fitness.SetDamage(null);
-            }
-            else if (!pacer.IsStopped && await _replicas.DetachAsync(partition))
-            {
-                await SwapAsync();
-            }
-        }
-        finally
-        {
-            _repair.Discard();
-        }
-    }
-
-    /// <summary>Stores a loss before it happens, so that no crash leaves a gap that looks like compaction.</summary>
-    private async Task<bool> TryNoteLossAsync()
-    {
-        if (_repair.Lost.Any() && services.Origins is { } origins
-            && await origins.NoteLossAsync(partition, _repair.Lost) is { } reason)
-        {
-            _unnoted = new($"the loss cannot be recorded: {reason}");
-        }
-
-        return _unnoted is null;
-    }
-
-    private static bool IsLostEnd(DamagedRange range) => range.Kind == DamageKind.LostEnd;
-
-    /// <summary>True for records that can never be committed. Under another leader they are truncated.</summary>
-    private bool BlocksFollowers(DamagedRange range) => range.IsOfSegment && range.EndOffset > partition.HighWatermark;
-
-    /// <summary>Asks to leave the ISR. If the controller refuses, the repair goes on all the same.</summary>
-    private async Task StepBackAsync(StepBackCause cause, int? holder)
-    {
-        partition.Fitness.SetDamage(cause, holder);
-        if (await services.WithdrawAsync(partition))
-        {
-            await pacer.WaitAsync(MetadataDelay);
-        }
-    }
-
-    private async Task SwapAsync()
-    {
-        try
-        {
-            await pacer.NextSliceAsync(0);
-            if (await _repair.SwapAsync() is { } gone)
-            {
-                Report(_repair.Lost);
-                Report(gone);
-            }
-        }
-        catch (StorageException error) when (_log.IsClosed)
-        {
-            services.OnStorageError(error);
-        }
-        finally
-        {
-            _replicas.Attach(partition.TopicPartition);
-        }
-    }
-
-    private void Report(IEnumerable<(long First, long End)> lost)
+    private void ReportLoss(IEnumerable<(long First, long End)> lost)
     {
         foreach ((long first, long end) in lost)
         {
             GivenUp.Add((first, end));
-            RepairLogMessages.GaveUp(_replicas.Logger, partition.TopicPartition, first, end - 1);
-        }
-    }
-
-    private void Report(IReadOnlyList<DamagedRange> gone)
-    {
-        if (!_repair.Lost.Any())
-        {
-            services.Logs.CountRepair();
-        }
-
-        foreach ((_, _, long first, long end) in gone)
-        {
-            if (!_repair.Lost.Any(lost => lost.First < end && first < lost.End))
-            {
-                RepairLogMessages.Repaired(_replicas.Logger, partition.TopicPartition, first, end - 1);
-            }
+            RepairLogMessages.GaveUp(_replicas.Logger, _log.TopicPartition, first, end - 1);
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
     private readonly SlicePacer _pacer = new(services.Replicas.Time);
-    private readonly ConcurrentDictionary<Partition, ReplicaRepair> _repairs = new();
+    private readonly Dictionary<Partition, ReplicaRepair> _repairs = [];
 
     // An operator's consent holds for one attempt, so that it never covers later damage.
     private readonly ConcurrentDictionary<PartitionLog, bool> _accepting = new();
@@ -68,12 +68,12 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     private void Describe(PartitionLog log, AcceptLossResultData result)
     {
         Partition? partition = services.Replicas.Get(log.TopicPartition);
-        ReplicaRepair? repair = partition is null ? null : _repairs.GetValueOrDefault(partition);
+        RepairState repair = partition?.Fitness.Repair ?? RepairState.None;
 
         // The next attempt is worth waiting for, unless the repair of another log holds it up.
-        result.IsBusy |= partition is not null && IsReady(partition) && repair?.HasNewDamage != false
+        result.IsBusy |= partition is not null && IsReady(partition) && !repair.HasTried(log.Damage)
             && (_current ?? partition) == partition;
-        IReadOnlyList<(long First, long End)> lost = repair?.Unavailable ?? [];
+        IReadOnlyList<(long First, long End)> lost = repair.Unavailable ?? [];
         foreach ((long first, long end) in lost)
         {
             Add(first, end, $"no replica has an intact copy of offset {first}");
@@ -83,7 +83,7 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
         {
             Add(range.FirstOffset, range.EndOffset, range.Kind == DamageKind.LostEnd
                 ? "no leader has sent the end of the log again"
-                : log.Obstacle?.Reason ?? "");
+                : repair.Obstacle?.Reason ?? "");
         }
 
         void Add(long first, long end, string obstacle) => result.Ranges.Add(new AcceptLossResultData.Damage
@@ -116,12 +116,13 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     }
 
     private bool NeedsRepair(Partition partition) =>
-        (partition.Log.Damage.Count > 0 || partition.Log.Doubt is not null) && !_pacer.IsStopped
+        partition.Log.Damage.Count > 0 && !_pacer.IsStopped
         && services.Replicas.Get(partition.TopicPartition) == partition;
 
     private async Task AttemptAsync(Partition partition)
     {
-        ReplicaRepair repair = _repairs.GetOrAdd(partition, one => new ReplicaRepair(one, services, _pacer));
+        ReplicaRepair repair = _repairs[partition] =
+            _repairs.GetValueOrDefault(partition) ?? new(new RepairedReplica(partition, services, _pacer));
         bool acceptsLoss = _accepting.ContainsKey(partition.Log);
         if ((acceptsLoss || repair.IsDue) && IsReady(partition))
         {
@@ -143,9 +144,8 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
         foreach (Partition partition in _repairs.Keys.Where(partition => !NeedsRepair(partition))
             .OrderBy(static partition => partition.TopicPartition))
         {
-            partition.Fitness.SetDamage(null);
-            partition.Log.Obstacle = null;
-            _repairs.TryRemove(partition, out _);
+            partition.ChangeRepair(static _ => RepairState.None);
+            _repairs.Remove(partition);
         }
 
         foreach (PartitionLog log in _accepting.Keys.Where(static log => log.IsClosed || log.Damage.Count == 0))

@@ -15,6 +15,10 @@ internal sealed class ScanRun(
     private int _index;
     private LogVerification? _log;
     private ReplicaAudit? _audit;
+    private bool _auditsFirst;
+
+    /// <summary>True for the background scan, which reads each byte once.</summary>
+    public bool IsScrubbing { get; init; }
 
     public bool IsDone => _index == partitions.Length;
 
@@ -37,6 +41,14 @@ internal sealed class ScanRun(
     {
         await services.OtherThread;
         TopicPartition partition = partitions[_index];
+
+        // A comparison by key reads the whole log, and scans it on the way. One of batches uses what the scan has read.
+        if (IsScrubbing && !_auditsFirst && _audit is null
+            && services.Logs.Get(partition) is { Options.IsCompacted: true })
+        {
+            (_audit, _auditsFirst) = (services.Audit(partition, IsScrubbing, Note), true);
+        }
+
         if (_audit is not null)
         {
             return await CompareAsync(_audit);
@@ -47,7 +59,7 @@ internal sealed class ScanRun(
             Findings.Add(new Finding(
                 partition, FindingKind.Unverified, "the broker does not have this log, or its disk has failed"));
             HasSkipped |= services.Logs.Get(partition) is { IsClosed: false };
-            (_index, Offset) = (_index + 1, 0);
+            NextLog();
             return MinStepBytes;
         }
 
@@ -58,9 +70,12 @@ internal sealed class ScanRun(
         if (check.IsDone || check.Log.IsClosed || check.Log.IsOffline)
         {
             // A log that has moved to another disk is checked there. A repair needs no second check.
-            _audit = check.IsDone ? services.Audit(partition, Note) : null;
-            _index += _audit is null && (check.IsDone || check.HasFoundDamage) ? 1 : 0;
+            _audit = check.IsDone && !_auditsFirst ? services.Audit(partition, IsScrubbing, Note) : null;
             (_log, Offset) = (null, 0);
+            if (_audit is null && (check.IsDone || check.HasFoundDamage))
+            {
+                NextLog();
+            }
         }
 
         return Math.Max(bytes, MinStepBytes);
@@ -73,11 +88,14 @@ internal sealed class ScanRun(
         DoneBytes += bytes;
         if (audit.IsDone)
         {
-            (_index, _audit) = (_index + 1, null);
+            _audit = null;
+            _index += _auditsFirst ? 0 : 1;
         }
 
         return Math.Max(bytes, 1);
     }
+
+    private void NextLog() => (_index, Offset, _auditsFirst) = (_index + 1, 0, false);
 
     private void Note(Finding finding)
     {
@@ -103,6 +121,6 @@ internal sealed class ScanRun(
             ledger.ForgetDamage(partition);
         }
 
-        return new LogVerification(target, Offset, Note);
+        return new LogVerification(target, Offset, Note) { IsScrubbing = IsScrubbing };
     }
 }

@@ -15,9 +15,9 @@ internal sealed record ScanServices(
     LogManager Logs, Func<TopicPartition, CleanerTarget?> Find, IStorage Storage, TimeProvider Time, ILogger Logger,
     ThreadSwitch OtherThread = default)
 {
-    /// <summary>Begins the comparison of a partition's replicas. Returns null if that is not up to this broker.
-    /// </summary>
-    public Func<TopicPartition, Action<Finding>, ReplicaAudit?> Audit { get; init; } = static (_, _) => null;
+    /// <summary>Begins the comparison of a partition's replicas, for scrubbing or not. Returns null if that is not up
+    /// to this broker.</summary>
+    public Func<TopicPartition, bool, Action<Finding>, ReplicaAudit?> Audit { get; init; } = static (_, _, _) => null;
 
     /// <summary>The partitions that have a log here, in order.</summary>
     public IEnumerable<TopicPartition> Partitions => Logs.Logs.Select(static log => log.TopicPartition);

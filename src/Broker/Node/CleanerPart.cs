@@ -23,13 +23,15 @@ internal sealed class CleanerPart : IBrokerPart, IMetadataSubscriber
         _cleaner = new LogCleaner(new LogCleanerServices
         {
             Time = core.Environment.Time,
-            Targets = () => replicas.Partitions.Select(
-                static partition => new CleanerTarget(partition.Log, partition.Post)),
+            Targets = () =>
+                from partition in replicas.Partitions
+                where partition.Log.Options.IsCompacted
+                select new CleanerTarget(partition.Log, partition.Post) { Replicas = partition.Removals },
             WriteCheckpoint = directories.Logs.WriteCleanerCheckpoint,
             Options = OptionsOf(ConfigsImage.Empty),
             HashSecret = core.Environment.HashSecret,
             Cleaned = stats => BrokerLogMessages.LogCleaned(
-                logger, stats.Partition, stats.EndOffset, stats.BytesRead, stats.BytesWritten, stats.DurationMs),
+                logger, stats.Partition, stats.EndOffset, stats.BytesRead, stats.BytesKept, stats.DurationMs),
             Conditions = core.Conditions,
             Failed = directories.HandleError,
         });

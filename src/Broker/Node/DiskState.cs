@@ -1,5 +1,7 @@
 using System.Text.Json.Serialization;
 using KRaftSharp.Broker.Integrity;
+using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Space;
@@ -25,9 +27,9 @@ internal sealed record DiskState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LacksInodes { get; init; }
 
-    public static DiskState Of(LogDirectory directory, LogManager logs, IStorage storage) =>
+    public static DiskState Of(LogDirectory directory, LogManager logs, ReplicaManager replicas, IStorage storage) =>
         directory.IsOnline && Of(directory.Path, storage) is { } state
-            ? state with { Damaged = DamagedIn(directory, logs) }
+            ? state with { Damaged = DamagedIn(directory, logs, replicas) }
             : new DiskState(directory.Path, false, 0, 0, directory.IsFull);
 
     /// <summary>Returns null if the disk has failed. The next write takes the directory offline.</summary>
@@ -49,16 +51,17 @@ internal sealed record DiskState(
         }
     }
 
-    private static List<DamagedLog>? DamagedIn(LogDirectory directory, LogManager logs)
+    private static List<DamagedLog>? DamagedIn(LogDirectory directory, LogManager logs, ReplicaManager replicas)
     {
         List<DamagedLog>? damaged = null;
         foreach (PartitionLog log in logs.Logs)
         {
             if (log.Damage is [var first, ..] && logs.DirectoryOf(log.Directory) == directory)
             {
+                RepairObstacle? obstacle = replicas.Get(log.TopicPartition)?.Fitness.Repair.Obstacle;
                 (damaged ??= []).Add(new DamagedLog(
-                    log.TopicPartition.ToString(), first.Describe(log.Directory), log.Obstacle?.Reason,
-                    log.Obstacle?.IsLoss == true));
+                    log.TopicPartition.ToString(), first.Describe(log.Directory), obstacle?.Reason,
+                    obstacle?.IsLoss == true));
             }
         }
 

@@ -212,7 +212,8 @@ public sealed class KafkaNode
 
     /// <summary>The current state of each log directory. Empty on a dedicated controller.</summary>
     internal IEnumerable<DiskState> Disks =>
-        _broker?.Logs.Directories.Select(one => DiskState.Of(one, _broker.Logs, _core.Environment.Storage)) ?? [];
+        _broker?.Logs.Directories.Select(
+            one => DiskState.Of(one, _broker.Logs, _broker.Replicas, _core.Environment.Storage)) ?? [];
 
     /// <summary>The state of the metadata directory.</summary>
     internal DiskState? MetadataDisk =>

@@ -31,21 +31,21 @@ internal sealed class ScanPart : IBrokerPart
     {
         _unfenced = unfenced;
         NodeEnvironment environment = core.Environment;
-        _digests = new DigestServer(replicas, environment.OtherThread);
-        Digests = new DigestClient(
-            core.Config.NodeId, _digests, new BrokerRequests(core.Peers, "compare", CompareTimeout), environment.Time);
         ScanServices services = new(
             logs, name => replicas.Get(name) is { } partition ? new CleanerTarget(partition.Log, partition.Post) : null,
             environment.Storage, environment.Time, core.Logger, environment.OtherThread)
         {
-            Audit = (name, report) =>
+            Audit = (name, isScrubbing, report) =>
                 replicas.Get(name) is { View: { IsLeader: true, Replicas.Count: > 1 } } led
                 && led.Log.LogEndOffset > led.Log.LocalStartOffset
-                    ? new ReplicaAudit(Digests, led, report)
+                    ? new ReplicaAudit(Digests!, led, isScrubbing, report)
                     : null,
         };
         _onFatalError = environment.OnFatalError;
         _ledger = new ScanLedger(services);
+        _digests = new DigestServer(replicas, environment.OtherThread, _ledger.Add, _ledger.AddBytes);
+        Digests = new DigestClient(
+            core.Config.NodeId, _digests, new BrokerRequests(core.Peers, "compare", CompareTimeout), environment.Time);
         _requested = new RequestedScans(services, _ledger);
         _background = core.Config.GetLong(OwnConfigs.ScanInterval) is > 0 and long intervalMs
             ? new BackgroundScan(services, _ledger, intervalMs, core.Config.GetLong(OwnConfigs.ScanRate))

@@ -18,13 +18,19 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
     /// <summary>The limit for the remaining records of a compressed batch. Above it, the batch is kept whole.</summary>
     public long MaxHeldBytes { get; init; } = RecordReader.MaxHeldBytes;
 
+    /// <summary>The offset after the last tombstone or marker that has expired so far, or 0.</summary>
+    public long RemovedTo { get; private set; }
+
+    /// <summary>The limit that would release all that has stayed only for other replicas, or null.</summary>
+    public RemovalLimit? Held { get; private set; }
+
     /// <summary>Returns the bytes to write for a batch, or none to drop it. Valid until the next call.</summary>
     /// <exception cref="UncleanableLogException">The records are malformed.</exception>
     public ReadOnlySpan<byte> Filter(RecordBatchView batch)
     {
         bool isDispensable = round.Transactions.IsDispensable(batch);
         bool isObsoleteMarker = isDispensable && batch.IsControl;
-        bool discards = isDispensable && (!batch.IsControl || HasPassed(batch.DeleteHorizonMs));
+        bool discards = isDispensable && (!batch.IsControl || TryExpire(batch));
         bool retainsEmpty = IsLastOfProducer(batch) || batch.NextOffset == round.EndOffset;
         if (discards)
         {
@@ -56,7 +62,26 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
 
     public void Dispose() => _builder.Dispose();
 
-    private bool HasPassed(long? horizonMs) => horizonMs is { } horizon && horizon <= round.NowMs;
+    /// <summary>Decides on a tombstone or an obsolete marker of a batch.</summary>
+    private bool TryExpire(RecordBatchView batch)
+    {
+        // A horizon can come from the leader. Below the dirty part, an earlier round has removed what a tombstone
+        // deletes. So a copy that begins during this round does not need it.
+        if (batch.DeleteHorizonMs is not { } horizonMs || horizonMs > round.NowMs
+            || batch.NextOffset > round.FirstDirtyOffset)
+        {
+            return false;
+        }
+
+        if (!round.Removals.Covers(batch.NextOffset, horizonMs))
+        {
+            Held = new RemovalLimit(batch.NextOffset, Math.Max(horizonMs, Held?.HorizonMs ?? 0));
+            return false;
+        }
+
+        RemovedTo = batch.NextOffset;
+        return true;
+    }
 
     private bool IsLastOfProducer(RecordBatchView batch) =>
         batch.HasProducerId && round.Producers.TryGetValue(batch.ProducerId, out LastRecord last)
@@ -74,7 +99,6 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
         count = 0;
         keptBytes = 0;
         hasTombstones = false;
-        bool keepsTombstones = !batch.HasDeleteHorizon || !HasPassed(batch.DeleteHorizonMs);
         using var records = new RecordReader(batch) { KeyOnlyAboveBytes = MaxHeldBytes };
         while (records.MoveNext())
         {
@@ -83,8 +107,7 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
                 Array.Resize(ref _retained, 2 * count);
             }
 
-            bool isRetained = batch.IsControl
-                || ShouldRetain(records.Current, keepsTombstones || _hasKeptObsoleteRecords);
+            bool isRetained = batch.IsControl || ShouldRetain(records.Current, batch);
             _retained[count++] = isRetained;
             if (isRetained)
             {
@@ -98,9 +121,10 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
         return kept;
     }
 
-    private bool ShouldRetain(in RecordView record, bool keepsTombstones) =>
+    private bool ShouldRetain(in RecordView record, RecordBatchView batch) =>
         record.Offset > round.Map.LatestOffset || record.IsKeySkipped
-        || (record.HasKey && record.Offset >= round.Map.Get(record.Key) && (record.HasValue || keepsTombstones));
+        || (record.HasKey && record.Offset >= round.Map.Get(record.Key)
+            && (record.HasValue || _hasKeptObsoleteRecords || !TryExpire(batch)));
 
     private ReadOnlySpan<byte> WithoutRecords(RecordBatchView batch)
     {

@@ -11,4 +11,6 @@ internal sealed record CleaningRound(
     long EndOffset,
     IReadOnlyDictionary<long, LastRecord> Producers,
     long NowMs,
-    long DeleteRetentionMs);
+    long DeleteRetentionMs,
+    long FirstDirtyOffset,
+    RemovalLimit Removals);

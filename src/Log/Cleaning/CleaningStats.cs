@@ -7,7 +7,7 @@ public sealed record CleaningStats(TopicPartition Partition)
 {
     public long BytesRead { get; set; }
 
-    public long BytesWritten { get; set; }
+    public long BytesKept { get; set; }
 
     /// <summary>The first offset that was not cleaned.</summary>
     public long EndOffset { get; set; }

@@ -35,6 +35,8 @@ internal sealed class GroupWriter : IDisposable
 
     public long BytesWritten => _cleaned.SizeBytes - _cleaned.OwedBytes;
 
+    public long SizeBytes => _cleaned.SizeBytes;
+
     /// <summary>False as long as the new segment is the same as the first old one.</summary>
     public bool IsChanged { get; private set; }
 

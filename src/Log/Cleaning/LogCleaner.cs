@@ -185,7 +185,7 @@ public sealed class LogCleaner
             foreach (CleanerTarget target in _services.Targets())
             {
                 PartitionLog log = target.Log;
-                if (IsGone(log) || _inProgress.Contains(log))
+                if (IsGone(log) || log.State.IsMoving || _inProgress.Contains(log))
                 {
                     continue;
                 }
@@ -209,7 +209,9 @@ public sealed class LogCleaner
                 }
 
                 CleanableRange range = log.MeasureCleanable(nowMs);
-                if (range.DirtyRatio > bestRatio && range.IsDue(log.Options.MinCleanableDirtyRatio))
+                bool isReleased = log.State.HeldRemovals is { } held
+                    && target.RemovalsAt(nowMs).Covers(held.EndOffset, held.HorizonMs);
+                if (range.DirtyRatio > bestRatio && (isReleased || range.IsDue(log.Options.MinCleanableDirtyRatio)))
                 {
                     best = target;
                     bestRatio = range.DirtyRatio;

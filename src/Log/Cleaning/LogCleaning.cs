@@ -30,6 +30,8 @@ internal sealed class LogCleaning(
     public async Task<bool> RunAsync()
     {
         long startedMs = time.MonotonicMs();
+        bool hasHeld = _log.State.HeldRemovals is not null;
+        _log.State.HeldRemovals = null;
         (Task flush, CleaningStart start) = await target.RunAsync(Flush);
         await flush;
         if (await target.RunAsync(() => CleaningPlan.Make(_log, start, time.ExpiryClockMs())) is not { } plan)
@@ -41,7 +43,7 @@ internal sealed class LogCleaning(
         try
         {
             await pacer.NextSliceAsync(0);
-            bool isDone = await BuildMapAsync() && await CleanAsync()
+            bool isDone = await BuildMapAsync(hasHeld) && await CleanAsync()
                 && await target.RunAsync(MarkCleaned);
             await pacer.NextSliceAsync(0);
             Stats.DurationMs = time.MonotonicMs() - startedMs;
@@ -58,8 +60,8 @@ internal sealed class LogCleaning(
         }
     }
 
-    private bool IsAborted =>
-        pacer.IsStopped || _log.IsClosed || _log.IsOffline || _log.Truncations != Plan.Truncations;
+    private bool IsAborted => pacer.IsStopped || _log.IsClosed || _log.IsOffline || _log.State.IsMoving
+        || _log.Truncations != Plan.Truncations;
 
     /// <summary>Makes both the records to clean and those that supersede them durable. Also ensures that no flush of a
     /// segment is in progress when its files are replaced.</summary>
@@ -78,7 +80,20 @@ internal sealed class LogCleaning(
         return true;
     }
 
-    private async Task<bool> BuildMapAsync()
+    /// <summary>Comes before the swap, which stores it. Returns false if a copy has begun since the plan.</summary>
+    private bool TryNoteRemoval(long removedTo)
+    {
+        if (IsAborted || target.Replicas?.CopiedTo < removedTo)
+        {
+            return false;
+        }
+
+        _log.RemovedTo = Math.Max(_log.RemovedTo, removedTo);
+        return true;
+    }
+
+    /// <param name="hasHeld">True if the round is of use even without a dirty part.</param>
+    private async Task<bool> BuildMapAsync(bool hasHeld)
     {
         map.Reset(buffers.MapBytes, buffers.LoadFactor);
         using var builder = new MapBuilder(map, Plan, buffers.IoBytes);
@@ -94,6 +109,11 @@ internal sealed class LogCleaning(
             await pacer.NextSliceAsync(builder.BytesRead - before);
         }
 
+        if (hasHeld && map.LatestOffset < 0)
+        {
+            map.AdvanceTo(Plan.Range.FirstDirtyOffset - 1);
+        }
+
         _producers = builder.LastRecords();
         Stats.EndOffset = map.LatestOffset + 1;
         return map.LatestOffset >= 0;
@@ -101,9 +121,10 @@ internal sealed class LogCleaning(
 
     private async Task<bool> CleanAsync()
     {
+        long nowMs = time.ExpiryClockMs();
         var round = new CleaningRound(
-            map, new CleanedTransactions(), Stats.EndOffset, _producers, time.ExpiryClockMs(),
-            Plan.Options.DeleteRetentionMs);
+            map, new CleanedTransactions(), Stats.EndOffset, _producers, nowMs, Plan.Options.DeleteRetentionMs,
+            Plan.Range.FirstDirtyOffset, target.RemovalsAt(nowMs));
         List<LogSegment> segments = [.. Plan.Segments.TakeWhile(segment => segment.BaseOffset < round.EndOffset)];
         using var filter = new BatchFilter(round);
         foreach (LogSegment[] group in SegmentGroups.Of(
@@ -121,6 +142,8 @@ internal sealed class LogCleaning(
                 Plan.Release(part.Length);
             }
         }
+
+        _log.State.HeldRemovals = filter.Held;
 
         // A skipped segment still has obsolete records, so the next round must collect the same keys.
         return MissingBytes is null;
@@ -143,7 +166,7 @@ internal sealed class LogCleaning(
         }
 
         Stats.BytesRead += writer.BytesRead;
-        Stats.BytesWritten += writer.BytesWritten;
+        Stats.BytesKept += writer.SizeBytes;
         if (writer.MissingBytes is { } missing)
         {
             MissingBytes = Math.Min(missing, MissingBytes ?? missing);
@@ -155,6 +178,12 @@ internal sealed class LogCleaning(
             return true;
         }
 
+        if (filter.RemovedTo > _log.RemovedTo && !await target.RunAsync(() => TryNoteRemoval(filter.RemovedTo)))
+        {
+            return false;
+        }
+
+        await pacer.NextSliceAsync(0);
         await writer.FinishAsync();
         bool isReplaced = await target.RunAsync(() => writer.Replace(Plan.Truncations));
         await pacer.NextSliceAsync(0);

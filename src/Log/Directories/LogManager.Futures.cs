@@ -42,6 +42,7 @@ public sealed partial class LogManager
                 Cutting = null, // the source keeps what it loses
             });
         _futures[partition] = future;
+        current.State.Future = future;
         return future;
     }
 
@@ -127,7 +128,7 @@ public sealed partial class LogManager
             _storage.SyncDirectory(directory.Path);
             Delete(partition);
             ReplacementMarker.Delete(_storage, path);
-            Add(PartitionLog.Open(
+            PartitionLog moved = PartitionLog.Open(
                 OpenOptionsOf(directory, path, partition, future.TopicId, current.Options) with
                 {
                     HadCleanShutdown = true,
@@ -135,7 +136,9 @@ public sealed partial class LogManager
                     HighWatermark = highWatermark,
                     UnconfirmedEnd = current.State.UnconfirmedEnd,
                     CleanedTo = current.CleanedTo,
-                }));
+                });
+            moved.RemovedTo = current.RemovedTo;
+            Add(moved);
         }
         finally
         {

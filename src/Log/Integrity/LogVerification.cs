@@ -17,6 +17,9 @@ public sealed class LogVerification(CleanerTarget target, long fromOffset, Actio
 
     public PartitionLog Log => target.Log;
 
+    /// <summary>True to leave out the segments that a comparison has checked since the last scan.</summary>
+    public bool IsScrubbing { get; init; }
+
     /// <summary>The offset below which all segments that start there have been checked.</summary>
     public long Offset { get; private set; } = fromOffset;
 
@@ -38,6 +41,14 @@ public sealed class LogVerification(CleanerTarget target, long fromOffset, Actio
         {
             _hasListedFolder = true;
             await SetForeignAsideAsync();
+        }
+
+        while (IsScrubbing && _segment is null && NextSegment() is { IsScannedAhead: true } scanned)
+        {
+            scanned.IsScannedAhead = false;
+            bool isCovered = scanned == Log.Segments.LastOrDefault()
+                || scanned.Scanned?.End.Position == scanned.SizeBytes;
+            Offset = isCovered ? scanned.BaseOffset + 1 : Offset;
         }
 
         _segment ??= NextSegment() is { } next ? new SegmentVerification(target, next, Report) : null;

@@ -20,19 +20,24 @@ internal sealed class SegmentVerification
     private SegmentIndexer? _reindexed;
     private bool _isDamaged;
 
-    public SegmentVerification(CleanerTarget target, LogSegment segment, Action<FindingKind, string> found)
+    /// <param name="read">Receives each intact batch once.</param>
+    public SegmentVerification(
+        CleanerTarget target, LogSegment segment, Action<FindingKind, string> found, Action<BatchScanner>? read = null)
     {
         (_target, _log, Segment, _found) = (target, target.Log.State, segment, found);
 
         // In this order, a truncation or a roll between the lines cannot pair a size with the wrong indexes.
         _version = segment.Version;
         _isSealed = _log.Segments.All is [.., var active] && active != segment;
-        _walk = new SegmentWalk(_log, segment);
+        _walk = new SegmentWalk(_log, segment) { Read = read };
     }
 
     public LogSegment Segment { get; }
 
     public bool IsDone { get; private set; }
+
+    /// <summary>True if it has read the segment to its end, and met no damage and no change.</summary>
+    public bool IsIntact => _walk.IsAtEnd && !_isDamaged && IsUnchanged;
 
     /// <summary>True if the check must start again.</summary>
     public bool WasTruncated => int.IsOddInteger(_version) || _version != Segment.Version;

@@ -24,6 +24,9 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
 
     public delegate void BatchVisitor(in BatchInfo batch, int position);
 
+    /// <summary>Receives each intact batch.</summary>
+    public Action<BatchScanner>? Read { get; init; }
+
     public int Position => _next.Position;
 
     public long OffsetSum { get; private set; }
@@ -57,6 +60,7 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
             OffsetSum += batch.LastOffset;
             Digest += scanner.Digest;
             visit?.Invoke(batch, _next.Position);
+            Read?.Invoke(scanner);
             _previous = new(_next, batch.BaseOffset, batch.LeaderEpoch, _previous?.Epoch ?? -1);
             _next = new BatchLocation((int)scanner.Position, batch.LastOffset + 1);
         }

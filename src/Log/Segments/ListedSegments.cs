@@ -12,6 +12,10 @@ internal sealed class ListedSegments
     /// <summary>The offset below which the log has no other segments. Older releases do not write it.</summary>
     public long ActiveOffset { get; set; }
 
+    /// <summary>The end of the removed tombstones and markers. Null if Kafka or an older release has compacted last.
+    /// </summary>
+    public long? RemovedTo { get; set; }
+
     /// <summary>True if the file has any line, even an outdated one.</summary>
     public bool HasLines { get; set; }
 

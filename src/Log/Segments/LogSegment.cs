@@ -53,6 +53,9 @@ internal sealed class LogSegment : IDisposable
     /// <summary>The result of the last scan that has found it intact, or null. Any thread.</summary>
     public ScannedPrefix? Scanned { get; set; }
 
+    /// <summary>True if a comparison has made that scan, in place of this broker's next one. Any thread.</summary>
+    public bool IsScannedAhead { get; set; }
+
     /// <summary>The random amount subtracted from segment.ms.</summary>
     public long JitterMs { get; init; }
 

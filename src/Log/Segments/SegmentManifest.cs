@@ -8,13 +8,16 @@ namespace KRaftSharp.Log.Segments;
 /// compaction or retention, and one that a copy has brought back looks like a part of the log.</summary>
 /// <remarks>A missing file is always safe. A segment is listed as leaving before it changes.</remarks>
 /// <param name="cleanedTo">Returns the end of the compacted range.</param>
-internal sealed class SegmentManifest(IStorage storage, string directory, Func<long> cleanedTo)
+/// <param name="removedTo">Returns <see cref="ListedSegments.RemovedTo"/>. Only a writer needs it.</param>
+internal sealed class SegmentManifest(
+    IStorage storage, string directory, Func<long> cleanedTo, Func<long>? removedTo = null)
 {
     public const string FileName = "kraftsharp-segments";
 
     private const int FieldCount = 4;
     private const string Leaving = "leaving";
     private const string Active = "active";
+    private const string Removed = "removed";
 
     public bool Exists => storage.FileExists(Path);
 
@@ -56,6 +59,10 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
             {
                 listed.ActiveOffset = second;
             }
+            else if (fields[0] == Removed)
+            {
+                listed.RemovedTo = second;
+            }
         }
 
         return listed;
@@ -69,7 +76,7 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
         byte[] bytes = Format(staying, leaving);
         try
         {
-            bool isNeeded = staying.Length > 1 || leaving.Length > 0;
+            bool isNeeded = staying.Length > 1 || leaving.Length > 0 || removedTo?.Invoke() > 0;
             if (Exists ? !storage.ReadAllBytes(Path).AsSpan().SequenceEqual(bytes) : isNeeded)
             {
                 storage.WriteAtomically(Path, bytes);
@@ -88,13 +95,18 @@ internal sealed class SegmentManifest(IStorage storage, string directory, Func<l
     // Older releases skip the lines that begin with a word.
     private byte[] Format(LogSegment[] staying, LogSegment[] leaving)
     {
-        (object First, long Second, object? Sum)[] lines =
+        List<(object First, long Second, object? Sum)> lines =
         [
             .. staying.SkipLast(1).Select(static (object, long, object?) (one) =>
                 (one.BaseOffset, one.SizeBytes, one.OffsetSum)),
             .. leaving.Select(static (object, long, object?) (one) => (Leaving, one.BaseOffset, null)),
             .. staying.TakeLast(1).Select(static (object, long, object?) (one) => (Active, one.BaseOffset, null)),
         ];
+        if (removedTo?.Invoke() is { } removed && (removed > 0 || cleanedTo() >= 0))
+        {
+            lines.Add((Removed, removed, null));
+        }
+
         return CheckpointSeal.Add(CheckpointText.Format(lines, (text, line) =>
             text.Append(CultureInfo.InvariantCulture, $"{line.First} {line.Second} {cleanedTo()} {line.Sum ?? "?"}")));
     }

@@ -33,6 +33,9 @@ public static class OwnMessages
            select new OwnMessage<IntroductionData>(carrier, 10_100, OwnRight.OfCarrier, Schema<IntroductionData>()),
     ];
 
+    public static readonly OwnMessage<long?> RemovedTo =
+        new(ApiKey.Fetch, 10_000, OwnRight.OfCarrier, Number);
+
     public static readonly OwnMessage<long?> CommittedOffset =
         new(ApiKey.Envelope, 10_000, OwnRight.OfCarrier, Number);
 
@@ -138,7 +141,7 @@ public static class OwnMessages
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
-        CopyOrigin, CopiesOnly, Compare, ClusterActivity, NodeActivity, .. Introductions,
+        CopyOrigin, CopiesOnly, Compare, ClusterActivity, NodeActivity, RemovedTo, .. Introductions,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

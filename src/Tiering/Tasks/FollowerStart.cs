@@ -20,7 +20,7 @@ internal sealed class FollowerStart(FetchedPartition fetched, TierServices servi
 
     private readonly Partition _partition = fetched.Partition;
     private readonly int _leaderId = fetched.Partition.View.LeaderId;
-    private readonly long _logEnd = fetched.Partition.Log.LogEndOffset;
+    private readonly long _logEnd = fetched.Partition.Log.FetchOffset;
     private readonly Dictionary<int, long> _epochEnds = [];
 
     private string Topic => _partition.TopicPartition.Topic;
@@ -76,7 +76,7 @@ internal sealed class FollowerStart(FetchedPartition fetched, TierServices servi
         PartitionLog log = _partition.Log;
         if (cancellation.IsCancellationRequested || fetched.IsAbandoned || !log.Options.IsTiered
             || _partition.View is not { Role: PartitionRole.Follower } view || view.LeaderEpoch != fetched.LeaderEpoch
-            || log.LogEndOffset != _logEnd || !log.TryStartAfter(prefix))
+            || log.FetchOffset != _logEnd || !log.TryStartAfter(prefix))
         {
             return false;
         }

@@ -20,6 +20,7 @@ public sealed class CompactionRulesTests : IDisposable
     };
 
     private readonly LogFixture _fixture = new() { Options = Compacted };
+    private readonly Replicas _replicas = new();
     private PartitionLog _log;
 
     public CompactionRulesTests() => _log = _fixture.Open();
@@ -45,6 +46,64 @@ public sealed class CompactionRulesTests : IDisposable
         await CleanAsync();
         Assert.DoesNotContain(("a", null), Records());
         Assert.Equal(["b", "c"], Records().Select(static record => record.Key));
+    }
+
+    [Theory]
+    [InlineData(true, long.MaxValue, 0, false)]
+    [InlineData(false, long.MaxValue, CleanerTarget.MaxWaitMs - 1, true)]
+    [InlineData(false, long.MaxValue, CleanerTarget.MaxWaitMs, false)]
+    [InlineData(false, 1, CleanerTarget.MaxWaitMs, true)]
+    [InlineData(false, 2, CleanerTarget.MaxWaitMs, false)]
+    public async Task Tombstone_HasExpired_StaysForOtherReplicas(bool isInSync, long copiedTo, long lateMs, bool stays)
+    {
+        Append("a", "1");
+        Append("a", null);
+        await CleanAsync();
+        (_replicas.IsInSync, _replicas.CopiedTo) = (isInSync, copiedTo);
+        _fixture.Clock.Advance(1000 + lateMs);
+        Append("b", "2");
+
+        await CleanAsync();
+        Assert.Equal((stays, stays ? 0 : 2), (Records().Contains(("a", null)), _log.RemovedTo));
+
+        // It then goes without a further write.
+        (_replicas.IsInSync, _replicas.CopiedTo) = (true, long.MaxValue);
+        await CleanAsync();
+        Assert.Equal([("b", "2")], Records());
+    }
+
+    [Fact]
+    public async Task Log_MovesToAnotherDirectory_IsCleanedOnlyAfterwards()
+    {
+        using ManagerFixture node = new();
+        _log = node.Manager.GetOrCreate(ManagerFixture.Orders, ManagerFixture.OrdersId, Compacted, node.First);
+        Append("a", "1");
+        Append("a", "2");
+        PartitionLog future = node.Manager.CreateFuture(_log, node.Manager.Directories[1]);
+
+        Assert.False(await CleanAsync());
+        node.Manager.DropFuture(future);
+        Assert.True(await CleanAsync());
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public async Task RemovedTo_AfterAKill_IsStoredOrElseTheCompactedEnd(bool hasManifest, long removedTo)
+    {
+        using ManagerFixture node = new();
+        _log = node.Manager.GetOrCreate(ManagerFixture.Orders, ManagerFixture.OrdersId, Compacted, node.First);
+        Append("a", null);
+        await CleanAsync();
+        _fixture.Clock.Advance(1000);
+        Append("b", "2");
+        await CleanAsync();
+        node.Manager.WriteCleanerCheckpoint(_log);
+
+        await node.RestartAsync(
+            isClean: false, hasManifest ? null : () => File.Delete($"{_log.Directory}/kraftsharp-segments"));
+
+        Assert.Equal(removedTo, node.Log.RemovedTo);
     }
 
     [Fact]
@@ -206,7 +265,7 @@ public sealed class CompactionRulesTests : IDisposable
         }
 
         using var pacer = new SlicePacer(TimeProvider.System);
-        var target = new CleanerTarget(log, static action => action());
+        var target = new CleanerTarget(log, static action => action()) { Replicas = _replicas };
         return await new LogCleaning(target, new KeyOffsetMap(), pacer, _fixture.Clock, buffers).RunAsync();
     }
 
@@ -253,5 +312,12 @@ public sealed class CompactionRulesTests : IDisposable
                 return;
             }
         }
+    }
+
+    private sealed class Replicas : IReplicaSet
+    {
+        public bool IsInSync { get; set; } = true;
+
+        public long CopiedTo { get; set; } = long.MaxValue;
     }
 }

@@ -210,7 +210,7 @@ public sealed class OlderFilesTests : IDisposable
 
         await _node.RestartAsync(isClean: false, () => File.WriteAllBytes(Segment(40), bytes));
 
-        Assert.Equal((end, 50), (_node.Log.LogEndOffset, _node.Log.Doubt?.FirstOffset));
+        Assert.Equal((end, 50), (_node.Log.LogEndOffset, _node.Log.FetchOffset));
     }
 
     [Fact]

@@ -24,6 +24,7 @@ public sealed class OwnMessageTests
             "10100:000000000001" + new string('0', 32) + "02680000000200000000000000030000000000000004"
             + "FFFFFFFFFFFFFFFF020000000500"));
         Pin(OwnMessages.CommittedOffset, 258, "10000:0000000000000102");
+        Pin(OwnMessages.RemovedTo, 258, "10000:0000000000000102");
         Pin(OwnMessages.Handover, new(), "10100:0000000100");
         Pin(OwnMessages.Handover, new() { GivesUp = true }, "10100:0000000101000101");
         Pin(OwnMessages.DirReport, new() { ThrottleTimeMs = 7 }, "10001:00050000000700000100");

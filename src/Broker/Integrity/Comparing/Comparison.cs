@@ -10,32 +10,22 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
 {
     private readonly long _runId = client.NewRunId();
     private readonly List<int> _open = [.. brokers];
+    private readonly Dictionary<int, List<long>> _slices = [];
 
-    /// <summary>Changes the bounds of this broker's own replica.</summary>
-    public Func<LogBounds, LogBounds> OwnBounds { get; init; } = static bounds => bounds;
+    public ComparisonResult Result { get; } = new() { IsByKey = partition.Log.Options.IsCompacted };
 
-    public bool IsByKey { get; init; } = partition.Log.Options.IsCompacted;
+    /// <summary>True to read each log once. If its keys do not fit one pass, the salt draws a slice of them.</summary>
+    public bool IsScrubbing { get; init; }
 
     /// <summary>With fewer replicas that take part, nothing is read.</summary>
     public int MinReplicas { get; init; } = 2;
 
-    /// <summary>True if a replica lacks records that another has compacted with. Nothing is read then.</summary>
-    public bool IsBehind { get; private set; }
-
     public bool IsDone => _open.Count == 0;
-
-    /// <summary>Null if nothing is read.</summary>
-    public DigestRange? Range { get; private set; }
-
-    public SortedDictionary<int, long[]> Sums { get; } = [];
-
-    /// <summary>The responses of the replicas that take no part.</summary>
-    public SortedDictionary<int, CompareResultData> Refusals { get; } = [];
 
     /// <summary>Makes the next step, and returns the most bytes that a replica has read.</summary>
     public async Task<int> StepAsync(int maxBytes)
     {
-        if (Range is null)
+        if (Result.Range is not { } range)
         {
             await OpenAsync();
             return 0;
@@ -43,57 +33,56 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
 
         var reads = await SendAsync(CompareStep.Read, () => new()
         {
-            FromOffset = Range.From,
-            ToOffset = Range.To,
+            FromOffset = range.From,
+            ToOffset = range.To,
             Parts = parts,
             MaxBytes = maxBytes,
         });
         foreach ((int broker, CompareResultData read) in reads.Where(one => one.Result.Sums.Count == parts))
         {
-            Sums[broker] = [.. read.Sums];
+            Result.Sums[broker] = [.. read.Sums];
             _open.Remove(broker);
+            if (read.SliceSums.Count > 0)
+            {
+                _slices[broker] = read.SliceSums;
+            }
         }
+
+        NarrowToSlice();
 
         return reads.Select(static one => one.Result.ReadBytes).DefaultIfEmpty().Max();
     }
 
-    /// <summary>Returns the replicas that have the same digests as one of them, that one included.</summary>
-    public List<int> Agreeing(int broker) =>
-        [.. Sums.Where(other => other.Value.AsSpan().SequenceEqual(Sums[broker])).Select(static other => other.Key)];
-
-    /// <summary>Returns the replicas that have the digest of a majority in each part. They are equal, because
-    /// majorities overlap. But they need not be a majority: the others can be wrong at different offsets.</summary>
-    public List<int> Confirmed(ReplicaView view) =>
-    [
-        .. Sums.Keys.Where(broker => Enumerable.Range(0, parts).All(
-            part => view.IsMajority(Sums.Values.Count(other => other[part] == Sums[broker][part])))),
-    ];
-
-    /// <summary>Returns the offsets among which a replica differs from any other, or null.</summary>
-    public (long First, long End)? DifferenceOf(int broker)
+    /// <summary>Replaces the sums by those of the widest slice of the keys that all replicas have.</summary>
+    private void NarrowToSlice()
     {
-        (long First, long End)[] all =
-            [.. Sums.Values.Select(other => Range!.Difference(Sums[broker], other)).OfType<(long, long)>()];
-        return all.Length == 0 ? null : (all.Min(static one => one.First), all.Max(static one => one.End));
+        int width = _slices.Values.Select(static sums => sums.Count).DefaultIfEmpty(LogDigest.Slices).Min();
+        if (width < LogDigest.Slices)
+        {
+            Result.Sums.Clear(); // an older release has only the sum of all keys
+            foreach ((int broker, List<long> sums) in _slices)
+            {
+                Result.Sums[broker] = [sums[width - 1]];
+            }
+        }
     }
 
     private async Task OpenAsync()
     {
         LogBounds[] bounds =
         [
-            .. from one in await SendAsync(CompareStep.Open, () => new() { IsByKey = IsByKey })
+            .. from one in await SendAsync(CompareStep.Open, () => new() { IsByKey = Result.IsByKey })
                let data = one.Result
-               let told = new LogBounds(
-                   data.StartOffset, data.StableOffset, data.HighWatermark, data.CompactedEnd, data.CompactedWith)
-               select one.Broker == client.BrokerId ? OwnBounds(told) : told,
+               select new LogBounds(
+                   data.StartOffset, data.StableOffset, data.HighWatermark, data.CompactedEnd, data.CompactedWith),
         ];
         if (bounds.Length >= MinReplicas && LogBounds.Common(bounds) is (long from, long to))
         {
-            Range = new DigestRange(from, to, parts);
+            Result.Range = new DigestRange(from, to, parts);
             return;
         }
 
-        IsBehind = bounds.Length >= MinReplicas;
+        Result.IsBehind = bounds.Length >= MinReplicas;
         await SendAsync(CompareStep.Close, static () => new());
         _open.Clear();
     }
@@ -105,12 +94,12 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
         CompareResultData[] results = await Task.WhenAll(asked.Select(broker =>
         {
             CompareData request = data();
-            request.RunId = _runId;
+            (request.RunId, request.IsScrubbing) = (_runId, IsScrubbing);
             return client.SendAsync(broker, partition, step, request);
         }));
         foreach ((int broker, CompareResultData refused) in asked.Zip(results).Where(one => one.Second.Refusal != ""))
         {
-            Refusals[broker] = refused;
+            Result.Refusals[broker] = refused;
             _open.Remove(broker);
         }
 

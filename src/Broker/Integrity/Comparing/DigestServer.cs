@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Integrity.Comparing;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Messages;
@@ -12,12 +13,15 @@ namespace KRaftSharp.Broker.Integrity.Comparing;
 
 /// <summary>Computes the digests of this broker's replicas. Each request advances one a little, so its sender sets the
 /// pace. Thread-safe.</summary>
-internal sealed class DigestServer(ReplicaManager replicas, ThreadSwitch otherThread) : IDisposable
+/// <param name="found">Receives the findings of the segments that it scans on the way.</param>
+/// <param name="scanned">Receives the size of what it reads for scrubbing.</param>
+internal sealed class DigestServer(
+    ReplicaManager replicas, ThreadSwitch otherThread, Action<Finding> found, Action<int> scanned) : IDisposable
 {
     private const int MaxRuns = 16;
     private const int RequestMs = 250;
 
-    // A snapshot holds deleted files, so it must not outlive a sender that has died.
+    // A snapshot can hold deleted files, so it must not outlive a sender that has died.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private readonly Lock _gate = new();
@@ -34,7 +38,7 @@ internal sealed class DigestServer(ReplicaManager replicas, ThreadSwitch otherTh
                 (CompareStep.Close, _) => Close((request.BrokerId, request.RunId)),
                 (_, null) => Refuse("it does not serve this partition", isPassing: true),
                 (CompareStep.Open, var partition) => await OpenAsync(request, partition),
-                (CompareStep.Read, _) => Read(request),
+                (CompareStep.Read, _) => await ReadAsync(request),
                 (CompareStep.Doubt, var partition) => Doubt(request, partition.Log),
                 (CompareStep.Forget, var partition) =>
                     await partition.ForgetFollowerAsync(request.BrokerId, request.LeaderEpoch)
@@ -81,8 +85,10 @@ internal sealed class DigestServer(ReplicaManager replicas, ThreadSwitch otherTh
             return Refuse("its log is corrupt");
         }
 
+        // Each cleaning would end a comparison by key. Scrubbing takes hours, and comes again the next day.
+        bool holdsFiles = request is { IsByKey: true, IsScrubbing: false };
         LogSnapshot? snapshot = await new CleanerTarget(log, partition.Inspect).RunAsync(
-            () => log.IsClosed ? null : new LogSnapshot(log, request.IsByKey));
+            () => log.IsClosed ? null : new LogSnapshot(log, request.IsByKey, holdsFiles));
         await otherThread;
         (int, long) key = (request.BrokerId, request.RunId);
         lock (_gate)
@@ -94,7 +100,8 @@ internal sealed class DigestServer(ReplicaManager replicas, ThreadSwitch otherTh
             }
 
             _runs[key] = new Run(
-                snapshot, replicas.Time.CreateTimer(_ => Close(key), null, Patience, Timeout.InfiniteTimeSpan));
+                partition, snapshot,
+                replicas.Time.CreateTimer(_ => Close(key), null, Patience, Timeout.InfiniteTimeSpan));
         }
 
         LogBounds bounds = snapshot.Bounds;
@@ -108,7 +115,7 @@ internal sealed class DigestServer(ReplicaManager replicas, ThreadSwitch otherTh
         };
     }
 
-    private CompareResultData Read(CompareData request)
+    private async Task<CompareResultData> ReadAsync(CompareData request)
     {
         Run? run;
         lock (_gate)
@@ -117,18 +124,45 @@ internal sealed class DigestServer(ReplicaManager replicas, ThreadSwitch otherTh
         }
 
         if (run is null || request is not { FromOffset: >= 0, Parts: > 0 and <= DigestRange.MaxParts }
-            || request.ToOffset < request.FromOffset)
+            || request.ToOffset < request.FromOffset || !run.TryEnter())
         {
             return Refuse("it has restarted, or has dropped the comparison", isPassing: true);
         }
 
-        CompareResultData result = run.Advance(request, replicas.Time);
-        if (result.Sums.Count > 0 || result.Refusal.Length > 0)
+        LogDigest digest = run.Digest ??= NewDigest(run, request);
+        (int bytes, long endMs) = (0, replicas.Time.MonotonicMs() + RequestMs);
+        while (!digest.IsDone && bytes <= request.MaxBytes && replicas.Time.MonotonicMs() < endMs)
+        {
+            bytes += await digest.StepAsync();
+            await otherThread;
+        }
+
+        run.Leave();
+        scanned(request.IsScrubbing ? bytes : 0);
+        if (digest.IsDone)
         {
             Close((request.BrokerId, request.RunId));
         }
 
-        return result;
+        return new CompareResultData
+        {
+            ReadBytes = bytes,
+            Sums = [.. digest.Sums ?? []],
+            SliceSums = [.. digest.SliceSums],
+            Refusal = digest.Failure ?? "",
+            IsOutdated = digest.IsOutdated,
+        };
+    }
+
+    private LogDigest NewDigest(Run run, CompareData request)
+    {
+        CleanerTarget target = new(run.Partition.Log, run.Partition.Post);
+        return new LogDigest(run.Snapshot, new(request.FromOffset, request.ToOffset, request.Parts), request.RunId)
+        {
+            Scrubbing = request.IsScrubbing
+                ? (target, (kind, text) => found(new Finding(target.Log.TopicPartition, kind, text)))
+                : null,
+        };
     }
 
     private CompareResultData Close((int, long) key)
@@ -143,41 +177,21 @@ internal sealed class DigestServer(ReplicaManager replicas, ThreadSwitch otherTh
         return new CompareResultData();
     }
 
-    private sealed class Run(LogSnapshot snapshot, ITimer expiry) : IDisposable
+    private sealed record Run(Partition Partition, LogSnapshot Snapshot, ITimer Expiry) : IDisposable
     {
-        private readonly Lock _reading = new();
-        private LogDigest? _digest;
-        private bool _isDisposed;
+        private int _isReading;
 
-        public CompareResultData Advance(CompareData request, TimeProvider time)
-        {
-            lock (_reading)
-            {
-                if (_isDisposed)
-                {
-                    return Refuse("it has dropped the comparison", isPassing: true);
-                }
+        public LogDigest? Digest { get; set; }
 
-                expiry.Change(Patience, Timeout.InfiniteTimeSpan);
-                _digest ??= new(snapshot, new(request.FromOffset, request.ToOffset, request.Parts), request.RunId);
-                (int bytes, long endMs) = (0, time.MonotonicMs() + RequestMs);
-                while (!_digest.IsDone && bytes <= request.MaxBytes && time.MonotonicMs() < endMs)
-                {
-                    bytes += _digest.Step();
-                }
+        public bool TryEnter() =>
+            Interlocked.Exchange(ref _isReading, 1) == 0 && Expiry.Change(Patience, Timeout.InfiniteTimeSpan);
 
-                return new() { ReadBytes = bytes, Sums = [.. _digest.Sums ?? []], Refusal = _digest.Failure ?? "" };
-            }
-        }
+        public void Leave() => Volatile.Write(ref _isReading, 0);
 
         public void Dispose()
         {
-            lock (_reading)
-            {
-                _isDisposed = true;
-                expiry.Dispose();
-                snapshot.Dispose();
-            }
+            Expiry.Dispose();
+            Snapshot.Dispose();
         }
     }
 }

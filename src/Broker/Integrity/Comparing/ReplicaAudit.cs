@@ -5,9 +5,10 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Integrity.Comparing;
 
-/// <summary>The last step of a leader's scan: it compares the in-sync replicas, and tells each one that lacks a
+/// <summary>A part of a leader's scan: it compares the in-sync replicas, and tells each one that lacks a
 /// majority. That replica then notes the damage, and decides by a comparison of its own.</summary>
-internal sealed class ReplicaAudit(DigestClient client, Partition partition, Action<Finding> report)
+/// <param name="isScrubbing">False if it must compare all keys, however often that reads the log.</param>
+internal sealed class ReplicaAudit(DigestClient client, Partition partition, bool isScrubbing, Action<Finding> report)
 {
     private const int StepBytes = 1 << 20;
     private const int MaxAttempts = 10;
@@ -23,15 +24,16 @@ internal sealed class ReplicaAudit(DigestClient client, Partition partition, Act
     /// <summary>Returns the bytes that the step has cost.</summary>
     public async Task<int> StepAsync()
     {
-        _comparison ??= new Comparison(client, partition, _view.Isr, _parts);
+        _comparison ??= new(client, partition, _view.Isr, _parts) { IsScrubbing = isScrubbing && _parts == 1 };
         int bytes = await _comparison.StepAsync(StepBytes);
-        if (_comparison is not { IsDone: true } done)
+        if (_comparison is not { IsDone: true, Result: var done })
         {
             return bytes;
         }
 
         _comparison = null;
-        if (done.IsBehind && ++_attempts < MaxAttempts)
+        bool isOutdated = !isScrubbing && done.Refusals.Values.Any(static refused => refused.IsOutdated);
+        if ((done.IsBehind || isOutdated) && ++_attempts < MaxAttempts)
         {
             await client.Time.DelayAsync(PauseMs); // a follower learns the high watermark with its next fetch
         }
@@ -48,7 +50,7 @@ internal sealed class ReplicaAudit(DigestClient client, Partition partition, Act
         return bytes;
     }
 
-    private async Task ConcludeAsync(Comparison done)
+    private async Task ConcludeAsync(ComparisonResult done)
     {
         foreach (int broker in _view.Replicas)
         {

@@ -24,6 +24,9 @@ internal sealed class ReplicaProgress(int id)
     /// Outside the ISR it is then not about to join, however recently it was caught up.</summary>
     public bool IsStuck { get; private set; }
 
+    /// <summary>The time of the last fetch with a new offset.</summary>
+    public long MovedAtMs { get; private set; }
+
     /// <summary>The time at which the leader epoch began on this node.</summary>
     public long EpochStartMs { get; private set; }
 
@@ -73,6 +76,7 @@ internal sealed class ReplicaProgress(int id)
             _lastCaughtUpMs = Later(_lastCaughtUpMs, _lastFetchMs);
         }
 
+        MovedAtMs = fetch.FetchOffset == LogEndOffset ? MovedAtMs : fetch.TimeMs;
         LogEndOffset = fetch.FetchOffset;
         LogStartOffset = fetch.LogStartOffset;
         BrokerEpoch = fetch.BrokerEpoch;

@@ -39,6 +39,10 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// partition's strand.</summary>
     public long? CutEnd { get; set; }
 
+    /// <summary>True if the replica has missed a removal. The next step empties it, on a thread that may wait for the
+    /// disk.</summary>
+    public bool MustStartEmpty { get; set; }
+
     /// <summary>The last backoff after an error. It doubles within the epoch.</summary>
     public int RetryMs { get; set; }
 
@@ -57,8 +61,10 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// <summary>Reads the log's current position. Returns false if the leader's session already has it.</summary>
     public bool TryRefresh()
     {
-        long offset = partition.Log.LogEndOffset;
-        int lastEpoch = partition.Log.LatestEpoch;
+        long offset = partition.Log.FetchOffset;
+        int lastEpoch = offset < partition.Log.LogEndOffset
+            ? partition.Log.Epochs.EpochOf(offset - 1)
+            : partition.Log.LatestEpoch;
         long logStart = partition.Log.DurableStartOffset; // The leader takes it to confirm a deletion.
         if (IsInSession && offset == SentOffset && lastEpoch == SentLastEpoch && logStart == SentLogStart)
         {

@@ -39,6 +39,9 @@ internal sealed class FollowerSession : FetchSessionState
         foreach (FetchedPartition partition in listed)
         {
             partition.IsListed = false;
+
+            // The removal is still on its way to the fetcher. One more fetch could put the replica into the ISR.
+            partition.IsPaused |= !partition.Partition.Fitness.IsFetching;
             if (partition.IsRemoved || partition.IsPaused)
             {
                 Forget(partition);

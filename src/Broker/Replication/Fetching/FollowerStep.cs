@@ -2,10 +2,11 @@ using System.Buffers.Binary;
 using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
-using KRaftSharp.Log.Integrity.Comparing;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
@@ -14,6 +15,8 @@ namespace KRaftSharp.Broker.Replication.Fetching;
 internal sealed class FollowerStep(
     FetchedPartition fetched, FetchResponse.PartitionData data, FetchRound round, ILogger logger) : IFollowerStep
 {
+    private readonly long? _removedTo = OwnMessages.RemovedTo.Read(data.UnknownTags);
+
     public FetchedPartition Fetched => fetched;
 
     /// <summary>The error of the append or truncation. Set before the round is notified.</summary>
@@ -23,11 +26,13 @@ internal sealed class FollowerStep(
     public string? Refusal { get; private set; }
 
     /// <summary>True if the step cuts or restarts the log, which waits for the disk.</summary>
-    public bool Truncates => HasDiverged || StartsInBatch;
+    public bool Truncates => HasDiverged || StartsInBatch || HasUnprovenEnd || fetched.MustStartEmpty;
 
     private int BrokerId => fetched.Partition.Services.Options.BrokerId;
 
     private bool HasDiverged => data.DivergingEpoch.EndOffset >= 0 || data.DivergingEpoch.Epoch >= 0;
+
+    private bool HasUnprovenEnd => fetched.Partition.Log.FetchOffset < fetched.Partition.Log.LogEndOffset;
 
     /// <summary>True if the leader's log starts at the requested offset, inside its first batch.</summary>
     private bool StartsInBatch => data.LogStartOffset >= fetched.SentOffset
@@ -41,11 +46,21 @@ internal sealed class FollowerStep(
         {
             // The log end or the epoch may have changed while the request was in flight.
             if (state.Role == PartitionRole.Follower && state.LeaderEpoch == fetched.LeaderEpoch
-                && log.LogEndOffset == fetched.SentOffset && !fetched.IsAbandoned)
+                && log.FetchOffset == fetched.SentOffset && !fetched.IsAbandoned)
             {
                 if (HasDiverged)
                 {
                     Truncate(log);
+                }
+                else if (HasUnprovenEnd)
+                {
+                    bool keeps = data.HighWatermark < log.LogEndOffset;
+                    log.TruncateTo(log.FetchOffset, new OwnCut("their offsets may be corrupt", keeps));
+                    log.Forget(DamageKind.Unproven);
+                }
+                else if (fetched.MustStartEmpty)
+                {
+                    StartEmpty(log, state);
                 }
                 else
                 {
@@ -105,8 +120,27 @@ internal sealed class FollowerStep(
         }
     }
 
+    // It lacks committed records, so no election can choose it, and no delayed fetch can put it into the ISR.
+    private void StartEmpty(PartitionLog log, ReplicationState state)
+    {
+        long end = log.LogEndOffset;
+        bool isPartialCopy = log.RemovedTo > end;
+        bool keeps = !isPartialCopy && !IsrRules.CanSpare(state.Isr, BrokerId, state.EffectiveMinIsr);
+        log.StartEmpty(new OwnCut("they may include deleted keys, and too few other replicas are in sync", keeps));
+        fetched.MustStartEmpty = false;
+        ReplicationLogMessages.StartsEmpty(logger, log.TopicPartition, end);
+        fetched.Partition.RecordEvent("truncated", truncatedFrom: end);
+    }
+
     private void Append(PartitionLog log, ReplicationState state)
     {
+        ReplicaRemovals removals = fetched.Partition.Removals;
+        if (data.Records is { Length: > 0 } next && removals.HasMissed(_removedTo, next.Span, data.HighWatermark))
+        {
+            fetched.MustStartEmpty = true;
+            return;
+        }
+
         bool lacksRoom = data.Records is { Length: > 0 } offered
             && !fetched.Partition.Space.AdmitAsFollower(offered.Span, fetched.Partition.View, log);
         if (!lacksRoom && data.Records is { Length: > 0 } records)
@@ -117,12 +151,7 @@ internal sealed class FollowerStep(
                 log.TruncateFullyAndStartAt(log.LogEndOffset);
             }
 
-            // A leader compacts only what its ISR has. It may have done so under an earlier cleanup.policy.
-            if (!state.Isr.Contains(BrokerId) && !fetched.Partition.Fitness.IsProven && log.WouldMiss(records.Span))
-            {
-                log.NoteUnproven(data.LastStableOffset, data.HighWatermark);
-            }
-
+            removals.OnCopying(_removedTo, records.Span, data.LastStableOffset, data.HighWatermark);
             LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch);
             if (!result.IsSuccess)
             {
@@ -145,7 +174,6 @@ internal sealed class FollowerStep(
             log.AdvanceLogStartOffset(data.LogStartOffset);
         }
 
-        fetched.Partition.Fitness.OnFetched(state, isCaughtUp: log.LogEndOffset >= data.HighWatermark);
         if (lacksRoom)
         {
             fetched.Partition.Fitness.OnNoRoom(state);

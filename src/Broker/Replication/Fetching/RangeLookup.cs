@@ -28,7 +28,7 @@ internal sealed class RangeLookup(
         {
             RequestOffset(Earliest, earliest =>
             {
-                if (earliest > fetched.Partition.Log.LogEndOffset)
+                if (earliest > fetched.Partition.Log.FetchOffset)
                 {
                     Change(log => log.TruncateFullyAndStartAt(earliest, earliest), earliest);
                 }

@@ -20,6 +20,13 @@ public sealed partial class Partition
         return done.Task;
     }
 
+    /// <summary>Stores the result of a repair's step, and starts or stops the fetching with it.</summary>
+    internal void ChangeRepair(Func<RepairState, RepairState> change, Action? changed = null) => _strand.Post(() =>
+    {
+        Fitness.SetRepair(change(Fitness.Repair), _state);
+        changed?.Invoke();
+    });
+
     /// <summary>Records the progress of a validated follower fetch.</summary>
     internal void Fetched(FollowerUpdate update)
     {

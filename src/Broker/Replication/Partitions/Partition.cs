@@ -64,6 +64,8 @@ public sealed partial class Partition
 
     internal ReplicaFitness Fitness { get; }
 
+    internal ReplicaRemovals Removals => field ??= new ReplicaRemovals(this);
+
     internal int MinIsr => _state.EffectiveMinIsr;
 
     /// <summary>Applies new metadata and becomes leader or follower.</summary>

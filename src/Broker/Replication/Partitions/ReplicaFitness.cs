@@ -12,10 +12,9 @@ internal sealed class ReplicaFitness(Partition partition)
     private volatile bool _isHanging;
     private volatile int _resignedEpoch = -1;
     private volatile int _pausedEpoch = -1;
-    private volatile Damage? _damage;
-    private volatile ProofStage _proof;
+    private volatile RepairState _repair = RepairState.None;
     private ITimer? _pause;
-    private bool _isFetching;
+    private volatile bool _isFetching;
 
     /// <summary>True while the disk hangs. After a change, call <see cref="Partition.RefreshFetching"/> on a thread
     /// that may block.</summary>
@@ -26,53 +25,24 @@ internal sealed class ReplicaFitness(Partition partition)
 
     /// <summary>The gravest cause to leave the ISR, or null.</summary>
     public StepBackCause? Cause =>
-        _isHanging ? StepBackCause.Hanging : _damage?.Cause ?? (partition.Space.IsBlocking ? StepBackCause.Full : null);
+        _isHanging ? StepBackCause.Hanging : _repair.Cause ?? (partition.Space.IsBlocking ? StepBackCause.Full : null);
 
-    /// <summary>True if the replica has a doubt, and enough records for the comparison that can clear it.</summary>
-    public bool AwaitsProof => partition.Log.Doubt is not null
-        && (_proof != ProofStage.CatchingUp || partition.View.Isr.Contains(BrokerId));
+    public RepairState Repair => _repair;
 
-    /// <summary>True from a comparison until the replica is in the ISR. The gaps of a mirror would otherwise raise a
-    /// new doubt before it can join.</summary>
-    public bool IsProven => _proof == ProofStage.Proven;
+    public bool IsFetching => _isFetching;
 
     private int BrokerId => partition.Services.Options.BrokerId;
 
-    /// <summary>Notes what a repair has found.</summary>
-    /// <param name="cause">Null if the damage is gone, or no other replica could do better.</param>
-    /// <param name="holder">The replica that has sent the damaged records, if any has.</param>
-    public void SetDamage(StepBackCause? cause, int? holder = null)
+    /// <summary>On the partition's strand.</summary>
+    public void SetRepair(RepairState repair, ReplicationState state)
     {
-        StepBackCause? before = _damage?.Cause;
-        _damage = cause is null ? null : new Damage(cause, holder);
-        if (cause != before)
-        {
-            partition.RefreshFetching();
-        }
-    }
-
-    /// <summary>Lets a replica with a doubt fetch on: to join the ISR, or to get the records that a comparison needs.
-    /// </summary>
-    public void EndProof(bool isProven)
-    {
-        _proof = isProven ? ProofStage.Proven : ProofStage.CatchingUp;
-        partition.RefreshFetching();
-    }
-
-    /// <summary>Stops a replica with a doubt just before the fetch that would put it into the ISR. On the partition's
-    /// strand, after each response.</summary>
-    public void OnFetched(ReplicationState state, bool isCaughtUp)
-    {
-        if (partition.Log.Doubt is not null)
-        {
-            _proof = isCaughtUp ? ProofStage.Due : ProofStage.CatchingUp;
-            SteerFetching(state);
-        }
+        _repair = repair;
+        SteerFetching(state);
     }
 
     /// <summary>Returns the replicas that may lead in place of one that can write.</summary>
     public List<int> Successors(ReplicaView view) =>
-        view.IsLeader && _damage?.Holder is { } holder ? [holder] : [.. view.Isr.Where(id => id != BrokerId)];
+        view.IsLeader && _repair.Holder is { } holder ? [holder] : [.. view.Isr.Where(id => id != BrokerId)];
 
     /// <summary>True if it helps to leave the ISR to these replicas.</summary>
     public bool CanLeave(StepBackCause cause, ReplicaView view, IReadOnlyList<int> successors)
@@ -110,14 +80,10 @@ internal sealed class ReplicaFitness(Partition partition)
     /// <param name="restarts">True if it needs a fetcher anew, even if it was fetching.</param>
     public void SteerFetching(ReplicationState state, bool restarts = false)
     {
-        bool isInSync = state.Isr.Contains(BrokerId);
-        _proof = isInSync && IsProven ? ProofStage.Due : _proof;
-
         // All causes count, not only the gravest. The pause of a full disk outlasts its refusal.
         bool fetches = state is { Role: PartitionRole.Follower, LeaderId: >= 0 }
-            && Allows(_isHanging ? StepBackCause.Hanging : null, state) && Allows(_damage?.Cause, state)
-            && Allows(StepBackCause.Full, state)
-            && (isInSync || _proof == ProofStage.CatchingUp || partition.Log.Doubt is null);
+            && Allows(_isHanging ? StepBackCause.Hanging : null, state) && Allows(_repair.Cause, state)
+            && Allows(StepBackCause.Full, state);
         if (!fetches)
         {
             StopFetching();
@@ -148,14 +114,4 @@ internal sealed class ReplicaFitness(Partition partition)
             state.Isr.Contains(BrokerId) || !IsrRules.CanSpare(state.Isr, BrokerId, state.EffectiveMinIsr),
         _ => true,
     };
-
-    // After a start it is Due, because the replica may have caught up before.
-    private enum ProofStage
-    {
-        Due,
-        CatchingUp,
-        Proven,
-    }
-
-    private sealed record Damage(StepBackCause Cause, int? Holder);
 }

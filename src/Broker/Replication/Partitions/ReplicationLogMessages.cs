@@ -31,10 +31,14 @@ internal static partial class ReplicationLogMessages
     public static partial void Truncated(
         ILogger logger, TopicPartition partition, long endOffset, long offset, int epoch);
 
-    [LoggerMessage(4306, LogLevel.Warning,
+    [LoggerMessage(4306, LogLevel.Information,
         "{Partition}: log end is outside the leader's offset range; resetting it to {Offset} (was {EndOffset})")]
     public static partial void ResetToLeaderRange(
         ILogger logger, TopicPartition partition, long offset, long endOffset);
+
+    [LoggerMessage(4330, LogLevel.Information, "{Partition}: copying the log from its start, because the leader has "
+        + "removed tombstones or transaction markers after offset {EndOffset}")]
+    public static partial void StartsEmpty(ILogger logger, TopicPartition partition, long endOffset);
 
     [LoggerMessage(4308, LogLevel.Debug, "{Partition}: fetch from broker {Leader} failed: {Error}; retrying")]
     public static partial void FetchFailed(

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Sessions;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Replication.Reading;
@@ -34,6 +35,7 @@ internal static class FetchResponses
             PreferredReadReplica = result.PreferredReplica ?? -1,
             Records = result.Records,
             AbortedTransactions = entry.IsUnknownOrOffline || result.Aborted is not null ? [] : null,
+            UnknownTags = result.RemovedTo is null ? null : OwnMessages.RemovedTo.ToFields(result.RemovedTo),
         };
         foreach (var aborted in result.Aborted ?? [])
         {

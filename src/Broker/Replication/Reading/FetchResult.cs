@@ -19,6 +19,9 @@ internal struct FetchResult
     /// <summary>The follower that the consumer should read from. Such a result has no records.</summary>
     public int? PreferredReplica;
 
+    /// <summary>The end of the removed tombstones and markers, for a follower that is catching up.</summary>
+    public long? RemovedTo;
+
     public ReadOnlyMemory<byte> Records;
 
     /// <summary>The aborted transactions in <see cref="Records"/> for a read_committed consumer; otherwise

@@ -5,6 +5,9 @@ namespace KRaftSharp.Log.Integrity.Comparing;
 /// <param name="maxSlots">A power of two. Each slot takes 16 bytes.</param>
 internal sealed class KeyTable(int maxSlots)
 {
+    /// <summary>The number of <see cref="SliceSums"/> of a table that has all keys.</summary>
+    public const int Slices = 24;
+
     private const int FirstSlots = 16;
 
     private (ulong Key, long Value)[] _slots = [];
@@ -29,6 +32,26 @@ internal sealed class KeyTable(int maxSlots)
         {
             Set(key, value);
         }
+    }
+
+    /// <summary>Returns the sums of the first pass for slices that each have twice the hashes of the one before, as far
+    /// as the table has them all. Two tables thus share a slice, however often each has been full.</summary>
+    public long[] SliceSums()
+    {
+        long[] sums = new long[Slices];
+        foreach ((ulong key, long value) in _slots)
+        {
+            sums[SliceOf(key)] += value;
+        }
+
+        for (int i = 1; i < Slices; i++)
+        {
+            sums[i] += sums[i - 1];
+        }
+
+        return sums[..(SliceOf(_highest) + 1)];
+
+        static int SliceOf(ulong key) => Math.Max(0, Slices - 1 - (int)ulong.LeadingZeroCount(key - 1));
     }
 
     /// <summary>Empties the table for the next slice. Returns false if there is none.</summary>

@@ -39,6 +39,9 @@ internal sealed class LiveRecords(LogSnapshot snapshot, DigestRange range, long 
         return records.Error == RecordErrorKind.None;
     }
 
+    /// <inheritdoc cref="KeyTable.SliceSums"/>
+    public long[] SliceSums() => _keys.SliceSums();
+
     /// <summary>Adds the keys of this pass to the sums. Returns true if other keys need another pass.</summary>
     public bool EndPass(long[] sums)
     {

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Records;
@@ -11,6 +12,9 @@ namespace KRaftSharp.Log.Integrity.Comparing;
 /// <param name="maxKeySlots">Limits the memory. More keys than three quarters of it take further passes.</param>
 public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt, int maxKeySlots = 1 << 21)
 {
+    /// <inheritdoc cref="KeyTable.Slices"/>
+    public const int Slices = KeyTable.Slices;
+
     private const int SliceBytes = 1 << 20;
     private const int ChunkBytes = 128 << 10;
 
@@ -18,6 +22,16 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
     private readonly long[] _sums = new long[range.Parts];
     private int _part;
     private BatchLocation? _next;
+    private SegmentVerification? _scan;
+
+    /// <summary>If set, it makes only one pass, which is also the scan of the segments that it reads whole.</summary>
+    public (CleanerTarget Target, Action<FindingKind, string> Found)? Scrubbing { get; init; }
+
+    /// <summary>The sums of <see cref="Scrubbing"/> by key; see <see cref="KeyTable.SliceSums"/>.</summary>
+    public IReadOnlyList<long> SliceSums { get; private set; } = [];
+
+    /// <summary>True if the <see cref="Failure"/> is that the cleaner, retention or a truncation was faster.</summary>
+    public bool IsOutdated { get; private set; }
 
     /// <summary>Null until all is read.</summary>
     public IReadOnlyList<long>? Sums { get; private set; }
@@ -27,9 +41,9 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
 
     public bool IsDone => Sums is not null || Failure is not null;
 
-    /// <summary>Reads the next slice, and returns its size.</summary>
+    /// <summary>Reads the next slice, and returns its size. May complete on the owner's strand.</summary>
     /// <exception cref="StorageException">The disk failed.</exception>
-    public int Step()
+    public async Task<int> StepAsync()
     {
         if (_part == snapshot.Parts.Count || snapshot.Parts[_part].Segment.BaseOffset >= range.To)
         {
@@ -38,18 +52,22 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
         }
 
         LogSnapshot.Part part = snapshot.Parts[_part];
-        BatchLocation start = _next ?? StartOf(part);
-        _next = Read(part, start);
-        _part += _next is null ? 1 : 0;
-        if (part.Segment.Version != part.Version)
+        _next ??= KnownStart(part);
+        if (_next?.Position >= part.SizeBytes)
         {
-            Failure = "its log was truncated meanwhile";
+            (_next, _part) = (null, _part + 1);
+            return 0;
         }
 
-        return Math.Clamp((_next?.Position ?? part.SizeBytes) - start.Position, 0, 2 * SliceBytes);
+        using LogSegment? held = part.Segment.TryAcquire() ? part.Segment : null;
+        int bytes = held is null ? 0 : await ReadAsync(part);
+        IsOutdated |= held?.Version != part.Version;
+        Failure = IsOutdated ? "its log has changed meanwhile" : Failure;
+        return bytes;
     }
 
-    private BatchLocation StartOf(LogSnapshot.Part part)
+    /// <summary>Returns the place up to which a segment need not be read, or null.</summary>
+    private BatchLocation? KnownStart(LogSnapshot.Part part)
     {
         LogSegment segment = part.Segment;
         if (part.NextOffset <= range.From)
@@ -57,15 +75,45 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
             return new BatchLocation(part.SizeBytes, part.NextOffset);
         }
 
-        if (_live is null && range.Parts == 1 && segment.BaseOffset >= range.From
+        if (_scan is null && _live is null && range.Parts == 1 && segment.BaseOffset >= range.From
             && segment.Scanned is { } scanned && scanned.Version == part.Version && scanned.End.Offset <= range.To)
         {
             _sums[0] += scanned.Digest;
             return scanned.End;
         }
 
-        SegmentReader.OpenBefore(segment, range.From, part.SizeBytes, out BatchLocation start).Dispose();
-        return start;
+        return null;
+    }
+
+    private async Task<int> ReadAsync(LogSnapshot.Part part)
+    {
+        LogSegment segment = part.Segment;
+        if (_next is null && Scrubbing is var (target, found))
+        {
+            return await ScanAsync(_scan ??= new SegmentVerification(target, segment, found, Add));
+        }
+
+        if (_next is not { } start)
+        {
+            SegmentReader.OpenBefore(segment, range.From, part.SizeBytes, out start).Dispose();
+        }
+
+        _next = Read(part, start);
+        _part += _next is null ? 1 : 0;
+        return Math.Clamp((_next?.Position ?? part.SizeBytes) - start.Position, 0, 2 * SliceBytes);
+    }
+
+    private async Task<int> ScanAsync(SegmentVerification scan)
+    {
+        int bytes = await scan.StepAsync();
+        if (scan.IsDone)
+        {
+            bool isIntact = scan.IsIntact;
+            (scan.Segment.IsScannedAhead, IsOutdated) = (isIntact, !isIntact);
+            (_scan, _part) = (null, _part + 1);
+        }
+
+        return bytes;
     }
 
     /// <summary>Returns the place at which to continue, or null at the end of the segment or the range.</summary>
@@ -75,12 +123,7 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
             new UncachedFile(part.Segment.File), at.Position, part.SizeBytes, checksCrc: true, ChunkBytes);
         for (long limit = (long)at.Position + SliceBytes; scanner.MoveNext() && scanner.BaseOffset < range.To;)
         {
-            if (!Add(scanner))
-            {
-                Failure = $"its batch at offset {scanner.BaseOffset} has invalid records";
-                return null;
-            }
-
+            Add(scanner);
             at = new BatchLocation((int)scanner.Position, scanner.LastOffset + 1);
             if (at.Position >= limit)
             {
@@ -94,32 +137,33 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
             snapshot.Log.State.Damage.NoteUnreadable(part.Segment, part.Version, at);
         }
 
-        Failure = scanner.IsTorn ? "its log is corrupt" : null;
+        Failure = scanner.IsTorn ? "its log is corrupt" : Failure;
         return null;
     }
 
-    private bool Add(BatchScanner batch)
+    private void Add(BatchScanner batch)
     {
         if (_live is not null)
         {
-            return RecordBatchView.TryParseStored(batch.ReadBatch(), out RecordBatchView view) && _live.Add(view);
+            if (!RecordBatchView.TryParseStored(batch.ReadBatch(), out RecordBatchView view) || !_live.Add(view))
+            {
+                Failure = $"its batch at offset {batch.BaseOffset} has invalid records";
+            }
         }
-
-        if (range.Contains(batch.LastOffset))
+        else if (range.Contains(batch.LastOffset))
         {
             // It counts at both ends, so that a difference names all its offsets.
             int first = range.PartOf(Math.Max(batch.BaseOffset, range.From)), last = range.PartOf(batch.LastOffset);
             _sums[first] += batch.Digest;
             _sums[last] += last == first ? 0 : batch.Digest;
         }
-
-        return true;
     }
 
     private void EndPass()
     {
         _part = 0;
-        if (_live?.EndPass(_sums) == true)
+        SliceSums = Scrubbing is null ? [] : _live?.SliceSums() ?? [];
+        if (_live?.EndPass(_sums) == true && Scrubbing is null)
         {
             return;
         }
@@ -128,7 +172,9 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
         if (_live is not null && snapshot.Bounds.StableOffset < range.To && range.From < range.To)
         {
             long open = Math.Max(snapshot.Bounds.StableOffset, range.From);
-            _sums[range.PartOf(open)] += Digests.Of(open, uint.MaxValue);
+            long digest = Digests.Of(open, uint.MaxValue);
+            _sums[range.PartOf(open)] += digest;
+            SliceSums = [.. SliceSums.Select(sum => sum + digest)];
         }
 
         Sums = _sums;

@@ -2,18 +2,19 @@ using KRaftSharp.Log.Segments;
 
 namespace KRaftSharp.Log.Integrity.Comparing;
 
-/// <summary>The segments of a log at one moment. It holds their files, so the cleaner and retention can go on.
-/// </summary>
+/// <summary>The segments of a log at one moment.</summary>
 public sealed class LogSnapshot : IDisposable
 {
-    private List<Part> _parts;
+    private LogSegment[] _held;
 
     /// <summary>On the owner's strand.</summary>
     /// <param name="isByKey">True to compare what a reader would end with, and not the batches.</param>
-    public LogSnapshot(PartitionLog log, bool isByKey)
+    /// <param name="holdsFiles">True to outlast the cleaner and retention, whose space then returns later.</param>
+    public LogSnapshot(PartitionLog log, bool isByKey, bool holdsFiles)
     {
         (Log, IsByKey) = (log, isByKey);
-        _parts = [.. log.Segments.Where(static one => one.TryAcquire()).Select(static one => new Part(one))];
+        Parts = Array.ConvertAll(log.Segments, static one => new Part(one));
+        _held = holdsFiles ? Array.FindAll(log.Segments, static one => one.TryAcquire()) : [];
         (long end, long with) = log.State.Compaction;
 
         // In a topic that was compacted once, the replicas stay different below that offset.
@@ -28,9 +29,9 @@ public sealed class LogSnapshot : IDisposable
 
     internal bool IsByKey { get; }
 
-    internal IReadOnlyList<Part> Parts => _parts;
+    internal IReadOnlyList<Part> Parts { get; }
 
-    public void Dispose() => Interlocked.Exchange(ref _parts, []).ForEach(static part => part.Segment.Dispose());
+    public void Dispose() => Array.ForEach(Interlocked.Exchange(ref _held, []), static one => one.Dispose());
 
     internal sealed record Part(LogSegment Segment)
     {

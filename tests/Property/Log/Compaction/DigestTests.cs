@@ -24,10 +24,10 @@ public sealed class DigestTests
 
             world.FinishCleaning();
             world.Commit();
-            using LogSnapshot before = new(world.Log, isByKey: true);
+            using LogSnapshot before = new(world.Log, isByKey: true, holdsFiles: true);
             world.StartCleaning();
             world.FinishCleaning();
-            using LogSnapshot after = new(world.Log, isByKey: true);
+            using LogSnapshot after = new(world.Log, isByKey: true, holdsFiles: true);
             (long from, long to) = LogBounds.Common([before.Bounds, after.Bounds])!.Value;
             DigestRange range = new(Math.Min(to, from + world.Rng.Below(20)), to, world.Rng.Between(1, 9));
 
@@ -57,12 +57,29 @@ public sealed class DigestTests
             found.Order());
     }
 
+    [Property(MaxTest = 50)]
+    public void Tables_AreFullAtDifferentTimes_ShareTheSumsOfASlice(DoNotSize<ulong> seed)
+    {
+        Prng random = new(seed.Item);
+        (KeyTable small, KeyTable large) = (new(maxSlots: 128), new(ManySlots));
+        for (int value = 1; value < 500; value++)
+        {
+            ulong key = random.NextBits() | 1UL << 32;
+            small.Put(key, value);
+            large.Put(key, value);
+        }
+
+        long[] shared = small.SliceSums();
+        Assert.Equal(large.SliceSums()[..shared.Length], shared);
+        Assert.InRange(shared[^1], 1, large.SliceSums()[KeyTable.Slices - 1] / 2);
+    }
+
     private static IReadOnlyList<long>? SumsOf(LogSnapshot snapshot, DigestRange range, int slots)
     {
         LogDigest digest = new(snapshot, range, salt: 7, slots);
         while (!digest.IsDone)
         {
-            digest.Step();
+            Assert.True(digest.StepAsync().IsCompletedSuccessfully);
         }
 
         Assert.Null(digest.Failure);

@@ -26,7 +26,8 @@ internal sealed class DamageCluster
     private readonly ClusterSetup _setup;
     private readonly CheckedTopic[] _topics;
 
-    public DamageCluster(SimWorld world, int minIsr = 2, long reserveBytes = 0)
+    /// <param name="onlyTopic">A topic in place of the three.</param>
+    public DamageCluster(SimWorld world, int minIsr = 2, long reserveBytes = 0, CheckedTopic? onlyTopic = null)
     {
         _world = world;
         _setup = new ClusterSetup(world)
@@ -53,7 +54,7 @@ internal sealed class DamageCluster
             .. Enumerable.Range(0, NodeCount)
                 .Select(id => new ClusterMachine(world, id, _setup) { NewStore = _ => store }),
         ];
-        _topics =
+        _topics = onlyTopic is not null ? [onlyTopic] :
         [
             new(NewClient(100), "plain", $"min.insync.replicas={minIsr}"),
             new(NewClient(101), "compacted", "cleanup.policy=compact", "delete.retention.ms=2000",
@@ -70,6 +71,9 @@ internal sealed class DamageCluster
     public ClusterMachine? Bad { get; set; }
 
     public int AcknowledgedCount => _topics.Sum(topic => topic.AcknowledgedCount);
+
+    public static List<string> StraysOf(ClusterMachine machine) =>
+        [.. machine.Disk.Now.Directories.Where(name => name.EndsWith("-stray", StringComparison.Ordinal))];
 
     /// <summary>Reads all of a node's logs, so that it meets their damage.</summary>
     public static void ReadAll(ClusterMachine machine)

@@ -8,12 +8,11 @@ using KRaftSharp.Tests.Property.Simulation.World;
 namespace KRaftSharp.Tests.Property.Simulation.Damage;
 
 /// <summary>Simulates one node whose files are damaged or replaced by older ones while it runs, is stopped or was
-/// killed. It also loses power during its repairs, and stays down until the others have removed tombstones and markers.
+/// killed. It also loses power during its repairs, and stays down until tombstones and markers have expired.
 /// The nodes from which it copies are killed.</summary>
 internal sealed class DamageSimulation : ISimulation
 {
-    public const int LongDowntimeMs = 7000;
-
+    private const int LongDowntimeMs = 7000;
     private const int LongestFaultMs = 2000;
 
     public string Name => "damage";

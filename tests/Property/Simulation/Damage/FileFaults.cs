@@ -97,7 +97,7 @@ internal static class FileFaults
         return bytes;
     }
 
-    private static void Remove(SimDisk disk, Func<string, bool> isRemoved)
+    public static void Remove(SimDisk disk, Func<string, bool> isRemoved)
     {
         disk.Change(tree => tree.Files.Keys.Where(isRemoved).ToList().ForEach(name => tree.Files.Remove(name)));
         disk.SyncNames();

@@ -46,6 +46,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new DurableSimulation(),
         new RecoverySimulation(),
         new DamageSimulation(),
+        new CalmSimulation(),
         new ClusterSimulation(),
         new ClusterSimulation { Reassigns = true },
         new OperationSimulation(),

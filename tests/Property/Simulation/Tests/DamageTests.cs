@@ -11,6 +11,7 @@ using KRaftSharp.Tests.Property.Simulation.Damage;
 using KRaftSharp.Tests.Property.Simulation.Disk;
 using KRaftSharp.Tests.Property.Simulation.Faults;
 using KRaftSharp.Tests.Property.Simulation.World;
+using static KRaftSharp.Tests.Property.Simulation.Damage.DamageCluster;
 
 namespace KRaftSharp.Tests.Property.Simulation.Tests;
 
@@ -54,22 +55,41 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public void Replica_MissesRemovedTombstonesAndMarkers_JoinsOnlyWithTheRightRecords()
+    public void Follower_HasARaisedLastOffsetAfterAKill_FetchesItAgainBeforeItJoins()
     {
-        DamageCluster cluster = new(_world);
-        cluster.Run(4500);
-        cluster.Machines[0].KillProcess();
-        cluster.Run(2 * DamageSimulation.LongDowntimeMs);
-        cluster.Machines[0].Start();
-        while (cluster.Machines[1].Image!.Topics.Partition("compacted", 0)!.Isr.Length < DamageCluster.NodeCount)
+        (PartitionLog log, ClusterMachine machine) = (LogOf(1), Cluster.Machines[1]);
+        using LogSlice last = log.Locate(log.LogEndOffset - 1, 1, long.MaxValue, minOneBatch: true);
+        (SimFile file, long end) = (machine.Disk.Now.Files[log.Segments[^1].File.Path], log.LogEndOffset);
+        machine.KillProcess();
+        Cluster.Run(3000);
+        machine.Disk.IsDamaged = true;
+        FileFaults.Flip(file, last.Position + 5);
+        machine.Start();
+
+        _world.RunUntil(60_000, () => State.Isr.Contains(1));
+
+        Assert.Equal((end, end), (LogOf(1).FetchOffset, LogOf(1).LogEndOffset));
+        AssertWhole();
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void OldestSegment_IsRemovedWithItsIndexes_MovesTheStartOnlyIfNoReplicaHasIt(int nodes)
+    {
+        long second = LogOf(0).Segments[1].BaseOffset;
+        foreach (ClusterMachine machine in Cluster.Machines)
         {
-            Assert.InRange(_world.Scheduler.NowMs, 0, 60_000);
-            cluster.Run(100);
+            machine.Stop(() => FileFaults.Remove(
+                machine.Disk, name => machine.Id < nodes && name.Contains(Segment[..^3])));
         }
 
-        Assert.Contains(StraysOf(cluster.Machines[0]), name => name.Contains("compacted", StringComparison.Ordinal));
-        cluster.Check();
+        _world.RunUntil(120_000, () => !Cluster.Machines.Any(machine => machine.IsRunning));
+        Cluster.Run(100);
+        Cluster.Settle();
+
         Assert.Empty(_world.Violations.Found);
+        Assert.All([0, 1, 2], node => Assert.Equal(nodes == 3 ? second : 0, LogOf(node).LogStartOffset));
     }
 
     [Theory]
@@ -261,9 +281,6 @@ public sealed class DamageTests
             batch.AsSpan(RecordBatchLayout.CrcAt), Crc32C.Compute(batch.AsSpan(RecordBatchLayout.AttributesAt)));
         FileOf(node).Write(batch, slice.Position);
     }
-
-    private static List<string> StraysOf(ClusterMachine machine) =>
-        [.. machine.Disk.Now.Directories.Where(name => name.EndsWith("-stray", StringComparison.Ordinal))];
 
     private void AcceptLoss()
     {

@@ -13,12 +13,18 @@ internal sealed class SimLogger(SimWorld world, SimMachine machine, string categ
         where TState : notnull => null;
 
     public bool IsEnabled(LogLevel logLevel) =>
-        logLevel >= LogLevel.Error || (world.IsVerbose && logLevel >= LogLevel.Debug);
+        logLevel >= (world.Logged is null ? LogLevel.Error : LogLevel.Information)
+        || (world.IsVerbose && logLevel >= LogLevel.Debug);
 
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
+        if (machine.IsRunning && logLevel >= LogLevel.Information)
+        {
+            world.Logged?.Invoke(logLevel, $"{_name}: {formatter(state, exception)}");
+        }
+
         bool isViolation = logLevel >= LogLevel.Error && machine.Disk is { HasFailed: false, IsDamaged: false };
         if (!machine.IsRunning || !IsEnabled(logLevel) || (!isViolation && !world.IsVerbose))
         {

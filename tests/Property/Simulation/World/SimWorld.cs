@@ -57,6 +57,9 @@ internal sealed class SimWorld
     /// <summary>Tells the logged errors that a fault outside the nodes explains.</summary>
     public Func<string, bool> IsExplained { get; set; } = static _ => false;
 
+    /// <summary>Receives the lines that nodes log, from INFO on.</summary>
+    public Action<Microsoft.Extensions.Logging.LogLevel, string>? Logged { get; set; }
+
     /// <summary>The number of injected faults per kind.</summary>
     public IReadOnlyDictionary<FaultKind, int> Struck => _struck;
 

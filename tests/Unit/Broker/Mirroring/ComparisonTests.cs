@@ -154,6 +154,6 @@ public sealed class ComparisonTests
         _mirror.Cluster.Advance(25_000);
         Assert.All(
             Enumerable.Range(1, 3).Select(broker => _mirror.Cluster.Log(broker)),
-            log => Assert.True(log.Damage.Count == 0, log.Obstacle?.Reason));
+            log => Assert.Empty(log.Damage));
     }
 }

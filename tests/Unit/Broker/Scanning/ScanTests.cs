@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Integrity;
+using KRaftSharp.Log.Integrity.Comparing;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
@@ -40,6 +41,48 @@ public sealed class ScanTests : IDisposable
 
         Assert.Equal(DamageKind.Unreadable, Assert.Single(cluster.Log(1).Damage).Kind);
         Assert.True(cluster.Nodes[1].Scan is { DamagedLogs: 1, CompletedMs: not null });
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Scrubbing_AfterAComparison_ReadsNothingASecondTime(bool isByKey)
+    {
+        await _node.FillAsync(highWatermark: 60);
+        CleanerTarget target = Services.Find(ManagerFixture.Orders)!;
+        using LogSnapshot snapshot = new(_node.Log, isByKey, holdsFiles: false);
+        LogDigest digest = new(snapshot, new(0, 60, 1), 7, maxKeySlots: 4) { Scrubbing = (target, (_, _) => { }) };
+        long[] bytes = new long[3];
+        while (!digest.IsDone)
+        {
+            bytes[0] += await digest.StepAsync();
+        }
+
+        foreach (int day in (int[])[1, 2])
+        {
+            for (LogVerification scan = new(target, 0, _ => { }) { IsScrubbing = true }; !scan.IsDone;)
+            {
+                bytes[day] += await scan.StepAsync();
+            }
+        }
+
+        Assert.Equal([_node.Log.SizeBytes, 0, _node.Log.SizeBytes], bytes);
+    }
+
+    [Fact]
+    public async Task Comparison_RetentionDeletesASegment_HoldsNoFileAndEnds()
+    {
+        await _node.FillAsync(highWatermark: 60);
+        using LogSnapshot snapshot = new(_node.Log, isByKey: false, holdsFiles: false);
+        LogDigest digest = new(snapshot, new(0, 60, 1), 7);
+        await digest.StepAsync();
+
+        _node.Log.AdvanceLogStartOffset(40);
+        _node.Log.DeleteSegmentsBelowLogStart();
+        await digest.StepAsync();
+
+        Assert.DoesNotContain(snapshot.Parts.Take(2), part => part.Segment.TryAcquire());
+        Assert.True(digest is { IsOutdated: true, IsDone: true, Sums: null });
     }
 
     [Fact]

@@ -26,7 +26,8 @@ public sealed class ExpandingBatchTests
         KeyOffsetMap map = new();
         map.Reset(1000, 0.9);
         map.Put(key, 2);
-        using BatchFilter filter = new(new(map, new(), 9, new Dictionary<long, LastRecord>(), 100, 1))
+        using BatchFilter filter = new(
+            new(map, new(), 9, new Dictionary<long, LastRecord>(), 100, 1, 9, new(long.MaxValue, 100)))
         {
             MaxHeldBytes = 1000,
         };

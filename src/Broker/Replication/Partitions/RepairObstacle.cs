@@ -1,6 +1,6 @@
-namespace KRaftSharp.Log;
+namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>The reason why the last repair has left damage.</summary>
 /// <param name="Reason">Completes "the repair waits, because".</param>
 /// <param name="IsLoss">True if the damaged replica leads, and has found no copy. Readers then miss records.</param>
-public sealed record RepairObstacle(string Reason, bool IsLoss = false);
+internal sealed record RepairObstacle(string Reason, bool IsLoss = false);

@@ -1,0 +1,48 @@
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Integrity;
+
+/// <summary>The way of a repair's steps to the partition's strand. Each call completes off that strand.</summary>
+internal sealed record RepairedReplica(Partition Partition, RepairServices Services, SlicePacer Pacer)
+{
+    // The repaired log gets its role from the metadata, which should have the new leader by then.
+    private static readonly TimeSpan MetadataDelay = TimeSpan.FromMilliseconds(100);
+
+    public int BrokerId => Services.Replicas.Options.BrokerId;
+
+    public RepairState State => Partition.Fitness.Repair;
+
+    public bool IsInIsr => Partition.View.Isr.Contains(BrokerId);
+
+    /// <summary>True if no attempt has ended since the damage has changed.</summary>
+    public bool HasNewDamage => !State.HasTried(Partition.Log.Damage);
+
+    public async Task ChangeAsync(Func<RepairState, RepairState> change)
+    {
+        TaskCompletionSource changed = new();
+        Partition.ChangeRepair(change, changed.SetResult);
+        await changed.Task;
+        await Pacer.NextSliceAsync(0);
+    }
+
+    public async Task<bool> RunAsync(Func<bool> step)
+    {
+        bool result = await new CleanerTarget(Partition.Log, Partition.Post).RunAsync(step);
+        await Pacer.NextSliceAsync(0);
+        return result;
+    }
+
+    /// <summary>Asks to leave the ISR. If the controller refuses, the repair goes on all the same.</summary>
+    public async Task StepBackAsync(StepBackCause cause, int? holder = null, bool asks = true)
+    {
+        await ChangeAsync(state => state with { Cause = cause, Holder = holder });
+        if (asks && await Services.WithdrawAsync(Partition))
+        {
+            await Pacer.WaitAsync(MetadataDelay);
+        }
+    }
+
+    public Task ResumeAsync() => ChangeAsync(static state => state with { Cause = null, Holder = null });
+}

@@ -1,0 +1,88 @@
+using KRaftSharp.Log;
+using KRaftSharp.Log.Cleaning;
+using KRaftSharp.Log.Integrity;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Broker.Replication.Partitions;
+
+/// <summary>Keeps a replica from missing the tombstones and markers that cleaners remove.</summary>
+/// <remarks>A stopped replica has the value of a key, which is then deleted. If its leader removes the tombstone, the
+/// key is back when that replica leads. So the cleaners wait for it. If it comes too late all the same, its offsets
+/// show that, and it starts empty. See "Tombstones and replicas" in docs/internals/log.md.</remarks>
+internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
+{
+    // Under a throttle, a partition can wait minutes for its turn.
+    private const int StuckMs = 600_000;
+
+    private readonly PartitionLog _log = partition.Log;
+    private int _lastLeaderId = -1;
+    private bool _isNewCopy;
+
+    public bool IsInSync => partition.View is { Replicas.Count: > 0 } view && view.Isr.Count == view.Replicas.Count;
+
+    public long CopiedTo => partition.View.Followers
+        .Where(one => one.LogEndOffset >= 0 && partition.Services.NowMs - one.MovedAtMs < StuckMs
+            && partition.Services.Eligibility.IsAlive(one.Id))
+        .Select(static one => one.LogEndOffset).DefaultIfEmpty(long.MaxValue).Min();
+
+    private bool IsEmpty => _log.LogEndOffset <= _log.LocalStartOffset;
+
+    /// <summary>Returns the offset that a leader sends with the records that it has just read. A follower that is in
+    /// sync needs none.</summary>
+    public static long? ToTell(PartitionLog log, long fetchOffset) =>
+        fetchOffset < log.RemovedTo || (log.Options.IsCompacted && fetchOffset < log.HighWatermark)
+            ? log.RemovedTo
+            : null;
+
+    /// <summary>Tests if the leader has removed something that a record of this follower may need.</summary>
+    /// <param name="removedTo">Null if the leader has sent no offset.</param>
+    public bool HasMissed(long? removedTo, ReadOnlySpan<byte> records, long highWatermark)
+    {
+        if (IsEmpty)
+        {
+            return false;
+        }
+
+        if (removedTo is null)
+        {
+            // Kafka and older releases neither wait nor tell. A second copy would do no better than the first.
+            return _log.Options.IsCompacted && !_isNewCopy && _log.LogEndOffset < highWatermark && HasGap(records)
+                && partition.Services.Time.WallClockMs() - _log.NewestMs() > _log.Options.DeleteRetentionMs;
+        }
+
+        // A marker stays as long as a record of its transaction does, and so can be gone on another leader.
+        return removedTo > _log.LogEndOffset
+            && (removedTo > _log.RemovedTo || (partition.View.LeaderId != _lastLeaderId && _log.AwaitsMarker()));
+    }
+
+    /// <summary>Notes from which state of the leader the next records come. On the strand, before their append.
+    /// </summary>
+    public void OnCopying(long? removedTo, ReadOnlySpan<byte> records, long stableOffset, long highWatermark)
+    {
+        long end = _log.LogEndOffset;
+        _log.RemovedTo = removedTo > end ? removedTo.Value : Math.Min(_log.RemovedTo, end);
+        _lastLeaderId = partition.View.LeaderId;
+        _isNewCopy = end < highWatermark && (_isNewCopy || IsEmpty);
+        if (end < highWatermark && _log.Options.IsCompacted && HasGap(records))
+        {
+            _log.NoteCompaction(stableOffset, highWatermark);
+        }
+    }
+
+    private bool HasGap(ReadOnlySpan<byte> records)
+    {
+        long expected = _log.LogEndOffset;
+        foreach (RecordBatchView batch in new RecordBatchEnumerator(records))
+        {
+            if (batch.BaseOffset > expected || batch.RecordCount <= batch.LastOffsetDelta)
+            {
+                return true;
+            }
+
+            expected = batch.NextOffset;
+        }
+
+        return false;
+    }
+}

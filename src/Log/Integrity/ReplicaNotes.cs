@@ -1,0 +1,29 @@
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log.Integrity;
+
+/// <summary>The facts that followers, comparisons and repairs read and note in a log.</summary>
+/// <remarks>A change of the damage throws <see cref="StorageException"/> if the disk fails.</remarks>
+public static class ReplicaNotes
+{
+    /// <summary>Notes that the leader may have compacted the next batches. On the owner's strand.</summary>
+    public static void NoteCompaction(this PartitionLog log, long leaderStableOffset, long leaderHighWatermark) =>
+        log.State.NoteCompaction(leaderStableOffset, leaderHighWatermark);
+
+    /// <summary>On the owner's strand.</summary>
+    public static bool AwaitsMarker(this PartitionLog log) => log.State.Producers.Unstable.FirstOpenOffset is not null;
+
+    /// <summary>Returns the greatest timestamp of the last segment that has records, or null.</summary>
+    public static long? NewestMs(this PartitionLog log) =>
+        Array.FindLast(log.Segments, static segment => segment.SizeBytes > 0)?.NewestMs;
+
+    /// <summary>Returns the end of the <see cref="DamageKind.RemovedStart"/>, or 0.</summary>
+    public static long RemovedStartEnd(this PartitionLog log) =>
+        log.State.Damage.NoteOf(DamageKind.RemovedStart)?.EndOffset ?? 0;
+
+    public static void NoteDifference(this PartitionLog log, long firstOffset, long endOffset) =>
+        log.State.Damage.NoteDoubt(DamageKind.Differs, firstOffset, endOffset);
+
+    public static void Forget(this PartitionLog log, DamageKind kind) =>
+        log.State.Damage.Forget(range => range.Kind == kind);
+}

@@ -24,6 +24,10 @@ internal interface IRaftLogView
     /// <summary>The offset below which this node has seen the records committed, also before its start.</summary>
     long KnownCommitted { get; }
 
+    /// <summary>Tests if a range has only no-op records and changes of the leader, and the log can go back to its
+    /// start.</summary>
+    bool IsIdle(long startOffset, long endOffset);
+
     /// <summary>Returns the checksum of the batch with the last record before an offset, or null if it cannot be
     /// read.</summary>
     uint? ChecksumBefore(long offset);

@@ -32,6 +32,8 @@ internal sealed class ModelLog(VoterHistory first, List<VoterSet> sets) : IRaftL
 
     public long KnownCommitted => 0;
 
+    public bool IsIdle(long startOffset, long endOffset) => false;
+
     public uint? ChecksumBefore(long offset) => null;
 
     public LogPoint EndOffsetForEpoch(int epoch)

@@ -24,6 +24,10 @@ internal sealed class FollowerRole(
         || (log.View.LatestSnapshot is not { EndOffset: > 0 } && !log.View.Voters.HasRemovals
             && log.View.EndOffsetForEpoch(state.Epoch - 1).EndOffset == 0);
 
+    // With amnesia, a replica may have gone back to a deposed leader. Even that one has the first record.
+    private long DefendedEnd =>
+        Math.Max(state.HasAmnesia ? Math.Min(log.View.KnownCommitted, 1) : log.View.KnownCommitted, log.HighWatermark);
+
     public void PollUnattached(long nowMs)
     {
         if (nowMs >= elections.DueMs(state.DeadlineMs) && state.MayStandForElection)
@@ -109,13 +113,28 @@ internal sealed class FollowerRole(
         if (response.Diverging is { } diverging)
         {
             long end = log.LastMatch(diverging);
-            KeepCommits(follower, Math.Min(end, diverging.EndOffset));
+            if (diverging.EndOffset == 0 && log.View.EndOffsetForEpoch(log.View.LastEpoch - 1).EndOffset is var start
+                && start < log.EndOffset && log.View.IsIdle(start, log.EndOffset))
+            {
+                end = start; // The last epoch had two leaders. The next fetch compares the batch before it.
+            }
+            else
+            {
+                KeepDecisions(follower, Math.Min(end, diverging.EndOffset));
+            }
+
             follower.LeaderHighWatermark = 0;
             log.TruncateTo(end);
         }
+        else if (response.SnapshotId is { EndOffset: var snapshotEnd } && snapshotEnd < DefendedEnd)
+        {
+            // One record more, so that no snapshot of this log has the same offset.
+            KeepDecisions(follower, snapshotEnd - 1);
+            follower.LeaderHighWatermark = 0;
+            log.TruncateTo(snapshotEnd - 1);
+        }
         else if (response.SnapshotId is { } snapshot)
         {
-            KeepCommits(follower, snapshot.EndOffset);
             follower.Snapshot = snapshot;
             follower.SnapshotPosition = 0;
         }
@@ -221,13 +240,14 @@ internal sealed class FollowerRole(
         }
     }
 
-    /// <summary>Stops a replica that would give up committed records, which every leader of its history has.</summary>
-    /// <remarks>With amnesia, it may have gone back to a deposed leader. Even that one has the first record.</remarks>
-    private void KeepCommits(FollowerState follower, long keptEnd)
+    /// <summary>Stops a replica that would give up committed decisions, which every leader of its history has.
+    /// </summary>
+    /// <remarks>An idle controller writes two no-op records a second, so no two backups of a cluster end at the same
+    /// offset. The newest gives such records up; see docs/internals/histories.md.</remarks>
+    private void KeepDecisions(FollowerState follower, long keptEnd)
     {
-        long known = state.HasAmnesia ? Math.Min(log.View.KnownCommitted, 1) : log.View.KnownCommitted;
-        long committed = Math.Max(known, log.HighWatermark);
-        if (keptEnd < committed)
+        long committed = DefendedEnd;
+        if (keptEnd < committed && !log.View.IsIdle(keptEnd, committed))
         {
             throw HistoryConflictException.Forked(follower.LeaderId, Math.Max(committed, log.View.KnownCommitted));
         }

@@ -84,6 +84,7 @@ internal sealed class RaftLogState(ReplicaKey self, IRaftLogView view, long high
     public void TruncateTo(long end)
     {
         _flushedEnd = Math.Min(_flushedEnd, end);
+        HighWatermark = Math.Min(HighWatermark, end);
         IsBusy = true;
         outbox.Add(new RaftEffect.Truncate(end));
     }

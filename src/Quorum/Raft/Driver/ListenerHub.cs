@@ -41,6 +41,20 @@ internal sealed class ListenerHub(MetadataLog log, CommittedReader reader, int n
 
     public void OnCommitted(long highWatermark) => _highWatermark = highWatermark;
 
+    /// <summary>Takes the listeners back to the end of the log, after it has given up committed records. Those have
+    /// changed nothing, so an empty batch with the new position is enough.</summary>
+    public void OnTruncated()
+    {
+        long end = log.EndOffset;
+        _highWatermark = Math.Min(_highWatermark, end);
+        foreach (Entry entry in _entries.FindAll(entry => entry.NextOffset > end))
+        {
+            reader.Forget();
+            entry.NextOffset = end;
+            entry.Listener.HandleCommit([new(end - 1, end - 1, log.LastEpoch, log.LastTimestampMs() ?? 0, [], 0)]);
+        }
+    }
+
     /// <summary>Asks the listeners for a snapshot. Returns false if none has the records before an offset.</summary>
     public bool RequestSnapshot(long endOffset)
     {

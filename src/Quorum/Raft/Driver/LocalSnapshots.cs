@@ -76,9 +76,10 @@ internal sealed class LocalSnapshots(
     private void Publish(SnapshotFileWriter writer)
     {
         LogPoint id = writer.SnapshotId;
-        if (id.EndOffset < log.StartOffset || !log.Snapshots.IsWanted(id))
+        if (id.EndOffset < log.StartOffset || !log.Snapshots.IsWanted(id)
+            || id.EndOffset > log.EndOffsetForEpoch(id.Epoch).EndOffset)
         {
-            Discard(writer); // superseded by a snapshot from the leader
+            Discard(writer); // superseded by a snapshot from the leader, or by a truncation
             return;
         }
 

@@ -301,6 +301,7 @@ internal sealed class ReplicaLoop
             case RaftEffect.Truncate(var endOffset):
                 _context.Logger.Truncated(_context.Options.NodeId, _log.EndOffset, endOffset);
                 _log.TruncateTo(endOffset);
+                _hub.OnTruncated();
                 _flush.Truncated();
                 _inputs.Enqueue(RaftInput.LogChanged.Instance);
                 break;

@@ -22,6 +22,8 @@ internal sealed class ListLog(IEnumerable<int> epochs) : IRaftLogView
 
     public long KnownCommitted => 0;
 
+    public bool IsIdle(long startOffset, long endOffset) => false;
+
     public uint? ChecksumBefore(long offset) => null;
 
     public LogPoint EndOffsetForEpoch(int epoch)

@@ -29,7 +29,7 @@ internal sealed class CommittedReader(MetadataLog log)
     public void Forget()
     {
         _recent.Clear();
-        _recentBytes = 0;
+        (_recentBytes, _lastChunk) = (0, []);
     }
 
     /// <summary>Evicts the batches that all listeners have received.</summary>

@@ -66,6 +66,14 @@ internal sealed class HistoryFiles(IStorage storage, string directory) : IDispos
         }
     }
 
+    public void OnTruncated(long endOffset)
+    {
+        if (endOffset < Committed)
+        {
+            _committed.Set(new LogPoint(0, endOffset));
+        }
+    }
+
     public void Dispose() => _committed.Dispose();
 
     private QuorumHistory? Read()

@@ -10,6 +10,8 @@ internal static class MetadataBatches
 {
     private const short ControlVersion = 0;
 
+    private static readonly byte[] NoOp = MetadataRecordCodec.Encode(new NoOpRecord(), 0);
+
     /// <summary>Encodes a range of records as one batch.</summary>
     public static byte[] Encode(
         LogPoint at, long timestampMs, IReadOnlyList<VersionedRecord> records, int first, int count)
@@ -118,6 +120,15 @@ internal static class MetadataBatches
         return new CommittedBatch(
             batch.BaseOffset, batch.LastOffset, batch.PartitionLeaderEpoch, batch.MaxTimestamp, records,
             batch.SizeInBytes);
+    }
+
+    /// <summary>Tests if a batch is a single no-op record, or only announces a leader.</summary>
+    public static bool IsIdle(RecordBatchView batch)
+    {
+        using RecordReader reader = new(batch);
+        return batch.LastOffsetDelta == 0 && reader.MoveNext() && (batch.IsControl
+            ? ControlRecords.TryReadKey(reader.Current.Key, out var type) && type == ControlRecordType.LeaderChange
+            : reader.Current.Value.SequenceEqual(NoOp));
     }
 
     /// <summary>Decodes the first control record of the given type in a batch.</summary>

@@ -13,7 +13,7 @@ internal sealed class MetadataLog : IRaftLogView
     public const string TopicName = "__cluster_metadata";
     public const string DirectoryName = TopicName + "-0";
 
-    private const int VoterScanBytes = 1024 * 1024;
+    private const int ScanBytes = 1024 * 1024;
 
     private readonly PartitionLog _log;
     private readonly SecondWriterCheck _foreignWriter;
@@ -22,6 +22,9 @@ internal sealed class MetadataLog : IRaftLogView
     private readonly FlushPointFile _flushPoint;
     private InUseLink? _inUse;
     private volatile VoterHistory _voters;
+
+    /// <summary>The offset from which this process has appended only no-op records.</summary>
+    private long _noOpsFrom;
 
     private MetadataLog(RaftOptions options, IStorage storage, PartitionLog log, SnapshotStore snapshots)
     {
@@ -133,6 +136,10 @@ internal sealed class MetadataLog : IRaftLogView
         if (result.IsSuccess)
         {
             ReplayVoters(batches.Span);
+            foreach (RecordBatchView batch in new RecordBatchEnumerator(batches.Span))
+            {
+                _noOpsFrom = batch.IsControl || !MetadataBatches.IsIdle(batch) ? batch.NextOffset : _noOpsFrom;
+            }
         }
 
         return result.IsSuccess;
@@ -158,6 +165,24 @@ internal sealed class MetadataLog : IRaftLogView
 
     public uint? ChecksumBefore(long offset) => FindIntact(offset - 1)?.Checksum;
 
+    public bool IsIdle(long startOffset, long endOffset)
+    {
+        // A batch must remain for the leader to compare, and a snapshot for the deleted prefix.
+        bool isIdle = startOffset > StartOffset && (StartOffset == 0 || startOffset >= EarliestSnapshot?.EndOffset);
+        for (long next = startOffset; isIdle && next < endOffset;)
+        {
+            using LogReadResult read = Read(next, ScanBytes, endOffset);
+            isIdle = !read.Records.IsEmpty;
+            foreach (RecordBatchView batch in new RecordBatchEnumerator(read.Records.Span))
+            {
+                isIdle &= MetadataBatches.IsIdle(batch);
+                next = batch.NextOffset;
+            }
+        }
+
+        return isIdle;
+    }
+
     /// <summary>Returns the time of the last batch, or null if the log has none.</summary>
     public long? LastTimestampMs()
     {
@@ -175,12 +200,29 @@ internal sealed class MetadataLog : IRaftLogView
     public ValueTask FlushAsync() => _log.FlushAsync();
 
     /// <summary>Records the end of a flush during which the log was not truncated.</summary>
-    public void NoteFlushed(long endOffset) => _flushPoint.Raise(PointAt(endOffset));
+    /// <remarks>No-op records do not move the flush point, so a file backup of an idle node agrees with itself. The
+    /// first record of an epoch does, because it commits the decisions before it.</remarks>
+    public void NoteFlushed(long endOffset)
+    {
+        if (_noOpsFrom > _flushPoint.Point.EndOffset)
+        {
+            _flushPoint.Raise(PointAt(Math.Min(endOffset, _noOpsFrom)));
+        }
+    }
 
     public void Roll() => _log.Roll();
 
     public void TruncateTo(long endOffset)
     {
+        if (endOffset < LatestSnapshot?.EndOffset)
+        {
+            Snapshots.Delete(id => id.EndOffset > endOffset);
+            _storage.SyncDirectory(Directory);
+            LoadVoters();
+        }
+
+        Histories.OnTruncated(endOffset);
+        _noOpsFrom = Math.Min(_noOpsFrom, endOffset);
         if (endOffset < _flushPoint.Point.EndOffset)
         {
             _flushPoint.Set(PointAt(endOffset)); // first, or a crash would make the truncation look like a loss
@@ -202,6 +244,7 @@ internal sealed class MetadataLog : IRaftLogView
     {
         Snapshots.Add(snapshot);
         _flushPoint.Set(snapshot);
+        _noOpsFrom = 0;
         _log.TruncateFullyAndStartAt(snapshot.EndOffset, snapshot.EndOffset);
         Snapshots.DeleteBefore(snapshot.EndOffset);
         LoadVoters();
@@ -254,7 +297,8 @@ internal sealed class MetadataLog : IRaftLogView
         using (Histories)
         {
             await _log.CloseAsync();
-            _flushPoint.Set(PointAt(_log.RecoveryPoint), isClosed: _log.RecoveryPoint >= EndOffset);
+            NoteFlushed(_log.RecoveryPoint);
+            _flushPoint.Set(_flushPoint.Point, isClosed: _log.RecoveryPoint >= EndOffset);
         }
 
         _inUse?.Dispose();
@@ -361,7 +405,7 @@ internal sealed class MetadataLog : IRaftLogView
         _voters = history;
         while (next < EndOffset)
         {
-            using LogReadResult read = Read(next, VoterScanBytes, EndOffset);
+            using LogReadResult read = Read(next, ScanBytes, EndOffset);
             next = ReplayVoters(read.Records.Span);
         }
     }

@@ -100,9 +100,11 @@ internal sealed class SnapshotStore
     public void Discard(string path) => _storage.Delete(path);
 
     /// <summary>Deletes the snapshots that end before an offset, except the latest.</summary>
-    public void DeleteBefore(long endOffset)
+    public void DeleteBefore(long endOffset) => Delete(id => id.EndOffset < endOffset && id != Latest);
+
+    public void Delete(Func<LogPoint, bool> isGone)
     {
-        LogPoint[] gone = [.. _ids.Where(id => id.EndOffset < endOffset && id != Latest)];
+        LogPoint[] gone = [.. _ids.Where(isGone)];
         _ids = [.. _ids.Except(gone)];
         foreach (LogPoint id in gone)
         {

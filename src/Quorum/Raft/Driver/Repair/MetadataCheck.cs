@@ -44,7 +44,7 @@ internal sealed class MetadataCheck
         if (FindLoss(hasFlushPoint: flushed is not null) is { } loss)
         {
             HasLostRecords = true;
-            _findings.Add(isOlder && Log.End == flushed?.Point
+            _findings.Add(isOlder && Log.End >= flushed?.Point
                 ? $"{Directory} is an older copy: it ends at offset {Log.End.EndOffset}, but this node has flushed "
                     + $"up to {copy?.Point.EndOffset}"
                 : loss);

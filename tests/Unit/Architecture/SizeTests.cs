@@ -73,15 +73,13 @@ public sealed class SizeTests
             .Select(key => $"{key}: no exception needed any more"));
     }
 
-    /// <summary>
-    /// From the first line of the signature to the closing brace; attributes and comments not counted.
-    /// </summary>
+    /// <summary>Counts the lines with code from the signature to the closing brace, so that an explanation costs
+    /// nothing.</summary>
     private static int LineCount(SyntaxNode method)
     {
         SyntaxToken first = method.ChildTokens().First();
-        FileLinePositionSpan span = method.SyntaxTree.GetLineSpan(method.Span);
-        int start = method.SyntaxTree.GetLineSpan(first.Span).StartLinePosition.Line;
-        return span.EndLinePosition.Line - start + 1;
+        return method.SyntaxTree.GetText().ToString(new(first.SpanStart, method.Span.End - first.SpanStart)).Split('\n')
+            .Count(line => line.AsSpan().Trim() is not ([] or ['/', '/', ..]));
     }
 
     private static string NameOf(SyntaxNode node) => node switch

@@ -27,32 +27,16 @@ internal sealed class AppendBurst
     }
 
     /// <summary>Dequeues appends and rejects those that cannot be written. Returns false if none remain.</summary>
-    public bool Collect(ReplicationState state, long logEndOffset, PartitionServices services)
+    public bool Collect(bool mayBeReplaced, long nowMs)
     {
         long bytes = 0;
-        long nowMs = services.NowMs;
-        bool mayBeReplaced = services.Lease.MayBeReplaced(state, nowMs);
         while (_queued!.TryDequeue(out Entry entry))
         {
             PartitionAppend append = entry.Append;
-            ErrorCode error = mayBeReplaced
-                ? ErrorCode.NotLeaderOrFollower
-                : CheckAppend(append.Partition, state, append.Operation.RequiredAcks);
-            if (error == ErrorCode.None && append.ExpectedOffset >= 0
-                && (append.ExpectedOffset != logEndOffset || _appends.Count > 0))
+            ErrorCode error = append.Partition.Admit(append, bytes, mayBeReplaced, nowMs);
+            if (error == ErrorCode.None)
             {
-                error = ErrorCode.OffsetOutOfRange;
-            }
-
-            if (error == ErrorCode.None && !append.IsCompleted)
-            {
-                error = append.Partition.Space.AdmitAsLeader(append.ToLeaderAppend(), bytes);
                 bytes += append.ToLeaderAppend().Records.Length;
-            }
-
-            error = append.CheckOrder(error, nowMs);
-            if (error == ErrorCode.None && !append.IsCompleted)
-            {
                 _appends.Add(entry);
                 continue;
             }
@@ -124,32 +108,6 @@ internal sealed class AppendBurst
 
         Array.Clear(_results, 0, _appends.Count);
         _appends.Clear();
-    }
-
-    /// <summary>Returns the error that prevents a coordinator's append, or None.</summary>
-    public static ErrorCode CheckOwnAppend(
-        Partition partition, ReplicationState state, in LeaderAppend append, int leaderEpoch)
-    {
-        ErrorCode error = CheckAppend(partition, state, requiredAcks: -1, leaderEpoch);
-        return error == ErrorCode.None ? partition.Space.AdmitAsLeader(append) : error;
-    }
-
-    /// <summary>Returns the error that prevents an append, or None.</summary>
-    /// <param name="leaderEpoch">The required leader epoch, or null for any.</param>
-    public static ErrorCode CheckAppend(
-        Partition partition, ReplicationState state, short requiredAcks, int? leaderEpoch = null)
-    {
-        if (partition.Services.IsClosed(partition.TopicId))
-        {
-            return ErrorCode.PolicyViolation;
-        }
-
-        if (state.Role != PartitionRole.Leader || (leaderEpoch ?? state.LeaderEpoch) != state.LeaderEpoch)
-        {
-            return ErrorCode.NotLeaderOrFollower;
-        }
-
-        return requiredAcks == -1 && state.IsUnderMinIsr ? ErrorCode.NotEnoughReplicas : ErrorCode.None;
     }
 
     private readonly record struct Entry(PartitionAppend Append, WakeScope Wakes);

@@ -98,9 +98,6 @@ public sealed partial class Partition
         afterwards();
     });
 
-    /// <summary>Queues an append; <see cref="WriteQueued"/> writes it.</summary>
-    internal void Enqueue(PartitionAppend append, WakeScope wakes) => _burst.Enqueue(append, wakes);
-
     /// <summary>Writes everything that is queued, in one write.</summary>
     internal void WriteQueued()
     {
@@ -224,7 +221,8 @@ public sealed partial class Partition
 
     private void OnWriteQueued()
     {
-        if (!_burst.Collect(_state, Log.LogEndOffset, _services))
+        long nowMs = _services.NowMs;
+        if (!_burst.Collect(_services.Lease.MayBeReplaced(_state, nowMs), nowMs))
         {
             return;
         }
@@ -242,7 +240,7 @@ public sealed partial class Partition
 
     private void OnAppend(LeaderAppend append, int leaderEpoch, Action<LogAppendResult> appended)
     {
-        ErrorCode error = AppendBurst.CheckOwnAppend(this, _state, append, leaderEpoch);
+        ErrorCode error = Admit(append, requiredAcks: -1, leaderEpoch);
         if (error != ErrorCode.None)
         {
             appended(new LogAppendResult { Error = error, BaseOffset = -1, LastOffset = -1 });

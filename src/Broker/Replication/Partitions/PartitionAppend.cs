@@ -47,26 +47,6 @@ internal sealed class PartitionAppend(ProduceOperation operation, Partition part
         Volatile.Write(ref _isAppended, true);
     }
 
-    /// <summary>Returns the error that prevents the write, so that no later batch overtakes a rejected one.</summary>
-    /// <param name="error">The result of the partition's other checks.</param>
-    public ErrorCode CheckOrder(ErrorCode error, long nowMs)
-    {
-        if (IsCompleted)
-        {
-            return error; // The request's bytes may be gone.
-        }
-
-        RejectedBatches rejected = partition.Services.Rejected;
-        if (error != ErrorCode.None)
-        {
-            (string topic, int index) = partition.TopicPartition;
-            rejected.Add(topic, index, _write.Records.Span, error, nowMs);
-            return error;
-        }
-
-        return rejected.Overtakes(partition, _write.Records.Span, nowMs) ? ErrorCode.OutOfOrderSequenceNumber : error;
-    }
-
     /// <summary>Completes the append. Returns false if it was already complete.</summary>
     public bool TryComplete(ErrorCode error)
     {

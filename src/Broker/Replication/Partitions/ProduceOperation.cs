@@ -43,15 +43,7 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
         _pendingCount = _appends.Count + 1;
         foreach (PartitionAppend append in _appends)
         {
-            if (append.Partition is { Fitness.IsHanging: true, View.IsLeader: false })
-            {
-                // The strand would reject it too, but only when the disk is back.
-                long nowMs = append.Partition.Services.NowMs;
-                CompleteAppend(append, append.CheckOrder(ErrorCode.NotLeaderOrFollower, nowMs), _wakes);
-                continue;
-            }
-
-            append.Partition.Enqueue(append, _wakes.Share());
+            append.Partition.Enqueue(append, _wakes);
         }
     }
 

@@ -18,7 +18,8 @@ internal static class RequestFailures
         LapseMs = ConditionKind.DemandMs,
     };
 
-    private static readonly string[] Outages = ["no-controller", "unreachable-nodes", "node-login-failing"];
+    private static readonly ConditionKind[] Outages =
+        [HealthCodes.NoController, HealthCodes.UnreachableNodes, FailureCodes.NodeLogin];
 
     /// <summary>Reports the result of a request to the active controller.</summary>
     /// <param name="work">The name of the request for an operator, such as "heartbeat".</param>
@@ -46,21 +47,22 @@ internal static class RequestFailures
             : new(text) { ExplainedBy = FindingsFor(result) };
     }
 
-    private static string[] FindingsFor(Enum result) => result switch
+    private static ConditionKind[] FindingsFor(Enum result) => result switch
     {
         not ErrorCode or ErrorCode.NetworkException or ErrorCode.NotController or ErrorCode.NotLeaderOrFollower
             or ErrorCode.UnknownLeaderEpoch or ErrorCode.FencedLeaderEpoch => Outages,
-        ErrorCode.RequestTimedOut => [.. Outages, "under-min-isr"],
-        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend => ["under-min-isr"],
-        ErrorCode.LeaderNotAvailable => ["leaderless"],
+        ErrorCode.RequestTimedOut => [.. Outages, HealthCodes.UnderMinIsr],
+        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend => [HealthCodes.UnderMinIsr],
+        ErrorCode.LeaderNotAvailable => [HealthCodes.Leaderless],
         ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator =>
         [
-            .. Outages, "leaderless", "under-min-isr", "coordinator-unloaded", "too-few-brokers",
-            "internal-topic-refused",
+            .. Outages, HealthCodes.Leaderless, HealthCodes.UnderMinIsr, FailureCodes.CoordinatorUnloaded,
+            HealthCodes.TooFewBrokers, FailureCodes.InternalTopicRefused,
         ],
-        ErrorCode.KafkaStorageError => ["offline-dirs", "offline-replicas", "disk-full", "damaged-logs"],
-        ErrorCode.CorruptMessage => ["damaged-logs"],
-        ErrorCode.DuplicateBrokerRegistration => ["registration-rejected"],
+        ErrorCode.KafkaStorageError =>
+            [HealthCodes.OfflineDirs, HealthCodes.OfflineReplicas, HealthCodes.DiskFull, HealthCodes.DamagedLogs],
+        ErrorCode.CorruptMessage => [HealthCodes.DamagedLogs],
+        ErrorCode.DuplicateBrokerRegistration => [FailureCodes.RegistrationRejected],
         _ => [],
     };
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log;
@@ -9,8 +10,7 @@ namespace KRaftSharp.Log;
 public sealed record DamagedRange(DamageKind Kind, long Segment, long FirstOffset, long EndOffset)
 {
     /// <summary>The remedy for a damaged log.</summary>
-    public const string Advice = "Check the disk. The node repairs the log by itself if another copy is intact. If "
-        + "the corruption stays, 'kraftsharp partitions accept-loss TOPIC' shows the reason.";
+    public static readonly string Advice = HealthCodes.DamagedLogs.Remedy;
 
     internal const int FieldCount = 4;
 

@@ -10,13 +10,6 @@ namespace KRaftSharp.Broker.Clocks;
 /// <summary>Gives the table of <see cref="PeerWatch"/> to <see cref="Clock"/>, and finds the wrong clocks.</summary>
 internal sealed class ClockCheck(int nodeId, int maxSkewMs, TimeProvider machine, ConditionBoard conditions)
 {
-    private static readonly ConditionKind Skew = new(
-        "clock-skew", "No majority agrees with the clock of a node",
-        "It deletes nothing by age until the clocks agree. Check the time service of the machines.")
-    {
-        PatienceMs = 0,
-    };
-
     private WrongClock[] _suspects = [];
     private volatile WrongClock[] _wrong = [];
 
@@ -41,7 +34,8 @@ internal sealed class ClockCheck(int nodeId, int maxSkewMs, TimeProvider machine
         _wrong = Array.FindAll(suspects, one => _suspects.Any(earlier => earlier.Node == one.Node));
         _suspects = suspects;
         Clock.IsKnownWrong = Array.Exists(_wrong, one => one.Node == nodeId);
-        conditions.Report(Skew, $"node {nodeId}", Array.Find(_wrong, one => one.Node == nodeId) is { } own
+        WrongClock? found = Array.Find(_wrong, one => one.Node == nodeId);
+        conditions.Report(HealthCodes.ClockSkew, $"node {nodeId}", found is { } own
             ? new($"The clock of node {nodeId} differs from that of node {own.OtherNode} by {own.AheadMs / 1000} s, "
                 + "and no majority confirms it")
             : null);

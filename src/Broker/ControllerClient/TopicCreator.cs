@@ -15,17 +15,6 @@ internal sealed class TopicCreator(
     ControllerChannel controller, Forwarder forwarder, TopicDefaults defaults, TimeProvider time,
     ConditionBoard conditions, ChangeWatch changes) : IDisposable
 {
-    public static readonly ConditionKind TooFewBrokers = new(
-        "too-few-brokers", "Clients wait for an internal topic, which needs more brokers",
-        "Start more brokers, or lower that setting and restart.")
-    {
-        PatienceMs = RefusedMs,
-    };
-
-    private static readonly ConditionKind Refused = new(
-        "internal-topic-refused", "Clients wait for an internal topic, which cannot be created",
-        "Remove that cause, or create the topic with other settings. The broker keeps trying.");
-
     // The brokers of a new cluster start a few seconds apart.
     private const long RefusedMs = 10_000;
     private const long RetryMs = 2000;
@@ -99,8 +88,8 @@ internal sealed class TopicCreator(
         string name = topic.Name;
         ConditionCause? refusal = await CreateAsync(topic);
         string? shortage = refusal is null ? null : defaults.FindShortage(name);
-        Report(TooFewBrokers, shortage is null ? null : new(shortage));
-        Report(Refused, shortage is null ? refusal : null);
+        Report(HealthCodes.TooFewBrokers, shortage is null ? null : new(shortage));
+        Report(FailureCodes.InternalTopicRefused, shortage is null ? refusal : null);
         if (refusal is not null && _retried.TryAdd(name, true))
         {
             _ = RetryAsync(name);
@@ -122,8 +111,8 @@ internal sealed class TopicCreator(
         }
 
         _retried.TryRemove(name, out _);
-        conditions.Clear(TooFewBrokers, name);
-        conditions.Clear(Refused, name);
+        conditions.Clear(HealthCodes.TooFewBrokers, name);
+        conditions.Clear(FailureCodes.InternalTopicRefused, name);
     }
 
     private async Task SendForAsync(

@@ -13,14 +13,6 @@ internal sealed class SpacePart : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private static readonly ConditionKind Full = new(
-        "disk-full", "A disk is full, so new records are refused there",
-        "Delete a topic, lower a retention, or enlarge the disk. Writes then resume.")
-    {
-        PatienceMs = 0,
-        ExplainedBy = ["metadata-disk-full", "offline-dirs"],
-    };
-
     private readonly List<Watch> _watches = [];
 
     public SpacePart(NodeEnvironment environment, NodeConfig config, ConditionBoard conditions)
@@ -67,7 +59,7 @@ internal sealed class SpacePart : IDisposable
                 if (!_isDisposed)
                 {
                     space.Refresh();
-                    conditions.Report(Full, space.Path, space.IsLow ? Cause() : null);
+                    conditions.Report(HealthCodes.DiskFull, space.Path, space.IsLow ? Cause() : null);
                     _timer ??= time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
                     _timer.Change(Interval, Timeout.InfiniteTimeSpan);
                 }

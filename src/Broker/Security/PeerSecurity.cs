@@ -12,14 +12,6 @@ internal sealed class PeerSecurity(
     ListenerConfig config, ListenerTls? tls, Func<string, ISaslClient>? clients, ConditionBoard conditions)
     : IPeerSecurity
 {
-    private static readonly ConditionKind Refused = new(
-        "node-login-failing", "A node cannot authenticate to another node",
-        "Read that node's server log, and compare the ssl and sasl settings of both nodes.")
-    {
-        PatienceMs = ConditionKind.RefusalMs,
-        LapseMs = 15_000, // A node that stops or starts breaks a single handshake.
-    };
-
     /// <summary>Connects and sends nothing. A dedicated controller without credentials for the brokers' listener still
     /// learns from a refused connection that a broker has ended.</summary>
     public static IPeerSecurity WithoutCredentials { get; } = new ConnectOnly();
@@ -34,7 +26,7 @@ internal sealed class PeerSecurity(
     public void OnHandshake(PeerEndpoint peer, string? failure)
     {
         string address = $"{peer.Host}:{peer.Port}";
-        conditions.Report(Refused, address, failure is null
+        conditions.Report(FailureCodes.NodeLogin, address, failure is null
             ? null
             : new($"this node could not authenticate to {address} (listener {config.Name}, {config.Protocol}): "
                 + failure));

@@ -7,13 +7,6 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// <summary>Reports the failures of share partitions to the node's board.</summary>
 internal static class ShareFailures
 {
-    private static readonly ConditionKind State = new(
-        "share-state-failing", "A share group cannot read or write its state",
-        "Check the replicas of __share_group_state, and read the server log of its leaders.")
-    {
-        LapseMs = ConditionKind.DemandMs,
-    };
-
     // No attempt follows a loss, so it stays for long enough to be noticed.
     private static readonly ConditionKind DeadLetters = new(
         "dead-letters-failing", "Dead letters of a share group do not reach their queue",
@@ -29,11 +22,11 @@ internal static class ShareFailures
     {
         if (error == ErrorCode.None)
         {
-            conditions.Clear(State, key);
+            conditions.Clear(FailureCodes.ShareState, key);
         }
         else
         {
-            conditions.Raise(State, $"{key}", RequestFailures.CauseOf($"{key}: the {work} fails", error, message));
+            conditions.Raise(FailureCodes.ShareState, $"{key}", RequestFailures.CauseOf($"{key}: the {work} fails", error, message));
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class LogCleaner
         "Run 'kraftsharp partitions verify' for the topic, and check the disk and the log.cleaner settings.")
     {
         PatienceMs = 0,
-        ExplainedBy = ["damaged-logs"],
+        ExplainedBy = [HealthCodes.DamagedLogs],
     };
 
     private readonly LogCleanerServices _services;

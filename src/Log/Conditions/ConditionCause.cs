@@ -11,7 +11,7 @@ public sealed record ConditionCause(string Text)
     public long? PatienceMs { get; init; }
 
     /// <inheritdoc cref="ConditionKind.ExplainedBy"/>
-    public IReadOnlyList<string>? ExplainedBy { get; init; }
+    public IReadOnlyList<ConditionKind>? ExplainedBy { get; init; }
 
     /// <summary>Returns true once the subject is gone, which ends the condition. Runs on any thread, and must not
     /// take a lock.</summary>

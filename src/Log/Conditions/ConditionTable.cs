@@ -135,7 +135,8 @@ internal sealed class ConditionTable(ConditionKind kind, TimeProvider time)
 
     private Condition Describe(Entry entry) => new(
         kind.Code, kind.Title, Plain(entry.Subject), $"{Plain(entry.Cause.Text).TrimEnd('.', ' ')}.",
-        entry.Cause.Remedy ?? kind.Remedy, entry.SinceMs, _lasting, entry.Cause.ExplainedBy ?? kind.ExplainedBy)
+        entry.Cause.Remedy ?? kind.Remedy, entry.SinceMs, _lasting,
+        (entry.Cause.ExplainedBy ?? kind.ExplainedBy).Select(static other => other.Code).ToArray())
     {
         IsRed = kind.IsRed,
     };

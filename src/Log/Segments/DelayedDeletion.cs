@@ -16,7 +16,7 @@ internal sealed class DelayedDeletion(IStorage storage, TimeProvider time, Condi
         "Check the disk, and the permissions of the files and their directory.")
     {
         PatienceMs = RetryMs,
-        ExplainedBy = ["offline-dirs"],
+        ExplainedBy = [HealthCodes.OfflineDirs],
     };
 
     private ConcurrentDictionary<long, ITimer>? _timers; // most logs never delete anything

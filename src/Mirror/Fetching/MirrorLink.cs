@@ -23,7 +23,7 @@ internal sealed class MirrorLink(
     private static readonly ConditionKind Failing = new(
         "mirror-failing", "A mirror cannot copy a partition", "'kraftsharp mirror status NAME' shows each topic.")
     {
-        ExplainedBy = ["mirror-stopped", "mirror-unreachable", "mirror-behind"],
+        ExplainedBy = [HealthCodes.MirrorStopped, HealthCodes.MirrorUnreachable, HealthCodes.MirrorBehind],
     };
 
     private readonly Lock _lock = new();

@@ -27,7 +27,7 @@ internal sealed partial class MirrorSync(
         "mirror-sync-failing", "A mirror cannot finish its rounds",
         "Read the server log of that node. 'kraftsharp mirror status NAME' may be out of date.")
     {
-        ExplainedBy = ["mirror-incomplete", "mirror-unreachable", "no-controller"],
+        ExplainedBy = [HealthCodes.MirrorIncomplete, HealthCodes.MirrorUnreachable, HealthCodes.NoController],
     };
 
     private readonly TaskCompletionSource _firstRound = new();

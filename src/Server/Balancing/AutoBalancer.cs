@@ -24,7 +24,7 @@ internal sealed class AutoBalancer : IDisposable
         "balancer-failing", "The automatic balancer cannot do its work",
         "Remove the cause. The balancer tries again at its next check.")
     {
-        ExplainedBy = ["no-controller", "unreachable-nodes", "fenced-brokers"],
+        ExplainedBy = [HealthCodes.NoController, HealthCodes.UnreachableNodes, HealthCodes.FencedBrokers],
     };
 
     private readonly KafkaNode _node;

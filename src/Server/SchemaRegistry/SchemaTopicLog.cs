@@ -25,7 +25,11 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
     {
         PatienceMs = 15_000, // A request keeps trying for 20 seconds.
         LapseMs = ConditionKind.DemandMs,
-        ExplainedBy = ["no-controller", "leaderless", "under-min-isr", "unreachable-nodes", "damaged-logs"],
+        ExplainedBy =
+        [
+            HealthCodes.NoController, HealthCodes.Leaderless, HealthCodes.UnderMinIsr, HealthCodes.UnreachableNodes,
+            HealthCodes.DamagedLogs,
+        ],
     };
 
     private readonly BrokerRequests _reads = new(node.Peers, "schema-reads", CallTimeout);

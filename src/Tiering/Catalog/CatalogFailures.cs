@@ -11,14 +11,6 @@ internal sealed class CatalogFailures(CatalogServices services)
 {
     private const int LastingMs = 10_000;
 
-    private static readonly ConditionKind Unavailable = new(
-        "remote-metadata-unavailable", "Tiered storage waits for __remote_log_metadata",
-        "Uploads and deletions resume when the cause is gone.")
-    {
-        PatienceMs = 0,
-        ExplainedBy = ["remote-store-stalled"],
-    };
-
     private readonly Lock _lock = new();
 
     // The oldest is first.
@@ -91,7 +83,7 @@ internal sealed class CatalogFailures(CatalogServices services)
             }
 
             services.Conditions.Report(
-                Unavailable, TopicNames.RemoteLogMetadata,
+                FailureCodes.RemoteMetadata, TopicNames.RemoteLogMetadata,
                 Lasting is { } lasting ? new($"Tiered storage waits: {lasting}") : null);
         }
     }

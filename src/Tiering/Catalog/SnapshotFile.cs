@@ -18,7 +18,7 @@ internal sealed class SnapshotFile(CatalogServices services, CatalogState state)
     {
         PatienceMs = 0,
         LapseMs = 3_600_000, // Only new segments cause another attempt.
-        ExplainedBy = ["disk-full", "metadata-disk-full"],
+        ExplainedBy = [HealthCodes.DiskFull, HealthCodes.MetadataDiskFull],
     };
 
     private readonly Lock _lock = new();

@@ -22,22 +22,6 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
     private const long MaxMemoryBytes = 256 * 1024 * 1024;
     private const int MinFetchBytes = 1024 * 1024;
 
-    private static readonly ConditionKind Unreadable = new(
-        "remote-object-unreadable", "An object in the object store is missing or corrupt",
-        "Consumers wait there. Restore the object, or move them past its offsets.")
-    {
-        PatienceMs = 0,
-        LapseMs = 600_000, // A consumer may give up, and the object stays damaged.
-    };
-
-    private static readonly ConditionKind Failing = new(
-        "remote-reads-failing", "Consumers wait for records in tiered storage",
-        "Check the store and __remote_log_metadata, or move the consumers past these offsets.")
-    {
-        LapseMs = ConditionKind.FailoverMs, // A consumer that waits asks several times a second.
-        ExplainedBy = [.. TierConditions.StoreFaults, "remote-strays"],
-    };
-
     private readonly Func<TieringOptions> _options;
     private readonly TierStats _stats;
     private readonly TimeProvider _time;
@@ -125,7 +109,7 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
             if (_failed.TryGetValue(key.Log, out FailedFetch? failed) && failed.IsMendedBy(key.Offset, records))
             {
                 _failed.Remove(key.Log);
-                _conditions.Clear(Unreadable, failed.Cause);
+                _conditions.Clear(FailureCodes.RemoteObject, failed.Cause);
             }
 
             return new RemoteFetch(records);
@@ -193,7 +177,7 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
             case RemoteReadException error:
                 if (error.Error == ErrorCode.ReplicaNotAvailable && log.IsTierKnown)
                 {
-                    _conditions.Raise(Failing, $"{log.TopicPartition}", new(error.Message));
+                    _conditions.Raise(FailureCodes.RemoteReads, $"{log.TopicPartition}", new(error.Message));
                 }
 
                 return error;
@@ -206,7 +190,7 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
                 break;
             case not ObjectStoreException:
                 _conditions.Raise(
-                    Failing, $"{log.TopicPartition}",
+                    FailureCodes.RemoteReads, $"{log.TopicPartition}",
                     new($"A read of {log.TopicPartition} has failed") { PatienceMs = 0, Error = failure });
                 break;
         }
@@ -220,7 +204,7 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
     private void NoteBadObject(ObjectStoreException error, string? remedy)
     {
         _stats.LastBadObject = new BadObject(error.Message, _time.MonotonicMs());
-        _conditions.Raise(Unreadable, error.Message, new(error.Message) { Remedy = remedy, IsError = true });
+        _conditions.Raise(FailureCodes.RemoteObject, error.Message, new(error.Message) { Remedy = remedy, IsError = true });
     }
 
     /// <summary>The last fetch of a log that the store could not serve.</summary>

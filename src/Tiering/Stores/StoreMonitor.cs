@@ -14,14 +14,6 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
     private const int MaxStrays = 100;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
 
-    // The node's state of the store gives a finding with a forecast, which the health prefers.
-    private static readonly ConditionKind Faulty = new(
-        "remote-store-failing", "The object store has a fault", "Check the store. Uploads resume when it works again.")
-    {
-        PatienceMs = 0,
-        ExplainedBy = TierConditions.StoreFaults,
-    };
-
     private readonly DiskForecast _forecast = new(node, time.MonotonicMs());
 
     /// <summary>Runs until the store is disposed.</summary>
@@ -60,7 +52,7 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
             }
 
             (StoreFault fault, string? cause) = store.Store.Judge();
-            node.Conditions.Report(Faulty, store.Store.Name, fault == StoreFault.None
+            node.Conditions.Report(FailureCodes.RemoteStore, store.Store.Name, fault == StoreFault.None
                 ? null
                 : new($"Tiered storage has a fault, and records stay on the local disks: {cause}"));
             bool isIdle = store.IsConfigured && store.Store.IdleMs > IdleProbeMs;

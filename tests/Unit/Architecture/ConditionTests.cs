@@ -68,7 +68,7 @@ public sealed partial class ConditionTests
         // Only these two files make findings from codes that the page has by its construction.
         var ofFindings =
             from creation in NodesOf<BaseObjectCreationExpressionSyntax>()
-            where Path.GetFileName(creation.SyntaxTree.FilePath) is not ("HealthCode.cs" or "ConditionHealth.cs")
+            where Path.GetFileName(creation.SyntaxTree.FilePath) is not ("Findings.cs" or "ConditionHealth.cs")
             let arguments = creation.ArgumentList?.Arguments ?? default
             where creation is ObjectCreationExpressionSyntax { Type: IdentifierNameSyntax type }
                 ? type.Identifier.Text == nameof(HealthReason)

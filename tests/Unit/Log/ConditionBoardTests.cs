@@ -26,7 +26,7 @@ public sealed class ConditionBoardTests
 
         FailFor(60_000);
         Condition listed = Assert.Single(_board.Read());
-        Assert.Equal(new("retried", "It fails", "a", "No.", "Mend it.", sinceMs, 1, Retried.ExplainedBy), listed);
+        Assert.Equal(new("retried", "It fails", "a", "No.", "Mend it.", sinceMs, 1, []), listed);
         Assert.Equal([new ConditionLine(listed, HasEnded: false)], _lines);
 
         _board.Clear(Retried, "a");

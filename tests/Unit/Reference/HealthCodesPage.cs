@@ -1,8 +1,6 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
 using KRaftSharp.Log.Conditions;
-using KRaftSharp.Server.Admin.Health;
-using KRaftSharp.Server.Admin.Json;
 using static KRaftSharp.Tests.Unit.Reference.PageWriter;
 
 namespace KRaftSharp.Tests.Unit.Reference;
@@ -44,7 +42,7 @@ internal static class HealthCodesPage
             findings, and each finding has one of these codes. Yellow needs attention. With Red, some reads or writes
             fail, or the metadata cannot change. If you have no code, start with [the symptoms](symptoms.md).
             """);
-        HealthCode[] judged = [.. Members.StaticFields<HealthCode>(typeof(HealthCodes))];
+        ConditionKind[] judged = [.. Members.StaticFields<ConditionKind>(typeof(HealthCodes))];
         page.Section("State of the cluster");
         Write(page, judged.Where(one => !one.IsOfCheck));
         page.Section("Work that keeps failing", """
@@ -67,21 +65,22 @@ internal static class HealthCodesPage
         from type in Assembly.Load(name).GetTypes()
         select type).GroupBy(kind => kind.Code);
 
-    private static HealthCode CodeOf(IGrouping<string, ConditionKind> same) => new(
-        same.Key, same.All(kind => kind.IsRed) ? HealthStatus.Red : HealthStatus.Yellow,
-        Sentence(same.Select(kind => kind.Title).Distinct().Single()),
+    private static ConditionKind CodeOf(IGrouping<string, ConditionKind> same) => new(
+        same.Key, Sentence(same.Select(kind => kind.Title).Distinct().Single()),
         string.Join(' ', same.Select(kind => kind.Remedy).Distinct().Order(StringComparer.Ordinal)))
     {
+        IsRed = same.All(kind => kind.IsRed),
         RedIf = same.DistinctBy(kind => kind.IsRed).Count() > 1 ? "it makes a part of the cluster unavailable" : null,
     };
 
-    private static void Write(PageWriter page, IEnumerable<HealthCode> codes)
+    private static void Write(PageWriter page, IEnumerable<ConditionKind> codes)
     {
-        HealthCode[] sorted = [.. codes.OrderBy(one => one.Code, StringComparer.Ordinal)];
+        ConditionKind[] sorted = [.. codes.OrderBy(one => one.Code, StringComparer.Ordinal)];
         page.Add(string.Join(" · ", sorted.Select(one => Link(Code(one.Code), one.Code))));
-        foreach (HealthCode one in sorted)
+        foreach (ConditionKind one in sorted)
         {
-            string status = $"**{one.Status}**{(one.RedIf is null ? "" : $", and **Red** if {one.RedIf}")}.";
+            string status = (one.IsRed ? "**Red**" : "**Yellow**")
+                + (one.RedIf is null ? "." : $", and **Red** if {one.RedIf}.");
             string? link = Array.Find(Guides, guide => Regex.IsMatch(one.Code, $"^({guide.Pattern})$")).Link;
             page.Add(
                 $"### {one.Code}", $"{status} {Prose(one.Meaning)}",

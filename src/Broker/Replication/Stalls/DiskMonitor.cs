@@ -21,12 +21,6 @@ internal sealed class DiskMonitor : IDisposable
     // A busy disk can hold a write for a few seconds.
     private const int LastingTicks = 20;
 
-    private static readonly ConditionKind Hanging = new(
-        "disk-hanging", "The writes to a disk hang", "Check that disk. Its replicas resume when it works again.")
-    {
-        PatienceMs = 0,
-    };
-
     private readonly StallServices _services;
     private readonly Strand _strand;
     private readonly DiskProbes _probes;
@@ -160,7 +154,7 @@ internal sealed class DiskMonitor : IDisposable
             {
                 IsGone = () => _stalled.Count == 0 || _stalledSince != since,
             };
-            _services.Spawn(() => _services.Conditions.Raise(Hanging, first.LogDirectory, cause));
+            _services.Spawn(() => _services.Conditions.Raise(FailureCodes.DiskHanging, first.LogDirectory, cause));
         }
     }
 

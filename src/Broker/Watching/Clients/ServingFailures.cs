@@ -20,9 +20,10 @@ internal sealed class ServingFailures(
         LapseMs = TimeoutLapseMs,
         ExplainedBy =
         [
-            "no-controller", "leaderless", "under-min-isr", "offline-dirs", "damaged-logs", "disk-full", "disk-hanging",
-            "coordinator-unloaded", "coordinator-writes-failing", "share-state-failing", "remote-reads-failing",
-            "remote-object-unreadable", "remote-store-failing", "remote-metadata-unavailable",
+            HealthCodes.NoController, HealthCodes.Leaderless, HealthCodes.UnderMinIsr, HealthCodes.OfflineDirs,
+            HealthCodes.DamagedLogs, HealthCodes.DiskFull, FailureCodes.DiskHanging, FailureCodes.CoordinatorUnloaded,
+            FailureCodes.CoordinatorWrites, FailureCodes.ShareState, FailureCodes.RemoteReads,
+            FailureCodes.RemoteObject, FailureCodes.RemoteStore, FailureCodes.RemoteMetadata,
         ],
     };
 

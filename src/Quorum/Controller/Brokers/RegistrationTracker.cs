@@ -10,14 +10,6 @@ namespace KRaftSharp.Quorum.Controller.Brokers;
 internal sealed class RegistrationTracker(
     ControllerState state, BrokerSessions sessions, ILogger logger, ConditionBoard conditions)
 {
-    private static readonly ConditionKind Rejected = new(
-        "registration-rejected", "The controller rejects the registration of a broker",
-        "Check that broker's node.id, cluster id, version and log directories.")
-    {
-        PatienceMs = ConditionKind.RefusalMs,
-        LapseMs = ConditionKind.FailoverMs, // The broker may have given up.
-    };
-
     public void OnDecision(in ControllerRequestContext context, IApiMessage request, IApiMessage response, long nowMs)
     {
         if (request is BrokerRegistrationRequest registration && response is BrokerRegistrationResponse result)
@@ -27,7 +19,7 @@ internal sealed class RegistrationTracker(
             {
                 sessions.Touch(registration.BrokerId, result.BrokerEpoch, context.ConnectionId, nowMs);
                 state.Reports.Registered(registration.BrokerId);
-                conditions.Clear(Rejected, subject);
+                conditions.Clear(FailureCodes.RegistrationRejected, subject);
 
                 // The broker of this node logs its epoch itself.
                 LogLevel level = registration.BrokerId == state.Options.NodeId ? LogLevel.Debug : LogLevel.Information;
@@ -39,7 +31,7 @@ internal sealed class RegistrationTracker(
                 // After a crash, the broker's previous session has to end first.
                 bool waits = result.ErrorCode == ErrorCode.DuplicateBrokerRegistration;
                 string error = ErrorCodes.KafkaName(result.ErrorCode);
-                conditions.Raise(Rejected, subject, new($"The controller rejects {subject} with {error}")
+                conditions.Raise(FailureCodes.RegistrationRejected, subject, new($"The controller rejects {subject} with {error}")
                 {
                     PatienceMs = waits ? ConditionKind.RefusalMs + state.Options.BrokerSessionTimeoutMs : null,
                 });

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -10,8 +11,7 @@ namespace KRaftSharp.Quorum.Controller.State;
 /// such a feature, also Apache Kafka's, so the limit is known after a failover and while the broker is down.</remarks>
 public static class PartitionLimit
 {
-    public const string Remedy = "Delete topics, move partitions to other brokers, or restart the broker with more "
-        + $"memory or a higher {OwnConfigs.MaxBrokerPartitions}.";
+    public static readonly string Remedy = HealthCodes.NearPartitionLimit.Remedy;
 
     // A replica takes about 10 KB. The rest is for requests, groups and the garbage collector.
     private const int HeapBytesPerPartition = 24 * 1024;

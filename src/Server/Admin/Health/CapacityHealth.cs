@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;

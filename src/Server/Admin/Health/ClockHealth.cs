@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Clocks;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Json;
 

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
@@ -45,7 +46,7 @@ internal static class ClusterHealth
         if (LossMark.TimeIn(image) is { } time)
         {
             string message = $"Metadata changes before {time} may be lost: a majority of the voters had lost files";
-            HealthCode loss = HealthCodes.MetadataLoss;
+            ConditionKind loss = HealthCodes.MetadataLoss;
             reasons.Add(loss.Finding(message, []) with { Details = [loss.Remedy] });
         }
 
@@ -125,7 +126,7 @@ internal static class ClusterHealth
             .Select(replica => $" Node {replica.BrokerId} has {replica.Holds}."));
 
     private static void Add(
-        List<HealthReason> reasons, HealthCode code, IReadOnlyList<string> partitions,
+        List<HealthReason> reasons, ConditionKind code, IReadOnlyList<string> partitions,
         string singular, string plural, string what)
     {
         if (partitions.Count > 0)

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Json;
@@ -7,25 +8,24 @@ namespace KRaftSharp.Server.Admin.Health;
 /// <summary>Decides which reasons are only effects of lost nodes, so that one cause is shown as one finding.</summary>
 internal static class HealthCauses
 {
-    private const string Unreachable = "unreachable-nodes";
-    private const string Fenced = "fenced-brokers";
-
     /// <summary>Gives a reason a cause if the lost nodes explain all that it counts. Otherwise it stays a finding of
     /// its own, because starting those nodes would not end it.</summary>
     public static HealthResult WithCauses(this HealthResult health, MetadataImage image, EffectiveConfigs configs)
     {
         (string Code, HashSet<int> Nodes)[] causes =
         [
-            (Unreachable, [.. (health.Unreachable ?? []).Select(one => one.Node)]),
-            (Fenced, [.. FencedIn(image)]),
+            (HealthCodes.UnreachableNodes.Code, [.. (health.Unreachable ?? []).Select(one => one.Node)]),
+            (HealthCodes.FencedBrokers.Code, [.. FencedIn(image)]),
         ];
         return health with { Reasons = [.. health.Reasons.Select(reason => reason with { Cause = CauseOf(reason) })] };
 
         string? CauseOf(HealthReason reason)
         {
-            if (reason.Code == "no-controller")
+            if (reason.Code == HealthCodes.NoController.Code)
             {
-                return health is { Outage.IsMajorityLost: true, Unreachable: not null } ? Unreachable : null;
+                return health is { Outage.IsMajorityLost: true, Unreachable: not null }
+                    ? HealthCodes.UnreachableNodes.Code
+                    : null;
             }
 
             int[] missing = [.. MissingNodes(reason, image, configs).Distinct()];
@@ -44,12 +44,12 @@ internal static class HealthCauses
         IEnumerable<PartitionRegistration> all = image.Topics.ById.Values.SelectMany(topic => topic.Partitions.Values);
         return reason.Code switch
         {
-            Fenced => FencedIn(image),
-            "quorum-lag" => reason.Examples.Select(text => int.TryParse(text, out int id) ? id : -1),
-            "leaderless" => all.Where(one => !one.HasLeader).SelectMany(Awaited),
-            "offline-replicas" => all.SelectMany(one => one.OfflineReplicas(image.Cluster)),
-            "under-replicated" => all.Where(one => one.IsUnderReplicated()).SelectMany(OutOfSync),
-            "under-min-isr" =>
+            _ when Is(HealthCodes.FencedBrokers) => FencedIn(image),
+            _ when Is(HealthCodes.QuorumLag) => reason.Examples.Select(text => int.TryParse(text, out int id) ? id : -1),
+            _ when Is(HealthCodes.Leaderless) => all.Where(one => !one.HasLeader).SelectMany(Awaited),
+            _ when Is(HealthCodes.OfflineReplicas) => all.SelectMany(one => one.OfflineReplicas(image.Cluster)),
+            _ when Is(HealthCodes.UnderReplicated) => all.Where(one => one.IsUnderReplicated()).SelectMany(OutOfSync),
+            _ when Is(HealthCodes.UnderMinIsr) =>
                 from topic in image.Topics.ById.Values
                 let minIsr = configs.MinInsyncReplicas(image.Configs, topic.Name)
                 from partition in topic.Partitions.Values
@@ -58,6 +58,8 @@ internal static class HealthCauses
                 select node,
             _ => [],
         };
+
+        bool Is(ConditionKind kind) => reason.Code == kind.Code;
     }
 
     private static int[] Awaited(PartitionRegistration partition) =>

@@ -1,7 +1,7 @@
 using KRaftSharp.Broker.Config;
-using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -28,7 +28,7 @@ internal static class InternalTopicHealth
 
             // A node of an older release reads only this list.
             .. from condition in node.Conditions.Read()
-               where condition.Code == TopicCreator.TooFewBrokers.Code
+               where condition.Code == HealthCodes.TooFewBrokers.Code
                select new TopicFault(condition.Subject, $"{condition.Cause} {condition.Remedy}", IsMissing: true),
         ];
         return faults.Length > 0 ? faults : null;
@@ -41,7 +41,7 @@ internal static class InternalTopicHealth
             string[] topics = [.. faults.Select(fault => fault.Topic).Distinct()];
             string[] texts = [.. faults.Select(fault => fault.Text)];
             string names = string.Join(", ", topics);
-            (HealthCode code, string message) = faults.Key
+            (ConditionKind code, string message) = faults.Key
                 ? (HealthCodes.TooFewBrokers, $"Clients wait for {names}, which cannot be created")
                 : (HealthCodes.InternalTopics, $"The settings of {names} can lose records");
             yield return code.Finding(message, topics) with

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Mirror.Sync;
 using KRaftSharp.Quorum.Metadata;
@@ -8,10 +9,10 @@ namespace KRaftSharp.Server.Admin.Health;
 /// <summary>Health checks for mirrors, so that nobody learns at the failover that a standby is old.</summary>
 internal static class MirrorHealth
 {
-    private const string Unreachable = "mirror-unreachable";
-    private const string Stopped = "mirror-stopped";
-    private const string Behind = "mirror-behind";
-    private const string Incomplete = "mirror-incomplete";
+    private static readonly string Unreachable = HealthCodes.MirrorUnreachable.Code;
+    private static readonly string Stopped = HealthCodes.MirrorStopped.Code;
+    private static readonly string Behind = HealthCodes.MirrorBehind.Code;
+    private static readonly string Incomplete = HealthCodes.MirrorIncomplete.Code;
 
     // As in the alert KafkaMirrorBehind.
     private const long MaxLagAgeMs = 60_000;
@@ -70,20 +71,21 @@ internal static class MirrorHealth
 
     private static HealthReason ReasonOf(string mirror, string code, MirrorFault[] faults)
     {
-        (string state, HealthCode kind) = code switch
+        (string state, ConditionKind kind) = code switch
         {
-            Unreachable => ("cannot read its source", HealthCodes.MirrorUnreachable),
-            Stopped => ("has stopped topics", HealthCodes.MirrorStopped),
-            Behind => ("is more than a minute behind its source", HealthCodes.MirrorBehind),
+            _ when code == Unreachable => ("cannot read its source", HealthCodes.MirrorUnreachable),
+            _ when code == Stopped => ("has stopped topics", HealthCodes.MirrorStopped),
+            _ when code == Behind => ("is more than a minute behind its source", HealthCodes.MirrorBehind),
 
             // A node of a newer release can send a code that this one lacks.
-            _ => ("does not copy all that it should", HealthCodes.MirrorIncomplete with { Code = code }),
+            _ => ("does not copy all that it should", HealthCodes.MirrorIncomplete),
         };
         string remedy = kind.Remedy.Replace("NAME", mirror, StringComparison.Ordinal);
         return kind.Finding(
             $"Mirror {mirror} {state}",
             [.. faults.SelectMany(fault => fault.Topics).Distinct().Take(ClusterHealth.MaxExamples)]) with
         {
+            Code = code,
             Details =
             [
                 .. faults.Select(fault => $"{fault.Cause.TrimEnd('.', ' ')}.").Distinct()

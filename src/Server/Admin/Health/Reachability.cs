@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Server.Admin.Json;
 
@@ -86,8 +87,9 @@ internal sealed record Reachability(
         }
 
         // A cause comes before its effects.
-        return HealthResult.Of([.. reasons.Concat(measured).OrderBy(
-            reason => reason.Code is not ("no-controller" or "unreachable-nodes" or "offline-dirs"))]) with
+        string[] causes =
+            [HealthCodes.NoController.Code, HealthCodes.UnreachableNodes.Code, HealthCodes.OfflineDirs.Code];
+        return HealthResult.Of([.. reasons.Concat(measured).OrderBy(reason => !causes.Contains(reason.Code))]) with
         {
             Outage = Outage,
             Unreachable = Unreachable.Count > 0 ? Unreachable : null,

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;

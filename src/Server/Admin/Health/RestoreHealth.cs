@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;

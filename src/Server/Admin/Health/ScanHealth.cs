@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Json;
 

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;

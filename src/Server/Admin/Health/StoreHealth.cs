@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Tiering.Status;
@@ -54,7 +55,7 @@ internal static class StoreHealth
     private static HealthReason ReasonOf(StoreFault fault, NodeSample[] nodes)
     {
         bool isFolder = nodes[0].Store!.Name.StartsWith("file:", StringComparison.Ordinal);
-        (HealthCode code, string state, string? advice) = Describe(fault, isFolder);
+        (ConditionKind code, string state, string? advice) = Describe(fault, isFolder);
         long? fullInMs = nodes.Min(one => one.Store!.DiskFullInMs);
         string forecast = fullInMs is { } ms
             ? $"without uploads, a disk is full in {InWords(ms)}"
@@ -73,7 +74,7 @@ internal static class StoreHealth
     }
 
     /// <summary>Returns an advice only where the remedy of the code does not fit.</summary>
-    private static (HealthCode Code, string State, string? Advice) Describe(StoreFault fault, bool isFolder) =>
+    private static (ConditionKind Code, string State, string? Advice) Describe(StoreFault fault, bool isFolder) =>
         fault switch
         {
             StoreFault.Slow => (HealthCodes.StoreSlow, "is slow", null),

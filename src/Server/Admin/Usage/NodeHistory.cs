@@ -22,7 +22,7 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
         "history-failing", "A node records no history, so the console's charts have a gap",
         "Read the node's server log.")
     {
-        ExplainedBy = ["no-controller", "unreachable-nodes", "leaderless"],
+        ExplainedBy = [HealthCodes.NoController, HealthCodes.UnreachableNodes, HealthCodes.Leaderless],
     };
 
     private readonly Lock _lock = new();

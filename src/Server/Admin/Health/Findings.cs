@@ -1,0 +1,13 @@
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Health;
+
+/// <summary>Makes the findings of health checks from their codes.</summary>
+internal static class Findings
+{
+    /// <param name="isRed">True if <see cref="ConditionKind.RedIf"/> applies.</param>
+    public static HealthReason Finding(
+        this ConditionKind kind, string message, IReadOnlyList<string> examples, bool isRed = false) =>
+        new(isRed || kind.IsRed ? HealthStatus.Red : HealthStatus.Yellow, kind.Code, message, examples);
+}

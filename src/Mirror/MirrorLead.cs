@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Mirror.Sync;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
@@ -79,7 +80,7 @@ internal sealed class MirrorLead(KafkaNode node, MirrorLogins logins, TimeProvid
             MirrorSync sync = new(
                 node, mirror, () => logins.Read(mirror.Servers, node.Image.Mirrors.LoginOf(mirror.Name)), time, logger);
             _running.Add(sync);
-            _ = sync.RunAsync();
+            sync.RunAsync().OwnedBy(node.Conditions.OwnerOf(MirrorSync.Failing, mirror.Name));
         }
     }
 }

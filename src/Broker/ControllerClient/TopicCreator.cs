@@ -92,7 +92,7 @@ internal sealed class TopicCreator(
         Report(FailureCodes.InternalTopicRefused, shortage is null ? refusal : null);
         if (refusal is not null && _retried.TryAdd(name, true))
         {
-            _ = RetryAsync(name);
+            RetryAsync(name).OwnedBy(conditions.OwnerOf(FailureCodes.InternalTopicRefused, name));
         }
 
         void Report(ConditionKind kind, ConditionCause? cause) =>

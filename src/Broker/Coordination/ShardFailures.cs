@@ -10,7 +10,8 @@ internal sealed class ShardFailures(ConditionBoard conditions, Partition partiti
     private string Name => $"{partition.TopicPartition}";
 
     public void LoadFailed(string reason) => conditions.Raise(
-        FailureCodes.CoordinatorUnloaded, Name, new($"{Name}: cannot load coordinator state: {reason}") { IsGone = isClosed });
+        FailureCodes.CoordinatorUnloaded, Name,
+        new($"{Name}: cannot load coordinator state: {reason}") { IsGone = isClosed });
 
     public void Written() => conditions.Clear(FailureCodes.CoordinatorWrites, partition.TopicPartition);
 

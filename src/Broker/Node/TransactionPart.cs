@@ -102,14 +102,7 @@ internal sealed class TransactionPart : IBrokerPart
             return;
         }
 
-        Task writing = WriteLocalAsync(request, completion);
-        writing.GetAwaiter().OnCompleted(() =>
-        {
-            if (writing.Exception is { } error)
-            {
-                _core.Environment.OnFatalError(error);
-            }
-        });
+        WriteLocalAsync(request, completion).OwnedBy(_core.Environment.OnFatalError);
     }
 
     private async Task WriteLocalAsync(

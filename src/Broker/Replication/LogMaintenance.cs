@@ -58,7 +58,7 @@ internal sealed class LogMaintenance : IDisposable
         if (!_isWriting)
         {
             _isWriting = true;
-            _ = CheckpointAsync();
+            CheckpointAsync().OwnedBy(_services.OnStorageError);
         }
     }
 
@@ -97,21 +97,9 @@ internal sealed class LogMaintenance : IDisposable
         if (log.RecoveryPoint < log.LogEndOffset
             && _services.Time.WallClockMs() - log.LastFlushMs >= log.Options.FlushMs)
         {
-            _ = FlushAsync(log);
+            log.FlushAsync().AsTask().OwnedBy(_services.OnStorageError);
         }
     });
-
-    private async Task FlushAsync(PartitionLog log)
-    {
-        try
-        {
-            await log.FlushAsync();
-        }
-        catch (StorageException error)
-        {
-            _services.OnStorageError(error);
-        }
-    }
 
     private void OnEach(Action<PartitionLog> action)
     {

@@ -72,7 +72,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Logger = settings.Logger,
             IsrChanges = _isrChanges,
             Fetchers = _fetchers,
-            Flushes = new FlushSlots(settings.Cores, settings.Time, settings.Offload),
+            Flushes = new FlushSlots(settings.Cores, settings.Time, settings.Offload, settings.OnStorageError),
             IsClosed = topicId => _image.Mirrors.Closed(topicId) is not null,
             LogStarts = new LogStartSaver(settings.Logs, settings.OnStorageError),
             SpaceOf = settings.SpaceOf,

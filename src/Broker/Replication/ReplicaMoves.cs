@@ -43,7 +43,7 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
         var move = new ReplicaMove(partition, target, options.Logs, this, pacer);
         _moves[name] = move;
         ReplicationLogMessages.MoveStarted(options.Logger, name, target.Path);
-        _ = move.RunAsync();
+        move.RunAsync().OwnedBy(options.OnStorageError);
         return ErrorCode.None;
     }
 

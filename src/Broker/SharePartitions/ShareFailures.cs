@@ -26,7 +26,8 @@ internal static class ShareFailures
         }
         else
         {
-            conditions.Raise(FailureCodes.ShareState, $"{key}", RequestFailures.CauseOf($"{key}: the {work} fails", error, message));
+            conditions.Raise(
+                FailureCodes.ShareState, $"{key}", RequestFailures.CauseOf($"{key}: the {work} fails", error, message));
         }
     }
 

@@ -36,11 +36,5 @@ internal sealed record ShareServices
     public long NowMs => Time.MonotonicMs();
 
     /// <summary>Observes a background task. An unhandled exception in it stops the node.</summary>
-    public void Observe(Task task) => task.GetAwaiter().OnCompleted(() =>
-    {
-        if (task.Exception is { } error)
-        {
-            OnFatalError(error);
-        }
-    });
+    public void Observe(Task task) => task.OwnedBy(OnFatalError);
 }

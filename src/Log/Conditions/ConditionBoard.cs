@@ -49,6 +49,10 @@ public sealed class ConditionBoard(TimeProvider time, Action<ConditionLine> writ
         }
     }
 
+    /// <summary>Returns an owner for background work whose unexpected end need not stop the node.</summary>
+    public Action<Exception> OwnerOf(ConditionKind kind, string subject) => error => Raise(
+        kind, subject, new($"The work for {subject} has ended: {error.Message}") { Error = error, PatienceMs = 0 });
+
     /// <summary>Returns the conditions that count, with a few subjects of each kind.</summary>
     public IReadOnlyList<Condition> Read()
     {

@@ -54,7 +54,7 @@ internal sealed class MirrorLeaders(MirrorServices services, ReplicaManager repl
             {
                 link = _links[mirror.Name] = new MirrorLink(mirror, Writer, _budget, services);
                 link.TryAdd(led);
-                _ = link.RunAsync();
+                link.RunAsync().OwnedBy(services.Conditions.OwnerOf(MirrorLink.Failing, mirror.Name));
             }
         }
     }

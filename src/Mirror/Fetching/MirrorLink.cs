@@ -20,7 +20,7 @@ internal sealed class MirrorLink(
     private const int FailuresPerBroker = 3;
 
     // The status of a topic has the same cause, and gives the other three findings.
-    private static readonly ConditionKind Failing = new(
+    public static readonly ConditionKind Failing = new(
         "mirror-failing", "A mirror cannot copy a partition", "'kraftsharp mirror status NAME' shows each topic.")
     {
         ExplainedBy = [HealthCodes.MirrorStopped, HealthCodes.MirrorUnreachable, HealthCodes.MirrorBehind],

@@ -23,7 +23,7 @@ internal sealed partial class MirrorSync(
     private static readonly TimeSpan PlanInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan TurnPoll = TimeSpan.FromMilliseconds(10);
 
-    private static readonly ConditionKind Failing = new(
+    public static readonly ConditionKind Failing = new(
         "mirror-sync-failing", "A mirror cannot finish its rounds",
         "Read the server log of that node. 'kraftsharp mirror status NAME' may be out of date.")
     {

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Admission;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
@@ -61,7 +62,7 @@ internal sealed class DynamicLimits(
         }
 
         // A slow name server must not delay the metadata, so limits for new host names take effect later.
-        _ = ResolveOverridesAsync(image.Configs);
+        ResolveOverridesAsync(image.Configs).OwnedBy(conditions.OwnerOf(NotResolved, PerIpOverrides));
     }
 
     private async Task ResolveOverridesAsync(ConfigsImage configs)

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tiering.Catalog;
@@ -29,25 +30,14 @@ internal sealed record CatalogServices
     public required Action<Exception> OnFatalError { get; init; }
 
     /// <summary>Starts work that no caller awaits, apart from the calling thread.</summary>
-    public void Start(Func<Task> work) => _ = RunAsync(work);
+    public void Start(Func<Task> work) => RunAsync(work).OwnedBy(OnFatalError);
 
     /// <summary>Returns the pauses between the attempts of a call to the catalog's topic.</summary>
     public Backoff NewBackoff() => new(Time, firstMs: 20, maxMs: 1000);
 
-    private async Task RunAsync(Func<Task> work)
+    private static async Task RunAsync(Func<Task> work)
     {
-        try
-        {
-            await Task.Yield();
-            await work();
-        }
-        catch (OperationCanceledException)
-        {
-            // The catalog has stopped.
-        }
-        catch (Exception error)
-        {
-            OnFatalError(error);
-        }
+        await Task.Yield();
+        await work();
     }
 }

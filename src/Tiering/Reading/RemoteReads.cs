@@ -204,7 +204,8 @@ internal sealed class RemoteReads : IRemoteReads, IDisposable
     private void NoteBadObject(ObjectStoreException error, string? remedy)
     {
         _stats.LastBadObject = new BadObject(error.Message, _time.MonotonicMs());
-        _conditions.Raise(FailureCodes.RemoteObject, error.Message, new(error.Message) { Remedy = remedy, IsError = true });
+        _conditions.Raise(
+            FailureCodes.RemoteObject, error.Message, new(error.Message) { Remedy = remedy, IsError = true });
     }
 
     /// <summary>The last fetch of a log that the store could not serve.</summary>

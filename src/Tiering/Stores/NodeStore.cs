@@ -5,6 +5,7 @@ using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Remote.Stores;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tiering.Stores;
@@ -68,7 +69,7 @@ internal sealed class NodeStore : IDisposable
 
         if (_place == _provenPlace)
         {
-            _ = TryKnownAsync();
+            TryKnownAsync().OwnedBy(error => StoreLogMessages.Failed(_services.Logger, error.Message));
             return;
         }
 
@@ -127,15 +128,8 @@ internal sealed class NodeStore : IDisposable
 
     private async Task TryKnownAsync()
     {
-        try
-        {
-            await TryAsync();
-            StoreLogMessages.Passed(_services.Logger, Store.Name);
-        }
-        catch (ObjectStoreException error)
-        {
-            StoreLogMessages.Failed(_services.Logger, error.Message);
-        }
+        await TryAsync();
+        StoreLogMessages.Passed(_services.Logger, Store.Name);
     }
 }
 

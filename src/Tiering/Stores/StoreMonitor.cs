@@ -17,7 +17,8 @@ internal sealed class StoreMonitor(NodeStore store, KafkaNode node, TierStats st
     private readonly DiskForecast _forecast = new(node, time.MonotonicMs());
 
     /// <summary>Runs until the store is disposed.</summary>
-    public void Start() => _ = RunAsync();
+    public void Start() =>
+        RunAsync().OwnedBy(node.Conditions.OwnerOf(FailureCodes.RemoteStore, store.Store.Name));
 
     public StoreState State()
     {

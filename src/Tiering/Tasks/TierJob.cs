@@ -1,4 +1,5 @@
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Tiering.Status;
 
 namespace KRaftSharp.Tiering.Tasks;
@@ -20,7 +21,7 @@ internal sealed class TierJob(string name, Func<Task> work, TierServices service
     {
         if (Interlocked.Exchange(ref _isRunning, 1) == 0)
         {
-            _ = RunAsync();
+            RunAsync().OwnedBy(services.OnFatalError);
         }
     }
 

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Remote;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Tiering.Status;
 
 namespace KRaftSharp.Tiering.Tasks;
@@ -16,7 +17,7 @@ internal sealed class TieredFollowers(TierServices services) : ITieredFollowers
     private const int PatienceMs = 10_000;
 
     public void SkipAhead(FetchedPartition fetched, Action<FetchedPartition> ended) =>
-        _ = SkipAheadAsync(fetched, isMoved: true, ended);
+        SkipAheadAsync(fetched, isMoved: true, ended).OwnedBy(services.OnFatalError);
 
     public bool TrySkipAhead(FetchedPartition fetched, Action<FetchedPartition> ended)
     {
@@ -26,7 +27,7 @@ internal sealed class TieredFollowers(TierServices services) : ITieredFollowers
             return false;
         }
 
-        _ = SkipAheadAsync(fetched, isMoved: false, ended);
+        SkipAheadAsync(fetched, isMoved: false, ended).OwnedBy(services.OnFatalError);
         return true;
     }
 

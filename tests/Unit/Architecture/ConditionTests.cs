@@ -6,14 +6,11 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace KRaftSharp.Tests.Unit.Architecture;
 
-/// <summary>Keeps a node from logging a lasting failure while its health is Green, and from retrying in silence.
+/// <summary>Keeps a node from logging a lasting failure while its health is Green, and from losing an exception.
 /// </summary>
 public sealed partial class ConditionTests
 {
-    private const string Advice = "Report to the ConditionBoard, or give the reason in OffBoard";
-
-    private static readonly string[] Waits =
-        ["CreateTimer", "DelayAsync", "Delay", "PeriodicTimer", "Backoff", "NewBackoff", "SlicePacer", "Alarm"];
+    private const string Advice = "Use the ConditionBoard or OwnedBy, or give the reason in OffBoard";
 
     // A new project counts as a part of the node until it is named here.
     private static IEnumerable<string> NodeFiles => SourceTree.CSharpFiles.Where(file =>
@@ -39,24 +36,18 @@ public sealed partial class ConditionTests
         select $"{call.SyntaxTree.FilePath}: {call.Expression}");
 
     [Fact]
-    public void Timers_OfANode_ReportToTheBoardOrHaveAReason()
+    public void Tasks_OfANode_HaveAnOwner()
     {
-        HashSet<string> reporting =
-        [
-            "Conditions", nameof(ConditionBoard),
-            .. from kind in Kinds() select kind.FirstAncestorOrSelf<TypeDeclarationSyntax>()!.Identifier.Text
-               into owner
-               where owner.EndsWith("Failures", StringComparison.Ordinal)
-               select owner,
-        ];
-        var silent =
-            from file in NodeFiles
-            let names = SourceTree.Parse(file).Members.SelectMany(member => member.DescendantNodes())
-                .OfType<SimpleNameSyntax>().Select(name => name.Identifier.Text).ToHashSet()
-            where names.Overlaps(Waits) && !names.Overlaps(reporting)
-            select Path.GetFileNameWithoutExtension(file);
+        var ownerless =
+            from discard in NodesOf<AssignmentExpressionSyntax>()
+            where discard.Left is IdentifierNameSyntax { Identifier.Text: "_" }
+            from Match call in TaskCall().Matches(discard.Right.ToString())
+            where !discard.SyntaxTree.GetRoot().DescendantNodes().OfType<CatchClauseSyntax>().Any(clause =>
+                clause.Filter is null && $"{clause.Declaration?.Type}" == nameof(Exception)
+                && clause.FirstAncestorOrSelf<MethodDeclarationSyntax>()?.Identifier.Text == call.Value)
+            select Path.GetFileNameWithoutExtension(discard.SyntaxTree.FilePath);
 
-        AssertListed(silent, OffBoard.Timers.Values);
+        AssertListed(ownerless, OffBoard.Tasks.Values);
     }
 
     [Fact]
@@ -95,6 +86,9 @@ public sealed partial class ConditionTests
 
     [GeneratedRegex("^src/(Protocol|Client|Cli/|Testing/|Aspire|Schemas/|CloudStores/)|/Backup/")]
     private static partial Regex OutsideTheNode();
+
+    [GeneratedRegex(@"\b(?!Cancel|Dispose)\w+Async\b|\bTask\.Run\b")]
+    private static partial Regex TaskCall();
 
     [GeneratedRegex(@"LogLevel\.(Trace|Debug|Information|Critical)")]
     private static partial Regex QuietOrFatal();

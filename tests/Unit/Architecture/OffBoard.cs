@@ -1,6 +1,6 @@
 namespace KRaftSharp.Tests.Unit.Architecture;
 
-/// <summary>The warnings and the timers that do not go through the board of lasting failures, by their reason. A stale
+/// <summary>The warnings and the tasks that do not go through the board of lasting failures, by their reason. A stale
 /// entry fails <see cref="ConditionTests"/>.</summary>
 internal static class OffBoard
 {
@@ -63,41 +63,11 @@ internal static class OffBoard
         ["remote-store-down"] = ["StoreLogMessages.Failed"],
     };
 
-    /// <summary>Files that wait or set a timer, and report nothing themselves.</summary>
-    public static readonly IReadOnlyDictionary<string, string[]> Timers = new Dictionary<string, string[]>
+    /// <summary>Files that discard a task whose method does not catch all exceptions itself.</summary>
+    public static readonly IReadOnlyDictionary<string, string[]> Tasks = new Dictionary<string, string[]>
     {
-        ["It gives up, and its caller gets the error"] =
-        [
-            "ControllerChannel", "Failover", "MirrorLeaders", "MirrorOperations", "Promotion", "RestoreSteps",
-            "BrokerRequests", "PeerSocketChannel", "ShareStateClient", "DeadLetterTopics", "MetadataBarrier",
-            "PartitionVerifier", "RegistryNode", "KafkaGateway", "OffsetCalls", "RecordCalls", "QuorumRoutes",
-            "LeaderScans", "SearchRun", "NodeCluster", "MirrorAlteration", "MirrorCreation", "MirrorService",
-            "MirrorSwitch", "StartMonitor", "GroupMetrics", "CommittedReader", "MirrorVerifications", "GroupWait",
-            "FaultControl",
-        ],
-        ["It is a step of a loop whose owner reports"] =
-        [
-            "Alarm", "SourceFetcher", "SourceChannel", "ControllerSender", "CatalogReader", "SegmentCopier",
-            "TierManager", "LogCleaning", "BalanceRun", "ShardTimers",
-        ],
-        ["It sets a deadline or a pace, and repeats no failed work"] =
-        [
-            "CheckedClock", "CommitQueue", "SocketConnection", "ConnectionLogin", "RequestMemory", "PipelineThrottle",
-            "FairQueue", "Backoff", "DeadlineWheel", "ShareGroups", "PendingReads", "RemoteCache",
-            "OffsetWaiters", "RequestBudget", "TurnQueue", "HttpTransfers", "UserLogins", "EventHub", "EventRoutes",
-            "CachedSample", "LineBurst", "ServerRun", "ReplicaMove", "ReplicaMoves", "DigestServer",
-            "DeletionPacer", "DirectoryLoader",
-        ],
-        ["The health judges its result: no-controller, unreachable-nodes, fenced-brokers or leaderless"] =
-        [
-            "SilenceDetector", "PeerWatch", "LivenessProbes", "Elections", "RaftTiming", "LogReporter",
-        ],
-        ["It injects a fault for a test"] = ["ClientRequest", "CutTransport", "FaultInterceptor"],
-        ["The health judges its result: disk-full"] = ["ReplicaFitness"],
-        ["The health judges its result: damaged-logs, scan-incomplete or offline-dirs"] =
-        [
-            "ReplicaRepair", "ReplicaRepairs", "LogRepair", "SegmentRewrite", "BackgroundScan", "LogMaintenance",
-            "ReplicaRenewal", "ReplicaAudit", "RepairSources",
-        ],
+        ["It serves one socket, whose failure is a result for its caller"] =
+            ["SocketListener", "SocketThreadProbe", "PeerSocketChannel", "SocketTransport", "SourceTransport"],
+        ["It only waits for work that has an owner"] = ["ReadAhead", "PendingReads", "RemoteCatalog", "StateLoader"],
     };
 }

@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
@@ -15,6 +16,17 @@ public sealed class ConditionBoardTests
     private readonly ConditionBoard _board;
 
     public ConditionBoardTests() => _board = new ConditionBoard(_time, _lines.Add);
+
+    [Fact]
+    public void OwnedTask_EndsWithAnException_IsListedUnlessItWasStopped()
+    {
+        InvalidOperationException bug = new("No.");
+        Task.FromCanceled(new(canceled: true)).OwnedBy(_board.OwnerOf(Retried, "stopped"));
+        Task.FromException(bug).OwnedBy(_board.OwnerOf(Retried, "broken"));
+
+        Assert.Equal("broken", Assert.Single(_board.Read()).Subject);
+        Assert.Same(bug, Assert.Single(_lines).Error);
+    }
 
     [Fact]
     public void Failure_Lasts_IsLoggedAndListedUntilASuccess()

@@ -8,7 +8,7 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 /// is limited. The other threads stay free for requests, timers and the metadata log. When many logs wait, they share
 /// one flush instead. A disk that hangs takes no slot of another.</remarks>
 /// <param name="offload">Runs work on another thread. Null in a single-threaded environment.</param>
-internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? offload)
+internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? offload, Action<Exception> onError)
 {
     public const int MinCount = 8;
 
@@ -68,7 +68,7 @@ internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? o
         {
             // The other partitions of the same request join while the work moves to another thread.
             slots.IsSharing = true;
-            (offload ?? (static work => work()))(() => _strand.Post(() => _ = ShareAsync(slots)));
+            (offload ?? (static work => work()))(() => _strand.Post(() => ShareAsync(slots).OwnedBy(onError)));
         }
     }
 

@@ -31,7 +31,8 @@ internal sealed class RegistrationTracker(
                 // After a crash, the broker's previous session has to end first.
                 bool waits = result.ErrorCode == ErrorCode.DuplicateBrokerRegistration;
                 string error = ErrorCodes.KafkaName(result.ErrorCode);
-                conditions.Raise(FailureCodes.RegistrationRejected, subject, new($"The controller rejects {subject} with {error}")
+                string cause = $"The controller rejects {subject} with {error}";
+                conditions.Raise(FailureCodes.RegistrationRejected, subject, new(cause)
                 {
                     PatienceMs = waits ? ConditionKind.RefusalMs + state.Options.BrokerSessionTimeoutMs : null,
                 });

@@ -45,7 +45,8 @@ internal static class HealthCauses
         return reason.Code switch
         {
             _ when Is(HealthCodes.FencedBrokers) => FencedIn(image),
-            _ when Is(HealthCodes.QuorumLag) => reason.Examples.Select(text => int.TryParse(text, out int id) ? id : -1),
+            _ when Is(HealthCodes.QuorumLag) =>
+                reason.Examples.Select(text => int.TryParse(text, out int id) ? id : -1),
             _ when Is(HealthCodes.Leaderless) => all.Where(one => !one.HasLeader).SelectMany(Awaited),
             _ when Is(HealthCodes.OfflineReplicas) => all.SelectMany(one => one.OfflineReplicas(image.Cluster)),
             _ when Is(HealthCodes.UnderReplicated) => all.Where(one => one.IsUnderReplicated()).SelectMany(OutOfSync),

@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Mirror.Copies;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
 
@@ -41,7 +42,7 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
 
     private long NowMs => services.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public void Start() => _ = RunAsync(_stopped.Token);
+    public void Start() => RunAsync(_stopped.Token).OwnedBy(services.Node.Environment.OnFatalError);
 
     public HistoryData OfTopic(string name, long endMs, int minutes)
     {

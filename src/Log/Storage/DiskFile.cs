@@ -51,6 +51,7 @@ internal sealed class DiskFile : IStorageFile, IOsFile
 
     public int Read(Span<byte> target, long position)
     {
+        using DiskCall call = new();
         SafeFileHandle handle = Hold();
         try
         {
@@ -80,6 +81,7 @@ internal sealed class DiskFile : IStorageFile, IOsFile
 
     public void Write(ReadOnlySpan<byte> bytes, long position)
     {
+        using DiskCall call = new();
         SafeFileHandle handle = Hold();
         try
         {
@@ -98,6 +100,7 @@ internal sealed class DiskFile : IStorageFile, IOsFile
 
     public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position)
     {
+        using DiskCall call = new();
         SafeFileHandle handle = Hold();
         try
         {
@@ -126,6 +129,7 @@ internal sealed class DiskFile : IStorageFile, IOsFile
     /// <remarks>The system reports a lost write to one fsync only, so the error is kept for all later ones.</remarks>
     public void Flush()
     {
+        using DiskCall call = new();
         SafeFileHandle handle = Hold();
         try
         {
@@ -318,6 +322,7 @@ internal sealed class DiskFile : IStorageFile, IOsFile
 
     internal TResult Use<T, TResult>(Func<SafeFileHandle, T, TResult> use, T argument)
     {
+        using DiskCall call = new();
         SafeFileHandle handle = Hold();
         try
         {

@@ -191,6 +191,7 @@ public sealed class DiskStorage : IStorage
 
     public void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true)
     {
+        using DiskCall call = new();
         string temporary = path + TemporarySuffix;
         try
         {
@@ -239,6 +240,7 @@ public sealed class DiskStorage : IStorage
 
     private static T Guard<T>(string path, Func<T> action)
     {
+        using DiskCall call = new();
         try
         {
             return action();

@@ -52,7 +52,7 @@ public sealed class HangingWriteTests : IDisposable
         using Process mkfifo = Process.Start("mkfifo", [pipe]);
         await mkfifo.WaitForExitAsync();
         await SendAsync(victim, "ill", 2000);
-        await ReadUntilAsync("replicas hang, among them ill-0");
+        await ReadUntilAsync("The writes to ill-0 in");
 
         Assert.Equal(1, (await SendAsync(old, "well", 2000)).Offset);
         await using KafkaProducer fresh = NewProducer();
@@ -76,6 +76,7 @@ public sealed class HangingWriteTests : IDisposable
             listeners=PLAINTEXT://{Address},CONTROLLER://127.0.0.1:{controllerPort}
             controller.listener.names=CONTROLLER
             controller.quorum.voters=1@127.0.0.1:{controllerPort}
+            kraftsharp.disk.stall.timeout.ms=1000
             log.dirs={_directory}/data
             kraftsharp.admin.listeners=http://127.0.0.1:{_adminPort}
             """);

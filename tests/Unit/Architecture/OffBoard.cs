@@ -50,7 +50,6 @@ internal static class OffBoard
             "ReplicationLogMessages.CheckpointFailed", "ReplicationLogMessages.ReplicaLost",
         ],
         ["offline-replicas"] = ["ReplicaDirectories.LogRefused"],
-        ["disk-hanging"] = ["ReplicationLogMessages.DiskHangs"],
         ["damaged-logs"] = ["RepairLogMessages.Waits"],
         ["scan-incomplete"] = ["ScanLedger.LogUnverified"],
         ["no-controller"] = ["RoleLog.Waiting", "HostingLogMessages.NotJoinedYet"],

@@ -65,13 +65,6 @@ internal static partial class ReplicationLogMessages
     [LoggerMessage(4319, LogLevel.Information, "{Partition}: moving the replica to log directory {Directory}")]
     public static partial void MoveStarted(ILogger logger, TopicPartition partition, string directory);
 
-    [LoggerMessage(4380, LogLevel.Warning,
-        "writes to {Count} replicas hang, among them {Partition} in {Directory}; check that disk")]
-    public static partial void DiskHangs(ILogger logger, int count, TopicPartition partition, string directory);
-
-    [LoggerMessage(4381, LogLevel.Information, "no write hangs any longer, after about {Seconds} s")]
-    public static partial void DiskIsBack(ILogger logger, long seconds);
-
     [LoggerMessage(4382, LogLevel.Warning,
         "{Partition}: left the ISR because {Cause}; broker {Leader} leads in epoch {Epoch}")]
     public static partial void Withdrew(ILogger logger, TopicPartition partition, string cause, int leader, int epoch);

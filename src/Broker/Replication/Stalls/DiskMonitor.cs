@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Space;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
@@ -18,8 +19,8 @@ internal sealed class DiskMonitor : IDisposable
     // A request that began just before the leader moved counts as stuck two ticks later.
     private const int ClosingTicks = 3;
 
-    // A busy disk can hold a write for a few seconds.
-    private const int LastingTicks = 20;
+    // A busy disk can hold a write for a few seconds. This applies without a stall timeout.
+    private const int LastingMs = 10_000;
 
     private readonly StallServices _services;
     private readonly Strand _strand;
@@ -30,7 +31,7 @@ internal sealed class DiskMonitor : IDisposable
     private readonly ITimer _timer;
     private List<Partition> _stalled = [];
     private Action? _answers;
-    private long _stalledSince;
+    private volatile string[] _hanging = [];
     private long _closesUntil;
     private bool _isDisposed;
 
@@ -39,7 +40,7 @@ internal sealed class DiskMonitor : IDisposable
         _services = services;
         _strand = new Strand { OnFatalError = services.OnFatalError };
         _probes = new DiskProbes(services.Storage, _strand, services.Spawn);
-        _table = new StallTable(_probes);
+        _table = new StallTable(_probes, services.Storage.IsRealDisk ? DiskCall.LongestMs : static () => int.MaxValue);
         HandoverSender sender = new(services, _strand);
         _reclaims = new Reclaims(services, sender);
         _withdrawals = new Withdrawals(services, _strand, _table, sender, OnWithdrawn);
@@ -135,26 +136,26 @@ internal sealed class DiskMonitor : IDisposable
 
     private void Report()
     {
-        if (_table.Stalls is not [{ Partition: var first }, ..])
+        int lastingMs = _services.TimeoutMs > 0 ? _services.TimeoutMs : LastingMs;
+        string[] before = _hanging;
+        Partition[] lasting =
+        [
+            .. _table.Stalls.Where(stall => stall.Ticks >= lastingMs / TickMs).Select(static stall => stall.Partition)
+                .DistinctBy(static partition => partition.LogDirectory),
+        ];
+        _hanging = Array.ConvertAll(lasting, static partition => partition.LogDirectory);
+        foreach (Partition first in lasting.Where(partition => !before.Contains(partition.LogDirectory)))
         {
-            long seconds = (_table.Tick - _stalledSince) * TickMs / 1000;
-            _services.Spawn(() => ReplicationLogMessages.DiskIsBack(_services.Logger, seconds));
-        }
-        else if (_stalled.Count == 0)
-        {
-            int count = _table.Stalls.Count;
-            _stalledSince = _table.Tick - StallTable.StalledTicks;
-            _services.Spawn(() =>
-                ReplicationLogMessages.DiskHangs(_services.Logger, count, first.TopicPartition, first.LogDirectory));
-        }
-        else if (_table.Tick - _stalledSince == LastingTicks)
-        {
-            long since = _stalledSince;
             ConditionCause cause = new($"The writes to {first.TopicPartition} in {first.LogDirectory} do not return")
             {
-                IsGone = () => _stalled.Count == 0 || _stalledSince != since,
+                IsGone = () => !_hanging.Contains(first.LogDirectory),
             };
             _services.Spawn(() => _services.Conditions.Raise(FailureCodes.DiskHanging, first.LogDirectory, cause));
+        }
+
+        foreach (string directory in before.Except(_hanging))
+        {
+            _services.Spawn(() => _services.Conditions.Clear(FailureCodes.DiskHanging, directory));
         }
     }
 

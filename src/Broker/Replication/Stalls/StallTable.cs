@@ -5,7 +5,9 @@ namespace KRaftSharp.Broker.Replication.Stalls;
 /// <summary>The replicas whose disk does not respond, and for how long. Belongs to the monitor's strand.</summary>
 /// <remarks>A stall is one call that lasts, not a queue: a slow disk ends its calls. Time is counted in ticks, so that
 /// a pause of the process is not blamed on the disk.</remarks>
-internal sealed class StallTable(DiskProbes probes)
+/// <param name="longestCallMs">Returns how long some thread has been inside a call to a disk. No stall counts as
+/// longer: the rest was a wait for CPU time.</param>
+internal sealed class StallTable(DiskProbes probes, Func<long> longestCallMs)
 {
     /// <summary>The ticks after which a call counts as hanging.</summary>
     public const int StalledTicks = 2;
@@ -14,6 +16,7 @@ internal sealed class StallTable(DiskProbes probes)
     private const int DistrustedTicks = 4;
 
     private readonly Dictionary<Partition, Entry> _entries = [];
+    private long? _diskTicks;
 
     public long Tick { get; private set; }
 
@@ -29,6 +32,7 @@ internal sealed class StallTable(DiskProbes probes)
     {
         Tick++;
         Stalls.Clear();
+        _diskTicks = null;
         for (int i = 0; i < partitions.Count; i++)
         {
             Partition partition = partitions[i];
@@ -60,10 +64,11 @@ internal sealed class StallTable(DiskProbes probes)
 
         entry ??= _entries[partition] = new Entry();
         entry.SeenAt = Tick;
-        entry.Callback = entry.Callback.Next(callback);
-        entry.Flush = entry.Flush.Next(flush);
+        long limit = _diskTicks ??= (longestCallMs() + (DiskMonitor.TickMs / 2)) / DiskMonitor.TickMs;
+        entry.Callback = entry.Callback.Next(callback, limit);
+        entry.Flush = entry.Flush.Next(flush, limit);
         int ownTicks = Math.Max(entry.Callback.Ticks, entry.Flush.Ticks);
-        long ticks = Math.Max(ownTicks, Tick - (probedSince ?? Tick));
+        long ticks = Math.Max(ownTicks, Math.Min(Tick - (probedSince ?? Tick), limit));
         if (ticks >= StalledTicks)
         {
             entry.DistrustedUntil = Tick + DistrustedTicks;
@@ -73,7 +78,8 @@ internal sealed class StallTable(DiskProbes probes)
 
     private readonly record struct Call(int? Number, int Ticks)
     {
-        public Call Next(int? running) => new(running, running is not null && running == Number ? Ticks + 1 : 0);
+        public Call Next(int? running, long limit) =>
+            new(running, running is not null && running == Number ? (int)Math.Min(Ticks + 1, limit) : 0);
     }
 
     private sealed class Entry

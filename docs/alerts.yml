@@ -38,7 +38,7 @@ groups:
         expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[30m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "A replica that was not in sync became a leader. Acknowledged records can be lost."
+          summary: "A replica became a leader although it was not in sync or had crashed. Acknowledged records can be lost."
       - alert: KafkaInvariantViolated
         expr: kraftsharp_invariant_violations > 0
         for: 2m

@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker;
 
@@ -35,6 +36,8 @@ internal static class RequestFailures
     /// <param name="statement">The start of the cause, such as "The heartbeat fails".</param>
     public static ConditionCause CauseOf(string statement, Enum result, string? message = null)
     {
+        // The channel to the controller repeats this error until the deadline, and then keeps only the status.
+        result = result is RpcStatus.Ok ? ErrorCode.NotController : result;
         string text = result is ErrorCode error
             ? $"{statement} with {ErrorCodes.KafkaName(error)}{(message is null ? "" : $": {message}")}"
             : $"{statement} without a response ({result})";

@@ -169,7 +169,7 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
     {
         if (!range.IsNote)
         {
-            openOptions.Damaged?.Invoke(range.Describe(openOptions.Directory));
+            openOptions.Warn?.Invoke($"{range.Describe(openOptions.Directory)} {DamagedRange.Advice}");
         }
     }
 

@@ -73,18 +73,14 @@ public sealed record LogOpenOptions
     /// <summary>Null outside a node.</summary>
     public ConditionBoard? Conditions { get; init; }
 
-    /// <summary>Takes the words for damage that a start has mended.</summary>
+    /// <summary>Takes the words for damage that was found or mended. Any thread.</summary>
     public Action<string>? Warn { get; init; }
 
     /// <summary>Called with the duration of each flush, on any thread.</summary>
     public Action<TimeSpan>? Flushed { get; init; }
 
-    /// <summary>Called with a description of each damage. Without it, damage is not stored either. Any
-    /// thread.</summary>
-    internal Action<string>? Damaged { get; init; }
-
     /// <summary>False for the metadata log, which has its own checks and its own repair.</summary>
-    internal bool IsReplica => Damaged is not null;
+    internal bool IsReplica { get; init; }
 
     /// <summary>The room of its disk. Null outside a node, and on a node without a reserve.</summary>
     internal DirectorySpace? Space { get; init; }

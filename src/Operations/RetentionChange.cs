@@ -107,6 +107,10 @@ public static class RetentionChange
         var kept = await cluster.ListOffsetsAsync(affected.Where(one => one.Value.LowersAge).ToDictionary(
             one => one.Key, one => OffsetSpec.At(DateTimeOffset.FromUnixTimeMilliseconds(
                 Math.Max(now.ToUnixTimeMilliseconds() - one.Value.After.MaxAgeMs, 0)))));
+
+        // Compaction leaves a gap between the log start and the first record.
+        var firsts = await cluster.ListOffsetsAsync(affected.Where(one => one.Value.Before.Compacts)
+            .ToDictionary(one => one.Key, _ => OffsetSpec.At(DateTimeOffset.UnixEpoch)));
         var ends = await cluster.ListOffsetsAsync(affected.ToDictionary(one => one.Key, _ => OffsetSpec.Latest));
         return [.. affected.Select(one => Measure(one.Key, one.Value))];
 
@@ -115,8 +119,9 @@ public static class RetentionChange
             long? Find(IReadOnlyDictionary<TopicPartition, long> found) =>
                 found.TryGetValue(partition, out long number) ? number : null;
 
-            (long? stored, long? size) = (Find(ends) - Find(starts), Find(sizes));
-            long? tooOld = Find(kept) < 0 ? stored : Find(kept) - Find(starts);
+            long? start = Find(firsts) >= 0 ? Find(firsts) : Find(starts);
+            (long? stored, long? size) = (Find(ends) - start, Find(sizes));
+            long? tooOld = Find(kept) < 0 ? stored : Find(kept) - start;
             long? tooLarge = size > 0 ? Share(stored, Math.Max(size.Value - change.After.MaxBytes, 0), size) : size;
             long?[] bounds =
             [

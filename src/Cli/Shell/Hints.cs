@@ -32,28 +32,28 @@ internal static class Hints
             }
         }
 
-        if (message.Contains("the host name cannot be resolved", StringComparison.Ordinal))
+        if (message.Contains(KnownCauses.UnknownHost, StringComparison.Ordinal))
         {
             return "check the spelling of the host, and that this machine's DNS knows it";
         }
 
         // Kafka has no code for a failed handshake, so it shares that of a wrong password.
-        if (error == ErrorCode.SaslAuthenticationFailed && message.Contains(": TLS: ", StringComparison.Ordinal))
+        if (error == ErrorCode.SaslAuthenticationFailed && message.Contains(KnownCauses.Tls, StringComparison.Ordinal))
         {
             return "check the address, and the ssl.* settings in --command-config";
         }
 
-        if (message.Contains("this is an HTTP port", StringComparison.Ordinal))
+        if (message.Contains(KnownCauses.HttpPort, StringComparison.Ordinal))
         {
             return "name the port for Kafka clients with -b HOST:PORT, such as 9092";
         }
 
-        if (message.EndsWith("the partition has no leader", StringComparison.Ordinal))
+        if (message.EndsWith(KnownCauses.NoLeader, StringComparison.Ordinal))
         {
             return For(ErrorCode.LeaderNotAvailable, servers);
         }
 
-        return message.Contains("; set security.protocol", StringComparison.Ordinal)
+        return message.Contains(KnownCauses.SetSecurity, StringComparison.Ordinal)
             ? "put security.protocol and the credentials into the file of --command-config or KRAFTSHARP_COMMAND_CONFIG"
             : For(error, servers);
     }
@@ -61,7 +61,7 @@ internal static class Hints
     /// <summary>Returns the hint for an error in the arguments or in the client config, or null.</summary>
     public static string? ForInput(string message, IReadOnlyDictionary<string, string> properties) =>
         ConfigValue.AdviceOnQuotes(message, properties)
-        ?? (message.StartsWith("Invalid url in bootstrap.servers", StringComparison.Ordinal)
+        ?? (message.StartsWith(KnownCauses.InvalidUrl, StringComparison.Ordinal)
             ? "write each broker as HOST:PORT, such as localhost:9092, with commas between them"
             : null);
 

@@ -1,5 +1,6 @@
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Security;
+using KRaftSharp.Protocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -179,7 +180,7 @@ public record ClientOptions
         }
         catch (ArgumentException error)
         {
-            throw new KafkaConfigException($"Invalid url in bootstrap.servers: {text}", error);
+            throw new KafkaConfigException($"{KnownCauses.InvalidUrl}: {text}", error);
         }
     }
 }

@@ -12,7 +12,7 @@ namespace KRaftSharp.Client.Network;
 internal sealed record ChannelConnection(SocketLink Link, NegotiatedVersions Versions, long LifetimeMs)
 {
     public const string MayRequireSasl =
-        "the broker closed the connection at the first request; set security.protocol if it requires SASL";
+        $"the broker closed the connection at the first request{KnownCauses.SetSecurity} if it requires SASL";
 
     private const int HandshakeId = NegotiatedVersions.HandshakeCorrelationId;
 

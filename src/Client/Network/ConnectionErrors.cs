@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Client.Network;
@@ -15,12 +16,13 @@ internal static class ConnectionErrors
         OperationCanceledException =>
             $"{address}: no connection within {timeout.TotalSeconds:0.#} s, mostly spent on {step}",
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
-            $"{address}: the host name cannot be resolved ({error.Message})",
+            $"{address}: {KnownCauses.UnknownHost} ({error.Message})",
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } => $"{address}: Connection refused",
         OutOfMemoryException => $"{address}: this process has no memory left for a request or its response",
         SaslException => $"{address}: SASL: {error.Message}",
-        AuthenticationException { InnerException: { } inner } => $"{address}: TLS: {error.Message} {inner.Message}",
-        AuthenticationException => $"{address}: TLS: {error.Message}",
+        AuthenticationException { InnerException: { } inner } =>
+            $"{address}{KnownCauses.Tls}{error.Message} {inner.Message}",
+        AuthenticationException => $"{address}{KnownCauses.Tls}{error.Message}",
         _ => $"{address}: {error.Message}",
     };
 }

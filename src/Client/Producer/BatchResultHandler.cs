@@ -82,7 +82,7 @@ internal sealed class BatchResultHandler(
             KafkaException? error = identity.SendError;
             const string Late = "not acknowledged within delivery.timeout.ms";
             string timeout = cluster.View.Find(queue.Partition) is { LeaderId: < 0 }
-                ? $"{Late}; the partition has no leader"
+                ? $"{Late}; {KnownCauses.NoLeader}"
                 : queue.WithLastError(Late);
             Fail(expired, error?.Code ?? ErrorCode.RequestTimedOut, error?.Message ?? timeout);
         }

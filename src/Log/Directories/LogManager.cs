@@ -363,7 +363,7 @@ public sealed partial class LogManager : IDisposable
             Space = SpaceOf(path),
             Cutting = KeepAside,
             Warn = _options.Warn,
-            Damaged = description => _options.Warn?.Invoke($"{description} {DamagedRange.Advice}"),
+            IsReplica = true,
             RecoveryPointLowered = log => _checkpoints.OnRecoveryPointLowered(directory, log),
         };
     }

@@ -23,7 +23,7 @@ public static class SaslLogin
         if (offered.ErrorCode != ErrorCode.None)
         {
             throw new SaslException(offered.Mechanisms.Count == 0
-                ? "this listener does not use SASL; set security.protocol to PLAINTEXT or SSL"
+                ? $"this listener does not use SASL{KnownCauses.SetSecurity} to PLAINTEXT or SSL"
                 : $"the broker does not enable {client.Mechanism}; set sasl.mechanism to one of "
                     + $"{string.Join(", ", offered.Mechanisms)}, or add it to the broker's sasl.enabled.mechanisms");
         }

@@ -52,8 +52,8 @@ public static class ResponseFrame
     public static string DescribeInvalidLength(int length, int limit) => length switch
     {
         // "HTTP", "<!DO", "<htm"
-        0x48545450 or 0x3C21444F or 0x3C68746D => "this is an HTTP port; use the port of a Kafka listener",
-        _ when length >> 16 == 0x1503 => "this listener requires TLS; set security.protocol to SSL or SASL_SSL",
+        0x48545450 or 0x3C21444F or 0x3C68746D => $"{KnownCauses.HttpPort}; use the port of a Kafka listener",
+        _ when length >> 16 == 0x1503 => $"this listener requires TLS{KnownCauses.SetSecurity} to SSL or SASL_SSL",
         _ => $"a response declares {length} bytes (the limit is {limit}); check that the port is a Kafka listener",
     };
 

@@ -63,11 +63,12 @@ public sealed class RetentionChangeTests
     }
 
     [Fact]
-    public async Task Estimate_CompactedTopicGetsDeletion_AppliesItsOldLimit()
+    public async Task Estimate_CompactedTopicGetsDeletion_AppliesItsOldLimitAndSkipsTheGap()
     {
         Cluster cluster = new()
         {
             Topic = [Set("cleanup.policy", "compact", OfTopic), Set("retention.ms", "40", OfTopic)],
+            LogStart = 0,
         };
 
         DataLoss? loss = await EstimateAsync(cluster, ConfigResource.Topic("t"), ConfigChange.Delete("cleanup.policy"));
@@ -119,6 +120,8 @@ public sealed class RetentionChangeTests
 
         public ConfigEntry[]? Broker { get; init; } = [];
 
+        public long LogStart { get; init; } = 1000;
+
         public bool HasLeader { get; init; } = true;
 
         public bool ReportsTiers { get; init; } = true;
@@ -139,6 +142,7 @@ public sealed class RetentionChangeTests
                 one => specs[one].Timestamp switch
                 {
                     -1 => 1100,
+                    -2 => LogStart,
                     -4 => 1090,
                     >= 1100 => -1,
                     var time => Math.Max(time, 1000),

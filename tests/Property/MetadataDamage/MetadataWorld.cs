@@ -141,6 +141,9 @@ internal sealed class MetadataWorld
     public void Append() => Add(MetadataBatches.Encode(
         new LogPoint(_epoch, Log.EndOffset), 0, [Topic(Rng.Below(300)), Topic(1)], 0, Rng.Between(1, 2)));
 
+    public void AppendNoOp() =>
+        Add(MetadataBatches.Encode(new LogPoint(_epoch, Log.EndOffset), 0, [new(new NoOpRecord(), 0)], 0, 1));
+
     public void Flush() => Run(async () =>
     {
         await Log.FlushAsync();

@@ -21,6 +21,9 @@ internal sealed class Chart(int nodeCount, bool isDynamic, bool deletesOldRecord
     /// <summary>True if each dynamic voter formats itself as the only one.</summary>
     public bool IsStandalone { get; init; }
 
+    /// <summary>True while the leader writes only no-op records.</summary>
+    public bool IsIdle { get; set; }
+
     public VoterSet InitialControllers(int nodeId) =>
         new((IsStandalone ? [nodeId] : Voters).Select(id => OptionsOf(id).OwnVoter!.Value));
 

@@ -50,6 +50,21 @@ internal sealed class OperatedNode(SimWorld world, int id, Chart chart) : SimMac
         Refusal = null;
     }
 
+    /// <summary>Copies the volume, and returns the action that restores it while the node is down.</summary>
+    public Action BackUp()
+    {
+        SimStorage storage = new(World.Scheduler, World.Scheduler.World, Disk, World.Rng.Fork());
+        var files = Disk.Now.Files.Keys.ToDictionary(path => path, storage.ReadAllBytes);
+        string[] data = [.. Data];
+        return () =>
+        {
+            ReplaceVolume();
+            storage.CreateDirectory($"{Directory}/{MetadataLog.DirectoryName}");
+            files.ToList().ForEach(file => storage.WriteAtomically(file.Key, file.Value));
+            Data.AddRange(data);
+        };
+    }
+
     public void LeaveHistory()
     {
         KillProcess();
@@ -67,7 +82,11 @@ internal sealed class OperatedNode(SimWorld world, int id, Chart chart) : SimMac
     /// <summary>Appends a record as the leader, and sometimes writes a snapshot. In the node's context.</summary>
     public void Work(bool writesSnapshot)
     {
-        if (_term is (int epoch, var previous))
+        if (chart.IsIdle && _term is { } term)
+        {
+            _driver!.TryAppend(term.Epoch, [new VersionedRecord(new NoOpRecord(), 0)]);
+        }
+        else if (_term is (int epoch, var previous))
         {
             string name = $"{chart.NextRecord()}<{previous?.Split('<')[0]}";
             _driver!.TryAppend(epoch, [new VersionedRecord(new TopicRecord { Name = name }, 0)]);

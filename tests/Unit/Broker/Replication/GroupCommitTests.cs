@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 
@@ -30,6 +31,42 @@ public sealed class GroupCommitTests
         EndFlush();
         Assert.All(produces, produce => Assert.Equal(ErrorCode.None, produce.Result().ErrorCode));
         Assert.Empty(_flushes);
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1500, 3)]
+    [InlineData(60_000, 19)]
+    public void Flush_DoesNotEnd_IsAStallOnlyForItsTimeAtTheDisk(long atDiskMs, long ticks)
+    {
+        Start(1, replicas: 1);
+        _cluster.Connect().Produce();
+        StallTable table = new(new DiskProbes(_cluster.Disks[1], new(), static _ => { }), () => atDiskMs);
+
+        for (int i = 0; i < 20; i++)
+        {
+            table.Scan(_cluster.Nodes.Single(node => node.Config.NodeId == 1).Replicas!.Partitions);
+        }
+
+        Assert.Equal(ticks, table.Stalls.Sum(stall => stall.Ticks));
+    }
+
+    [Fact]
+    public void Flush_Hangs_IsOnTheBoardFromTheStallTimeoutUntilItsEnd()
+    {
+        Start(1, replicas: 1);
+        _cluster.Connect().Produce();
+
+        Assert.Empty(CodesAfter(4000));
+        Assert.Equal(["disk-hanging"], CodesAfter(2000));
+        EndFlush();
+        Assert.Empty(CodesAfter(1000));
+
+        string[] CodesAfter(int ms)
+        {
+            _cluster.Advance(ms);
+            return [.. _cluster.Nodes.SelectMany(node => node.Conditions.Read()).Select(one => one.Code)];
+        }
     }
 
     [Fact]

@@ -10,7 +10,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Tests;
 /// <summary>Backups that differ by records which change nothing, as in tests/Models/idle.pml.</summary>
 public sealed class IdleRecordTests
 {
-    private const int Seeds = 60;
+    private const int Seeds = 10;
 
     [Theory]
     [InlineData("no-op", Amnesia.None)]

@@ -264,7 +264,8 @@ internal sealed class MetadataLog : IRaftLogView
         {
             long size = _log.SizeBytes + Snapshots.Ids.Sum(Snapshots.SizeOf);
             bool isTooLarge = _options.RetentionBytes >= 0 && size > _options.RetentionBytes;
-            bool isTooOld = _options.RetentionMs >= 0 && ageOf(oldest) > _options.RetentionMs;
+            LogPoint dated = oldest.EndOffset > 0 ? oldest : next; // The snapshot from formatting has no time.
+            bool isTooOld = _options.RetentionMs >= 0 && ageOf(dated) > _options.RetentionMs;
             if (!isTooLarge && !isTooOld)
             {
                 break;

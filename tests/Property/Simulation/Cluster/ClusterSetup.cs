@@ -162,6 +162,7 @@ internal sealed class ClusterSetup
             ["log.roll.ms"] = _rollMs,
             ["log.segment.delete.delay.ms"] = "1000",
             ["metadata.log.max.record.bytes.between.snapshots"] = _snapshotBytes,
+            ["metadata.max.retention.ms"] = "10000", // so that late nodes get snapshots
             ["num.replica.fetchers"] = Text(1 + (id % 3)),
             ["replica.fetch.max.bytes"] = _fetchBytes,
             ["replica.fetch.response.max.bytes"] = _fetchBytes,

@@ -40,7 +40,7 @@ internal sealed class DiskMonitor : IDisposable
         _services = services;
         _strand = new Strand { OnFatalError = services.OnFatalError };
         _probes = new DiskProbes(services.Storage, _strand, services.Spawn);
-        _table = new StallTable(_probes, services.Storage.IsRealDisk ? DiskCall.LongestMs : static () => int.MaxValue);
+        _table = new StallTable(_probes, services.Time, services.Storage.IsRealDisk ? DiskCall.LongestMs : null);
         HandoverSender sender = new(services, _strand);
         _reclaims = new Reclaims(services, sender);
         _withdrawals = new Withdrawals(services, _strand, _table, sender, OnWithdrawn);

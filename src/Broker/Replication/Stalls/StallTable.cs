@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
@@ -6,8 +7,8 @@ namespace KRaftSharp.Broker.Replication.Stalls;
 /// <remarks>A stall is one call that lasts, not a queue: a slow disk ends its calls. Time is counted in ticks, so that
 /// a pause of the process is not blamed on the disk.</remarks>
 /// <param name="longestCallMs">Returns how long some thread has been inside a call to a disk. No stall counts as
-/// longer: the rest was a wait for CPU time.</param>
-internal sealed class StallTable(DiskProbes probes, Func<long> longestCallMs)
+/// longer: the rest was a wait for CPU time. Null for a simulated disk.</param>
+internal sealed class StallTable(DiskProbes probes, TimeProvider time, Func<long>? longestCallMs)
 {
     /// <summary>The ticks after which a call counts as hanging.</summary>
     public const int StalledTicks = 2;
@@ -16,6 +17,7 @@ internal sealed class StallTable(DiskProbes probes, Func<long> longestCallMs)
     private const int DistrustedTicks = 4;
 
     private readonly Dictionary<Partition, Entry> _entries = [];
+    private readonly Queue<long> _ticksMs = new();
     private long? _diskTicks;
 
     public long Tick { get; private set; }
@@ -64,7 +66,7 @@ internal sealed class StallTable(DiskProbes probes, Func<long> longestCallMs)
 
         entry ??= _entries[partition] = new Entry();
         entry.SeenAt = Tick;
-        long limit = _diskTicks ??= (longestCallMs() + (DiskMonitor.TickMs / 2)) / DiskMonitor.TickMs;
+        long limit = _diskTicks ??= longestCallMs is null ? long.MaxValue : TicksWithin(longestCallMs());
         entry.Callback = entry.Callback.Next(callback, limit);
         entry.Flush = entry.Flush.Next(flush, limit);
         int ownTicks = Math.Max(entry.Callback.Ticks, entry.Flush.Ticks);
@@ -74,6 +76,19 @@ internal sealed class StallTable(DiskProbes probes, Func<long> longestCallMs)
             entry.DistrustedUntil = Tick + DistrustedTicks;
             Stalls.Add(new Stall(partition, ticks, ownTicks));
         }
+    }
+
+    // A starved thread can rest inside a call for seconds, but then the ticks are as rare.
+    private int TicksWithin(long lastMs)
+    {
+        long nowMs = time.MonotonicMs();
+        _ticksMs.Enqueue(nowMs);
+        while (_ticksMs.Peek() < nowMs - lastMs)
+        {
+            _ticksMs.Dequeue();
+        }
+
+        return _ticksMs.Count - 1;
     }
 
     private readonly record struct Call(int? Number, int Ticks)

@@ -34,17 +34,20 @@ public sealed class GroupCommitTests
     }
 
     [Theory]
-    [InlineData(0, 0)]
-    [InlineData(1500, 3)]
-    [InlineData(60_000, 19)]
-    public void Flush_DoesNotEnd_IsAStallOnlyForItsTimeAtTheDisk(long atDiskMs, long ticks)
+    [InlineData(0, 500, 0)]
+    [InlineData(1500, 500, 3)]
+    [InlineData(6000, 4000, 0)]
+    [InlineData(60_000, 500, 19)]
+    public void Flush_DoesNotEnd_IsAStallOnlyForItsTimeAtTheDisk(long atDiskMs, int tickMs, long ticks)
     {
         Start(1, replicas: 1);
         _cluster.Connect().Produce();
-        StallTable table = new(new DiskProbes(_cluster.Disks[1], new(), static _ => { }), () => atDiskMs);
+        ManualTime time = new();
+        StallTable table = new(new DiskProbes(_cluster.Disks[1], new(), static _ => { }), time, () => atDiskMs);
 
         for (int i = 0; i < 20; i++)
         {
+            time.Advance(tickMs);
             table.Scan(_cluster.Nodes.Single(node => node.Config.NodeId == 1).Replicas!.Partitions);
         }
 

@@ -20,7 +20,7 @@ internal static class OffBoard
         [
             "BrokerLogMessages.RegistrationLost", "BrokerLogMessages.LogLevelChanged", "MirrorLogMessages.Aborted",
             "RepairLogMessages.Repaired", "RepairLogMessages.GaveUp", "RepairLogMessages.Renews",
-            "ReplicationLogMessages.ResetToLeaderRange", "ReplicationLogMessages.StorageWarning",
+            "RepairLogMessages.MovedStart", "ReplicationLogMessages.StorageWarning",
             "ReplicationLogMessages.Withdrew", "ScanLedger.LogRebuilt", "SharePartitionLogMessages.DeadLettersLost",
             "SharePartitionLogMessages.DeadLetterTooLarge", "SharePartitionLogMessages.DeadLetterUnreadable",
             "CatalogLogMessages.SnapshotIgnored", "CatalogLogMessages.Gap", "CatalogLogMessages.RecordsLost",

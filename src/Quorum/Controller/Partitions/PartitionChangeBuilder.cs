@@ -98,7 +98,8 @@ internal sealed class PartitionChangeBuilder(
         && record.RemovingReplicas is null && record.AddingReplicas is null && record.LeaderRecoveryState < 0
         && record.Directories is null;
 
-    /// <summary>Completes a reassignment once all target replicas are in the ISR (KIP-455).</summary>
+    /// <summary>Completes a reassignment once its new replicas are in the ISR (KIP-455). One that lowers the
+    /// replication factor waits for all that stay, because it would shrink the ISR (KAFKA-19975).</summary>
     private void CompleteReassignment()
     {
         (_isr, _replicas) = ([.. TargetIsr], [.. TargetReplicas]);
@@ -110,7 +111,8 @@ internal sealed class PartitionChangeBuilder(
 
         List<int> isr = [.. _isr.Except(_removing)];
         List<int> replicas = [.. _replicas.Except(_removing)];
-        if (isr.Count > 0 && replicas.Count > 0 && replicas.TrueForAll(isr.Contains))
+        List<int> awaited = _adding.Count < _removing.Count ? replicas : _adding;
+        if (isr.Count > 0 && replicas.Count > 0 && awaited.TrueForAll(isr.Contains))
         {
             (_isr, _replicas, _removing, _adding) = (isr, replicas, [], []);
         }

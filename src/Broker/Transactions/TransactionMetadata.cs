@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
 
@@ -10,6 +12,9 @@ internal sealed record TransactionMetadata
     public const long NoProducerId = -1;
     public const short NoEpoch = -1;
     public const long NoTimestamp = -1;
+
+    // Our own tagged field of the record, which Kafka 4.4 ignores.
+    private const int LastEpochTag = 10_000;
 
     public required string TransactionalId { get; init; }
 
@@ -23,7 +28,7 @@ internal sealed record TransactionMetadata
 
     public short ProducerEpoch { get; init; } = NoEpoch;
 
-    /// <summary>The epoch before the last bump that the producer requested (KIP-360). Not persisted.</summary>
+    /// <summary>The epoch before the last bump that the producer requested (KIP-360).</summary>
     public short LastProducerEpoch { get; init; } = NoEpoch;
 
     public required int TimeoutMs { get; init; }
@@ -78,6 +83,7 @@ internal sealed record TransactionMetadata
         TransactionLastUpdateTimestampMs = LastUpdateTimestampMs,
         TransactionStartTimestampMs = StartTimestampMs,
         ClientTransactionVersion = version > 0 ? ClientVersion : (short)0,
+        UnknownTags = version > 0 ? LastEpochField() : null,
     };
 
     public static TransactionMetadata Of(string transactionalId, TransactionLogValue value) => new()
@@ -97,5 +103,23 @@ internal sealed record TransactionMetadata
         StartTimestampMs = value.TransactionStartTimestampMs,
         LastUpdateTimestampMs = value.TransactionLastUpdateTimestampMs,
         ClientVersion = value.ClientTransactionVersion,
+        LastProducerEpoch = BinaryPrimitives.TryReadInt16BigEndian(
+            TaggedFields.DataOf(value.UnknownTags, LastEpochTag), out short last) ? last : NoEpoch,
     };
+
+    /// <summary>Keeps the last epoch while a producer may still recover with it, so that the next coordinator does
+    /// not fence that producer (KAFKA-20357).</summary>
+    private TaggedFields? LastEpochField()
+    {
+        if (LastProducerEpoch == NoEpoch
+            || Status is not (TransactionStatus.Empty or TransactionStatus.PrepareAbort
+                or TransactionStatus.CompleteAbort))
+        {
+            return null;
+        }
+
+        byte[] bytes = new byte[sizeof(short)];
+        BinaryPrimitives.WriteInt16BigEndian(bytes, LastProducerEpoch);
+        return new TaggedFields { { LastEpochTag, bytes } };
+    }
 }

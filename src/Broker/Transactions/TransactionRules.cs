@@ -253,9 +253,11 @@ internal static class TransactionRules
 
         if (isRetry)
         {
+            // A commit that finds an abort is no retry: the coordinator has taken the epoch (KAFKA-20785).
+            ErrorCode conflict = isCommit ? ErrorCode.ProducerFenced : ErrorCode.InvalidTxnState;
             return known.Status == TransactionStatus.CompleteCommit == isCommit
                 ? Repeat(known, newProducerId, nowMs)
-                : new TransactionTransition(ErrorCode.InvalidTxnState);
+                : new TransactionTransition(conflict);
         }
 
         if (isCommit && known.Status != TransactionStatus.Ongoing)

@@ -264,7 +264,30 @@ public sealed class TransactionRulesTests
 
         Assert.Equal((8L, (short)0, 7L), (next.ProducerId, next.ProducerEpoch, next.PreviousProducerId));
         Assert.Equal(default, End(next, LastEpoch, isCommit: false, V2));
-        Assert.Equal(ErrorCode.InvalidTxnState, End(aborted, LastEpoch, isCommit: true, V2).Error);
+        Assert.Equal(ErrorCode.ProducerFenced, End(aborted, LastEpoch, isCommit: true, V2).Error);
+    }
+
+    [Theory]
+    [InlineData(V1)]
+    [InlineData(V2)]
+    public void End_CommitAfterATimeout_IsFenced(short version)
+    {
+        TransactionMetadata aborted =
+            TransactionRules.Complete(TransactionRules.Fence(Known(TransactionStatus.Ongoing), V2, Now), Now);
+
+        Assert.Equal(ErrorCode.ProducerFenced, End(aborted, 5, isCommit: true, version).Error);
+    }
+
+    [Theory]
+    [InlineData(7, ErrorCode.None)]
+    [InlineData(TransactionMetadata.NoProducerId, ErrorCode.ProducerFenced)]
+    public void Initialize_AtTheNextCoordinator_FencesOnlyIfAnotherProducerTookTheEpoch(long taker, ErrorCode error)
+    {
+        TransactionMetadata bumped = TransactionRules.Initialize(
+            Known(TransactionStatus.Empty), new("x", taker, 5), 1000, null, V2, Now).Next!;
+        TransactionMetadata loaded = TransactionMetadata.Of("x", bumped.ToValue(1));
+
+        Assert.Equal(error, TransactionRules.Initialize(loaded, new("x", 7, 5), 1000, null, V2, Now).Error);
     }
 
     [Fact]

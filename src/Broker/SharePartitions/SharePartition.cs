@@ -154,6 +154,12 @@ internal sealed class SharePartition : IDisposable
 
         SharePartitionLogMessages.Loaded(Services.Logger, Key, State.StartOffset, State.NextOffset, LeaderEpoch);
         Status = SharePartitionStatus.Active;
+        if (response.State!.StartOffset == PersistedState.NoOffset && !_group.Options.ResetsToEarliest)
+        {
+            // The next load would choose a later start, and skip the records in between.
+            Persist([], static _ => { });
+        }
+
         int limit = _group.Options.Limits.MaxDeliveryCount;
         SendDeadLetters(State.DeadLetters(), batch => batch.DeliveryCount < limit);
         _group.Changed(this);

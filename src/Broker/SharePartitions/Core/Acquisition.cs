@@ -25,18 +25,18 @@ internal sealed class Acquisition(InFlightRecords records, ShareLimits limits, A
 
     private void Acquire()
     {
-        (long last, long max) = Bounds();
-        if (max <= 0)
-        {
-            return;
-        }
-
         long first = request.FirstOffset;
         if (request.FetchOffset < first)
         {
             // These offsets are no longer in the log.
             records.Archive(request.FetchOffset, first - 1, RecordState.Available);
             records.MarkAvailable();
+        }
+
+        (long last, long max) = Bounds();
+        if (max <= 0 || last < Math.Max(first, records.StartOffset))
+        {
+            return;
         }
 
         IReadOnlyList<InFlightBatch> known = records.Overlapping(first, last);

@@ -184,20 +184,21 @@ internal sealed class InFlightRecords
         return StartOffset > before;
     }
 
-    /// <summary>Advances to the log start offset and archives the available records below it.</summary>
-    public void MoveStart(long logStartOffset)
+    /// <summary>Advances past deleted or aborted records, and archives those that are available.</summary>
+    public void MoveStart(long offset)
     {
-        if (logStartOffset <= StartOffset)
+        if (offset <= StartOffset)
         {
             return;
         }
 
-        Archive(0, logStartOffset - 1, RecordState.Available);
-        StartOffset = logStartOffset;
+        Archive(0, offset - 1, RecordState.Available);
+        StartOffset = Math.Max(StartOffset, offset);
         EndOffset = Math.Max(EndOffset, StartOffset);
     }
 
     /// <summary>Archives the records of a range that are in <paramref name="state"/>.</summary>
+    /// <remarks>No acknowledgement follows, so the start offset must advance here, or they fill the window.</remarks>
     public void Archive(long firstOffset, long lastOffset, RecordState state)
     {
         foreach (InFlightBatch batch in Overlapping(firstOffset, lastOffset))
@@ -221,5 +222,7 @@ internal sealed class InFlightRecords
                 }
             }
         }
+
+        Advance();
     }
 }

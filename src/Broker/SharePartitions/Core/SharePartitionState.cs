@@ -34,6 +34,11 @@ internal sealed class SharePartitionState(InFlightRecords records)
         foreach (LogBatch batch in aborted)
         {
             records.Archive(batch.BaseOffset, batch.LastOffset, RecordState.Acquired);
+            if (batch.BaseOffset <= StartOffset)
+            {
+                // One fetch passes all aborted batches that it has read, however few records it asked for.
+                records.MoveStart(batch.LastOffset + 1);
+            }
         }
 
         List<AcquiredRange> kept = [];
@@ -170,6 +175,7 @@ internal sealed class SharePartitionState(InFlightRecords records)
         }
 
         records.MarkAvailable();
+        records.Advance();
     }
 
     /// <summary>Archives records after their dead letter write succeeded or finally failed.</summary>

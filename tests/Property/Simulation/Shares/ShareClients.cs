@@ -7,6 +7,7 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 using KRaftSharp.Tests.Property.Simulation.Cluster;
 using KRaftSharp.Tests.Property.Simulation.Coordinators;
+using KRaftSharp.Tests.Property.Simulation.Transactions;
 using KRaftSharp.Tests.Property.Simulation.World;
 
 namespace KRaftSharp.Tests.Property.Simulation.Shares;
@@ -18,11 +19,13 @@ internal sealed class ShareClients : ClusterWorkload
     private const string Group = "shared";
     private const int Partitions = 3;
     private const sbyte GroupResource = 32;
+    private const int SmallestWindow = 100;
 
     private readonly ShareLedger _ledger;
     private readonly ShareLogChecker _log;
     private readonly CoordinatorAdmin _admin;
     private readonly List<ShareMember> _members = [];
+    private TransactionalProducer? _transactional;
 
     public ShareClients(
         SimWorld world, IReadOnlyList<ClusterMachine> machines, Action<PartitionId, long> acknowledged)
@@ -41,6 +44,9 @@ internal sealed class ShareClients : ClusterWorkload
 
     public bool ForgetsAcceptance { get; init; }
 
+    /// <summary>Adds transactions that are larger than the group's window of locks, and hides aborted ones.</summary>
+    public bool HasTransactions { get; init; }
+
     public override IReplicaObserver Observer { get; }
 
     private static IEnumerable<PartitionId> Inputs =>
@@ -50,6 +56,7 @@ internal sealed class ShareClients : ClusterWorkload
     {
         base.Drain();
         _admin.IsDraining = true;
+        _transactional?.IsDraining = true;
         _members.ForEach(member => member.IsDraining = true);
     }
 
@@ -85,6 +92,11 @@ internal sealed class ShareClients : ClusterWorkload
         {
             yield return "admin";
             yield break;
+        }
+
+        if (_transactional is { IsDone: false })
+        {
+            yield return _transactional.State;
         }
 
         foreach (PartitionId partition in Inputs)
@@ -128,6 +140,14 @@ internal sealed class ShareClients : ClusterWorkload
                 },
             ],
         };
+        if (HasTransactions)
+        {
+            request.Resources[0].Configs.AddRange([
+                new() { Name = "share.isolation.level", Value = "read_committed" },
+                new() { Name = "share.partition.max.record.locks", Value = $"{SmallestWindow}" },
+            ]);
+        }
+
         while (await admin.CallAsync(view.AnyNode(), request, IncrementalAlterConfigsRequest.HighestVersion, "configs")
             is not IncrementalAlterConfigsResponse { Responses: [{ ErrorCode: ErrorCode.None }] })
         {
@@ -142,6 +162,11 @@ internal sealed class ShareClients : ClusterWorkload
         }
 
         StartProducers(Inputs);
+        if (HasTransactions)
+        {
+            StartTransactions();
+        }
+
         int count = Rng.Between(2, 4);
         for (int i = 0; i < count; i++)
         {
@@ -156,13 +181,25 @@ internal sealed class ShareClients : ClusterWorkload
         }
     }
 
+    private void StartTransactions()
+    {
+        SimClient client = NewClient(out ClusterView view);
+        TransactionSession session = new(client, view, History, "large", isV2: true, static (_, _, _) => { });
+        _transactional = new TransactionalProducer(client, session, [Inputs.First()])
+        {
+            IsDraining = IsDraining,
+            MaxRecords = SmallestWindow,
+        };
+        client.Start(_transactional.RunAsync);
+    }
+
     private ShareConsumerOptions Options() => new()
     {
         BootstrapServers = Bootstrap,
         GroupId = Group,
         AcknowledgementMode = AcknowledgementMode.Explicit,
         AcquireMode = Rng.Below(2) == 0 ? ShareAcquireMode.BatchOptimized : ShareAcquireMode.RecordLimit,
-        MaxPollRecords = Rng.Between(1, 10),
+        MaxPollRecords = Rng.Between(1, 10) * (HasTransactions ? 10 : 1),
         RequestTimeout = TimeSpan.FromSeconds(3),
         ApiTimeout = TimeSpan.FromSeconds(4),
         FetchMaxWait = TimeSpan.FromMilliseconds(60),

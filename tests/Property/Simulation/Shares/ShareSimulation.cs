@@ -38,6 +38,7 @@ internal sealed class ShareSimulation : ISimulation
             (machines, acknowledged) => new ShareClients(world, machines, acknowledged)
             {
                 ForgetsAcceptance = ForgetsAcceptance,
+                HasTransactions = scenario.Seed % 4 == 3,
             }).Run();
     }
 }

@@ -3,12 +3,15 @@ using KRaftSharp.Tests.Property.Simulation.Clients;
 
 namespace KRaftSharp.Tests.Property.Simulation.Transactions;
 
-/// <summary>Writes small transactions to random partitions. It commits most; others it aborts, abandons in a crash, or
+/// <summary>Writes transactions to random partitions. It commits most; others it aborts, abandons in a crash, or
 /// lets time out. It often starts the next one immediately, and aborts some before sending a record.</summary>
 internal sealed class TransactionalProducer(
     SimClient client, TransactionSession session, IReadOnlyList<PartitionId> partitions)
 {
     private int _next;
+
+    /// <summary>The most records in one batch.</summary>
+    public int MaxRecords { get; init; } = 3;
 
     public bool IsDraining { get; set; }
 
@@ -61,7 +64,7 @@ internal sealed class TransactionalProducer(
         for (int count = client.Rng.Between(1, 4); count > 0 && result == StepResult.Done; count--)
         {
             PartitionId partition = partitions[client.Rng.Below(partitions.Count)];
-            int records = client.Rng.Between(1, 3);
+            int records = client.Rng.Between(1, MaxRecords);
             result = await session.SendAsync(
                 partition, [.. Enumerable.Range(0, records).Select(_ => $"t{client.Id}-{_next++}")]);
             bool sleeps = !IsDraining && client.Rng.Below(25) == 0;

@@ -163,6 +163,14 @@ public sealed class SharePartitionStateTests
         Assert.Equal(6, _state.StartOffset);
     }
 
+    [Fact]
+    public void WithoutAborted_MemberAsksForOneRecord_PassesAllThatWasRead()
+    {
+        Assert.Empty(_state.WithoutAborted(Acquire("a", 1, isStrict: true), [new(0, 9), new(10, 5999)]));
+
+        Assert.Equal((6000, 6000), (_state.StartOffset, _state.NextOffset));
+    }
+
     private IReadOnlyList<AcquiredRange> Acquire(
         string member, int maxRecords = 500, bool isStrict = false, ShareLimits? limits = null) =>
         _state.Acquire(

@@ -14,6 +14,11 @@ internal interface ICoordinatorState
     /// <summary>Applies a marker that commits or aborts a producer's transaction.</summary>
     void ReplayMarker(ProducerStamp producer, bool isCommit);
 
+    /// <summary>Called during loading, before the replay of a record that was written at this time.</summary>
+    void LoadingRecord(long timestampMs)
+    {
+    }
+
     /// <summary>Called after the whole log is replayed. Operations and timers may run from now on.</summary>
     void Loaded();
 

@@ -118,6 +118,7 @@ internal static class ShardLoader
             return;
         }
 
+        state.LoadingRecord(record.Timestamp);
         state.Replay(record.Offset, key!, value, producer);
     }
 }

@@ -31,6 +31,7 @@ internal sealed class GroupShard : ICoordinatorState
     private readonly SortedDictionary<string, Group> _groups = new(StringComparer.Ordinal);
     private readonly ReplacedValues<Group> _deleted = new();
     private bool _isLoaded;
+    private long? _loadingRecordMs;
 
     public GroupShard(GroupServices services, ShardTimers timers)
     {
@@ -188,9 +189,12 @@ internal sealed class GroupShard : ICoordinatorState
         }
     }
 
+    public void LoadingRecord(long timestampMs) => _loadingRecordMs = timestampMs;
+
     public void Loaded()
     {
         _isLoaded = true;
+        _loadingRecordMs = null;
         Offsets.RestartProgress();
         foreach (ClassicGroup group in _groups.Values.OfType<ClassicGroup>())
         {
@@ -313,7 +317,13 @@ internal sealed class GroupShard : ICoordinatorState
             _groups[groupId] = group = create(groupId);
         }
 
-        if (value is null && GroupDefinedBy(key) is not null)
+        bool isEpoch = GroupDefinedBy(key) is not null;
+        if (isEpoch)
+        {
+            group.EpochTimestampMs = _loadingRecordMs ?? _services.WallClockMs;
+        }
+
+        if (isEpoch && value is null)
         {
             _groups.Remove(groupId);
         }

@@ -16,13 +16,17 @@ internal sealed class GroupHistory
     private readonly List<ModelMember> _members = [];
     private readonly bool _keepsRevoked;
     private readonly Dictionary<string, ImmutableSortedSet<TopicIdPartition>> _kept = new(StringComparer.Ordinal);
+    private readonly bool _isDeployed;
     private int _names;
     private int _epoch;
 
     /// <param name="keepsRevoked">A planted fault: members keep reading partitions that they reported as
     /// revoked.</param>
-    public GroupHistory(ulong seed, bool keepsRevoked = false)
+    /// <param name="isDeployed">Adds static members that restart with other topics or the other protocol, lost
+    /// responses, and compaction. No topic is deleted.</param>
+    public GroupHistory(ulong seed, bool keepsRevoked = false, bool isDeployed = false)
     {
+        _isDeployed = isDeployed;
         _world = new GroupWorld(seed);
         _keepsRevoked = keepsRevoked;
         _world.AddTopic("a", 4);
@@ -53,7 +57,7 @@ internal sealed class GroupHistory
     }
 
     /// <summary>Ends all faults. The group must become stable with all partitions assigned.</summary>
-    public void Settle()
+    public void Settle(int stepMs = 500)
     {
         _world.CannotWrite = false;
         foreach (ModelMember member in _members)
@@ -61,10 +65,10 @@ internal sealed class GroupHistory
             member.IsAway = false;
         }
 
-        for (int round = 0; round < 200; round++)
+        for (int round = 0; round < 100_000 / stepMs; round++)
         {
             _members.ForEach(member => member.Step());
-            _world.Time.Advance(500);
+            _world.Time.Advance(stepMs);
             Broken ??= Check();
         }
 
@@ -93,6 +97,12 @@ internal sealed class GroupHistory
     {
         int what = _world.Rng.Below(100);
         ModelMember? member = _members.Count == 0 ? null : _members[_world.Rng.Below(_members.Count)];
+        if (_isDeployed && member is not null && _world.Rng.Below(3) == 0)
+        {
+            Deploy(member);
+            return;
+        }
+
         switch (what)
         {
             case < 60 when member is { IsAway: false }:
@@ -130,6 +140,31 @@ internal sealed class GroupHistory
         }
     }
 
+    private void Deploy(ModelMember member)
+    {
+        switch (_world.Rng.Below(8))
+        {
+            case < 4 when member.InstanceId is not null:
+                // A static member of the classic protocol stops without a request.
+                (member as ModelConsumer)?.Leave();
+                _members.Remove(member);
+                ModelMember next = Add(_world.Rng.Below(4) == 0 ? !member.IsClassic : member.IsClassic, member);
+                next.Topics = _world.Rng.Below(2) == 0 ? member.Topics : next.Topics;
+                break;
+            case 4 when member is ModelConsumer consumer:
+                consumer.LosesResponse = true;
+                break;
+            case 5 when member is ModelConsumer consumer:
+                consumer.Host += "'";
+                break;
+            default:
+                _world.Compact();
+                _world.FailOver();
+                _members.ForEach(other => other.Disconnected());
+                break;
+        }
+    }
+
     private void Keep(ModelMember member, Action step)
     {
         ImmutableSortedSet<TopicIdPartition> before = member.Owned;
@@ -147,6 +182,9 @@ internal sealed class GroupHistory
             case 0:
                 _world.AddTopic("a", 4 + _world.Rng.Below(3));
                 break;
+            case 1 when _isDeployed:
+                _world.AddTopic("c", 1 + _world.Rng.Below(4));
+                break;
             case 1:
                 _world.DeleteTopic("b");
                 break;
@@ -156,12 +194,22 @@ internal sealed class GroupHistory
         }
     }
 
-    private void Add()
+    private void Add() => Add(isClassic: _world.Rng.Below(2) == 0, replaced: null);
+
+    private ModelMember Add(bool isClassic, ModelMember? replaced)
     {
         string name = $"m{_names++}";
-        _members.Add(_world.Rng.Below(2) == 0
-            ? new ModelClassic(_world, GroupId, name)
-            : new ModelConsumer(_world, GroupId, name));
+        string? instance = replaced?.InstanceId ?? (_isDeployed && _world.Rng.Below(4) > 0 ? $"of-{name}" : null);
+        ModelMember member = isClassic
+            ? new ModelClassic(_world, GroupId, name) { InstanceId = instance }
+            : new ModelConsumer(_world, GroupId, name) { InstanceId = instance };
+        if (_isDeployed)
+        {
+            member.Topics = member.Topics.Clear().Add($"{"abc"[_world.Rng.Below(3)]}");
+        }
+
+        _members.Add(member);
+        return member;
     }
 
     private string? Check()

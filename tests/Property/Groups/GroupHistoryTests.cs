@@ -18,6 +18,25 @@ public sealed class GroupHistoryTests
         Assert.True(history.Broken is null, $"seed {seed.Item}: {history.Broken}");
     }
 
+    /// <summary>Progress: after each burst of faults, every subscribed partition gets a reader. The bursts are short,
+    /// because any later rebalance would hide a missing one.</summary>
+    [Property(MaxTest = 40)]
+    [Trait("Category", "Slow")]
+    public void Group_AfterAnyDeployment_ReadsEverySubscribedPartition(DoNotSize<ulong> seed)
+    {
+        GroupHistory history = new(seed.Item, isDeployed: true);
+        for (int burst = 0; burst < 12; burst++)
+        {
+            for (int i = 0; i <= burst; i++)
+            {
+                history.Step();
+            }
+
+            history.Settle(stepMs: 2_000);
+            Assert.True(history.Broken is null, $"seed {seed.Item}: {history.Broken}");
+        }
+    }
+
     /// <summary>Regression: a downgraded group forgot a member's partitions, and gave them to a consumer-protocol
     /// member that joined before the rebalance.</summary>
     [Fact]

@@ -94,6 +94,14 @@ internal sealed class GroupWorld
         Shard.ReplayMarker(producer, isCommit);
     }
 
+    /// <summary>Keeps only the last record of each key. The log must have no transactions.</summary>
+    public void Compact()
+    {
+        var kept = Enumerable.Reverse(_log).DistinctBy(record => Convert.ToHexString(record.Key)).Reverse().ToList();
+        _log.Clear();
+        _log.AddRange(kept);
+    }
+
     /// <summary>Replaces the shard with one loaded from the log.</summary>
     public void FailOver()
     {

@@ -92,7 +92,7 @@ internal sealed class ModelClassic : ModelMember
                     new() { Name = "range", Metadata = VersionPrefixCodec.Encode(subscription, 1) },
                 ],
             },
-            new GroupClient(Name, "/host", 5), response));
+            new GroupClient(Name, "/host", 9), response));
     }
 
     private void Joined(JoinGroupResponse? response)
@@ -122,7 +122,7 @@ internal sealed class ModelClassic : ModelMember
                 MemberId = Id,
                 GroupInstanceId = InstanceId,
                 GenerationId = Epoch,
-                Assignments = _isLeader ? Assign(response) : [],
+                Assignments = _isLeader && !response.SkipAssignment ? Assign(response) : [],
             },
             result));
     }
@@ -162,8 +162,7 @@ internal sealed class ModelClassic : ModelMember
         _mustJoin |= _isLeader && PartitionCount() != _assignedCount;
     }
 
-    private int PartitionCount() =>
-        Topics.Sum(topic => World.Image.Topics.TryGet(topic, out var known) ? known.Partitions.Count : 0);
+    private int PartitionCount() => World.Image.Topics.ById.Values.Sum(topic => topic.Partitions.Count);
 
     private void Refused(ErrorCode? error)
     {

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Groups.Consumer;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
@@ -9,11 +10,22 @@ namespace KRaftSharp.Tests.Property.Groups;
 internal sealed class ModelConsumer(GroupWorld world, string groupId, string name) : ModelMember(world, groupId, name)
 {
     private bool _isFull = true;
+    private bool _hasFailed;
 
     public override bool IsClassic => false;
 
+    public string Host { get; set; } = "/host";
+
+    /// <summary>True if the response to the next heartbeat gets lost.</summary>
+    public bool LosesResponse { get; set; }
+
     public override void Step()
     {
+        if (_hasFailed)
+        {
+            return;
+        }
+
         ConsumerGroupHeartbeatRequest request = new()
         {
             GroupId = GroupId,
@@ -30,10 +42,20 @@ internal sealed class ModelConsumer(GroupWorld world, string groupId, string nam
                 })],
         };
         ConsumerGroupHeartbeatResponse? response = Send(request);
+        if (LosesResponse)
+        {
+            (LosesResponse, _isFull) = (false, true);
+            return;
+        }
+
         switch (response?.ErrorCode)
         {
             case null:
                 return;
+            case ErrorCode.UnreleasedInstanceId:
+                // The error ends a client. While a former process has the id, this one stands for its next start.
+                _hasFailed = ((ConsumerGroup)World.Shard.Find(GroupId)!).StaticMemberId(InstanceId) == Id;
+                break;
             case ErrorCode.None:
                 _isFull = false;
                 Epoch = response.MemberEpoch;
@@ -63,7 +85,7 @@ internal sealed class ModelConsumer(GroupWorld world, string groupId, string nam
             GroupId = GroupId,
             MemberId = Id,
             InstanceId = InstanceId,
-            MemberEpoch = -1,
+            MemberEpoch = InstanceId is null ? -1 : ConsumerMember.LeftEpoch,
         });
         Restart();
     }
@@ -79,5 +101,5 @@ internal sealed class ModelConsumer(GroupWorld world, string groupId, string nam
 
     private ConsumerGroupHeartbeatResponse? Send(ConsumerGroupHeartbeatRequest request) =>
         World.CallNow<ConsumerGroupHeartbeatResponse>((shard, response) => shard.Consumers.Heartbeat(
-            shard.Find(GroupId), request, new GroupClient(Name, "/host", 1), response));
+            shard.Find(GroupId), request, new GroupClient(Name, Host, 1), response));
 }

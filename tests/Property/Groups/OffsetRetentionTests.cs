@@ -42,11 +42,13 @@ public sealed class OffsetRetentionTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void ClassicGroup_CountsFromTheMomentItWasEmpty(bool failsOver)
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Group_CountsFromTheMomentItWasEmpty(bool isConsumer, bool failsOver)
     {
-        ModelClassic member = new(_world, "g", "m");
+        ModelMember member = isConsumer ? new ModelConsumer(_world, "g", "m") : new ModelClassic(_world, "g", "m");
         Join(member);
         Commit("g", "a", _a, member);
         Keep(member, RetentionMs);
@@ -81,6 +83,21 @@ public sealed class OffsetRetentionTests
         Assert.NotNull(Offset("g", "a"));
         Assert.Null(Offset("g", "b"));
         Assert.NotNull(_world.Shard.Find("g"));
+    }
+
+    [Fact]
+    public void EmptyGroup_GetsALaterCommit_CountsFromThat()
+    {
+        ModelClassic member = new(_world, "g", "m");
+        Join(member);
+        Commit("g", "a", _a, member);
+        member.Leave();
+        _world.Time.Advance(RetentionMs / 2);
+        Commit("g", "b", _b);
+
+        _world.Time.Advance(RetentionMs - CheckMs);
+        Assert.Null(Offset("g", "a"));
+        Assert.NotNull(Offset("g", "b"));
     }
 
     [Fact]

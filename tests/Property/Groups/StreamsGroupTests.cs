@@ -16,7 +16,8 @@ public sealed class StreamsGroupTests
     public void Threads_OverAnyStory_NeverShareATaskAndConverge((byte Who, byte What)[] story)
     {
         StreamsWorld world = new();
-        StreamsThread[] threads = [.. Processes.Select((process, i) => new StreamsThread($"m{i}", process))];
+        StreamsThread[] threads =
+            [.. Processes.Select((process, i) => new StreamsThread($"m{i}", process, i % 2 == 0 ? $"i{i}" : null))];
         int epoch = 0;
         foreach ((byte who, byte what) in story)
         {

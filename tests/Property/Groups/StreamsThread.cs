@@ -7,7 +7,7 @@ namespace KRaftSharp.Tests.Property.Groups;
 
 /// <summary>A model stream thread. It runs its assigned tasks, and revokes old tasks before it starts new
 /// ones.</summary>
-internal sealed class StreamsThread(string id, string processId)
+internal sealed class StreamsThread(string id, string processId, string? instanceId = null)
 {
     private TaskAssignment? _reported;
 
@@ -30,6 +30,7 @@ internal sealed class StreamsThread(string id, string processId)
         {
             GroupId = groupId,
             MemberId = id,
+            InstanceId = instanceId,
             MemberEpoch = Epoch,
             ProcessId = processId,
             RebalanceTimeoutMs = 30_000,

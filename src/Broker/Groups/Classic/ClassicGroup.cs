@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Groups.Classic;
 
@@ -199,8 +200,9 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
         TransitionTo(_members.Count == 0 ? ClassicState.Empty : ClassicState.CompletingRebalance, now);
     }
 
-    /// <summary>Creates the stable group that replaces a downgraded consumer group.</summary>
-    public static ClassicGroup Stable(string id, int generation, IEnumerable<ClassicMember> members, long now)
+    /// <summary>Creates the group that replaces a consumer group. It has no leader, so each coordinator that loads it
+    /// starts a rebalance.</summary>
+    public static ClassicGroup Downgraded(string id, int generation, IEnumerable<ClassicMember> members, long now)
     {
         ClassicGroup group = new(id, now) { State = ClassicState.Stable, Generation = generation };
         foreach (ClassicMember member in members)
@@ -208,6 +210,7 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
             group.Add(member);
         }
 
+        group.LeaderId = null;
         group.ProtocolName = group.SelectProtocol();
         group.ComputeSubscriptions();
         return group;
@@ -348,6 +351,26 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
     public override bool IsSubscribedTo(string topic) =>
         _subscribedTopics?.Contains(topic) ?? ProtocolType == ConsumerType;
 
+    /// <summary>True if a partition of a subscribed topic has no owner. False if that cannot be read.</summary>
+    public bool HasUnassigned(TopicsImage topics)
+    {
+        HashSet<(string Topic, int Partition)> assigned = [];
+        foreach (ClassicMember member in _members.Values)
+        {
+            ConsumerProtocolAssignment assignment = new();
+            if (!VersionPrefixCodec.TryDecodeLenient(member.Assignment, assignment, out _, out _))
+            {
+                return false;
+            }
+
+            assigned.UnionWith(assignment.AssignedPartitions.SelectMany(
+                static topic => topic.Partitions, static (topic, index) => (topic.Topic, index)));
+        }
+
+        return _subscribedTopics?.Any(name => topics.TryGet(name, out TopicImage? topic)
+            && topic.Partitions.Keys.Any(index => !assigned.Contains((name, index)))) == true;
+    }
+
     public override long? RetentionBase(string topic, long commitTimestampMs)
     {
         if (ProtocolType is null)
@@ -357,7 +380,7 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
 
         if (IsEmpty)
         {
-            return StateTimestampMs >= 0 ? StateTimestampMs : commitTimestampMs;
+            return Math.Max(StateTimestampMs, commitTimestampMs);
         }
 
         bool isUnused = ProtocolType == ConsumerType && State == ClassicState.Stable && _subscribedTopics is not null

@@ -37,7 +37,8 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
     private ErrorCode Check(JoinContext joining)
     {
         ClassicGroup group = joining.Group;
-        if (!Accepts(group, joining.Request.MemberId))
+        string? formerId = group.StaticMemberId(joining.Request.GroupInstanceId);
+        if (!Accepts(group, formerId ?? joining.Request.MemberId))
         {
             group.RemovePending(joining.Request.MemberId);
             return ErrorCode.GroupMaxSizeReached;
@@ -48,7 +49,10 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
             return ErrorCode.CoordinatorNotAvailable;
         }
 
-        return group.Supports(joining.Request.ProtocolType, joining.Protocols)
+        // A static member need not share an assignor with the process that it replaces.
+        bool isAlone = formerId is not null && group.Count == 1 && joining.Protocols.Count > 0
+            && joining.Request.ProtocolType == group.ProtocolType;
+        return isAlone || group.Supports(joining.Request.ProtocolType, joining.Protocols)
             ? ErrorCode.None
             : ErrorCode.InconsistentGroupProtocol;
     }
@@ -122,7 +126,6 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         return rebalances.Begin(group);
     }
 
-    // The metadata also holds the owned partitions, which the cooperative assignors change in each rebalance.
     private void TellRejoin(JoinContext joining, ClassicMember member)
     {
         ClassicGroup group = joining.Group;
@@ -130,8 +133,7 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         {
             rebalances.Stories.Progressed(group, member.Facts);
         }
-        else if (group.ProtocolType != ClassicGroup.ConsumerType || TopicsOf(member.Protocols).SetEquals(
-            TopicsOf(joining.Protocols)))
+        else if (!ChangesTopics(joining, member))
         {
             rebalances.Stories.Blame(group, member.Facts, GroupCauses.Requested, "asked for a rebalance");
         }
@@ -139,6 +141,13 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         {
             rebalances.Stories.Blame(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
         }
+    }
+
+    // The metadata also holds the owned partitions, which the cooperative assignors change in each rebalance.
+    private static bool ChangesTopics(JoinContext joining, ClassicMember member)
+    {
+        return joining.Group.ProtocolType == ClassicGroup.ConsumerType
+            && !TopicsOf(member.Protocols).SetEquals(TopicsOf(joining.Protocols));
 
         static HashSet<string> TopicsOf(IReadOnlyList<ClassicProtocol> protocols) =>
             [.. protocols.Take(1).SelectMany(static one => ConsumerSubscriptions.TopicsOf(one.Metadata) ?? [])];
@@ -151,8 +160,8 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         return rebalances.Begin(joining.Group);
     }
 
-    /// <summary>Handles a static member's rejoin and fences its old id. A stable group rebalances only if the selected
-    /// protocol changes, even if the subscription is different.</summary>
+    /// <summary>Handles a static member's rejoin and fences its old id. A stable group rebalances only if its
+    /// assignment is outdated.</summary>
     private CoordinatorDecision RejoinStatic(JoinContext joining, ClassicMember old, string memberId)
     {
         ClassicGroup group = joining.Group;
@@ -163,9 +172,18 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         ClassicRebalances.RespondToJoin(old, ClassicResponses.JoinError(ErrorCode.FencedInstanceId, old.Id));
         ClassicRebalances.RespondToSync(old, ClassicResponses.SyncError(ErrorCode.FencedInstanceId));
         group.Replace(old, member);
+        bool changesTopics = ChangesTopics(joining, old);
+        if (changesTopics)
+        {
+            rebalances.Stories.Blame(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
+        }
+
         rebalances.Stories.Replaced(group, old.Facts, member.Facts);
         rebalances.RenewSession(group, member);
-        if (group.State != ClassicState.Stable || group.SelectProtocol() != group.ProtocolName)
+
+        // Only the leader watches for new partitions, and it cannot know of those that came while it was away.
+        if (group.State != ClassicState.Stable || group.SelectProtocol() != group.ProtocolName || changesTopics
+            || (group.IsLeader(memberId) && group.HasUnassigned(services.Image().Topics)))
         {
             member.Join = joining.Response;
             return rebalances.Begin(group);

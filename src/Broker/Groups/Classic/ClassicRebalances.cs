@@ -170,9 +170,9 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
             RenewSession(group, member);
         }
 
-        if (group.Count > services.Options.MaxSize)
+        if (group.Count > services.Options.MaxSize || group is { Count: > 0, LeaderId: null })
         {
-            // The size limit was lowered. Rebalance so that members can commit before some are removed.
+            // Above a lowered size limit, the rebalance lets members commit before some are removed.
             timers.Set(RetryKey(group.Id), 0, () =>
                 group.State == ClassicState.Stable ? Prepare(group) : CoordinatorDecision.Nothing);
         }

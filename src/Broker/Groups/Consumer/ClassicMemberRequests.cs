@@ -220,7 +220,7 @@ internal sealed class ClassicMemberRequests(
             ProtocolName = next.Classic!.Protocols[0].Name,
         };
         return isDowngrade
-            ? removals.Downgrade(draft, [], isStale, () => deferred.Set(response))
+            ? removals.Downgrade(draft, [], () => deferred.Set(response))
             : new CoordinatorDecision(draft.Records)
             {
                 Appended = () => UpdateTimers(group.Id, before, next),

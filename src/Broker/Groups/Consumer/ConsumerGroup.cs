@@ -202,9 +202,6 @@ internal sealed class ConsumerGroup(string id) : AssignedGroup(id)
     public override bool IsSubscribedTo(string topic) => _members.Values.Any(member =>
         member.Topics.Contains(topic) || (_regexes.GetValueOrDefault(member.Regex)?.Contains(topic) ?? false));
 
-    public override long? RetentionBase(string topic, long commitTimestampMs) =>
-        IsSubscribedTo(topic) ? null : commitTimestampMs;
-
     public override IReadOnlyList<CoordinatorRecord> Tombstones() => ConsumerRecords.Tombstones(this);
 
     private static ErrorCode Stale(ConsumerMember member) =>

@@ -56,7 +56,9 @@ internal sealed class ConsumerHeartbeats(
             return Reject(deferred, rejection);
         }
 
-        ConsumerMember updated = Update(known!, request, client);
+        // A join names the whole subscription, so a static member inherits no pattern from its former process.
+        known = request.MemberEpoch == 0 ? known! with { Topics = known.Topics.Clear(), Regex = "" } : known!;
+        ConsumerMember updated = Update(known, request, client);
         if (CheckRegex(draft.Group, before, updated) is { } invalid)
         {
             return Reject(deferred, invalid);

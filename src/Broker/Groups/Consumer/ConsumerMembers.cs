@@ -59,6 +59,13 @@ internal static class ConsumerMembers
         }
 
         before = group.Members[owner];
+        if (owner == memberId && before.Epoch != ConsumerMember.LeftEpoch)
+        {
+            // The owner itself has lost a response, or was fenced.
+            known = before;
+            return null;
+        }
+
         if (!isClassic && !before.IsClassic && before.Epoch != ConsumerMember.LeftEpoch)
         {
             return new GroupError(

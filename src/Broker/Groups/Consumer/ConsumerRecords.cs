@@ -180,7 +180,8 @@ internal static class ConsumerRecords
     private static void ReplayCurrent(
         ConsumerGroup group, string memberId, ConsumerGroupCurrentMemberAssignmentValue? value)
     {
-        if (!group.Members.TryGetValue(memberId, out ConsumerMember? member))
+        // In a compacted log, a member's assignment can come before its metadata.
+        if (!group.Members.TryGetValue(memberId, out ConsumerMember? member) && value is null)
         {
             return;
         }
@@ -188,7 +189,7 @@ internal static class ConsumerRecords
         ImmutableSortedDictionary<TopicIdPartition, int>.Builder epochs =
             ImmutableSortedDictionary.CreateBuilder<TopicIdPartition, int>();
         int epoch = value?.MemberEpoch ?? 0;
-        group.Put(member with
+        group.Put((member ?? new ConsumerMember(memberId)) with
         {
             Epoch = epoch,
             PreviousEpoch = value?.PreviousMemberEpoch ?? 0,

@@ -23,7 +23,7 @@ internal sealed class ConsumerRemovals(
 
         if (GroupConversion.MayDowngrade(group, leaving, services.Options))
         {
-            return Downgrade(draft, leaving, needsRebalance: true, committed);
+            return Downgrade(draft, leaving, committed);
         }
 
         foreach (ConsumerMember member in leaving)
@@ -45,14 +45,13 @@ internal sealed class ConsumerRemovals(
     }
 
     /// <summary>Converts the group to a classic group. All remaining members must be classic.</summary>
-    /// <param name="needsRebalance">True if the members must rejoin.</param>
+    /// <remarks>The members must rejoin, because one of them has to watch the topics as their leader.</remarks>
     public CoordinatorDecision Downgrade(
-        ConsumerDraft draft, IReadOnlyCollection<ConsumerMember> leaving, bool needsRebalance, Action? committed)
+        ConsumerDraft draft, IReadOnlyCollection<ConsumerMember> leaving, Action? committed)
     {
         ConsumerGroup group = draft.Group;
         rebalances.Stories.ExpectConversion();
-        ClassicGroup classic = GroupConversion.Downgrade(
-            group, leaving, needsRebalance, services.Image().Topics, services.WallClockMs);
+        ClassicGroup classic = GroupConversion.Downgrade(group, leaving, services.Image().Topics, services.WallClockMs);
         return new CoordinatorDecision([.. draft.Records, .. group.Tombstones(), classic.Record()])
         {
             Appended = () =>
@@ -60,10 +59,7 @@ internal sealed class ConsumerRemovals(
                 Cancel(group.Id, group.Members.Values);
                 adopt(classic);
                 rebalances.Resume(classic);
-                if (needsRebalance)
-                {
-                    rebalances.Prepare(classic);
-                }
+                rebalances.Prepare(classic);
             },
             Committed = committed,
         };

@@ -46,8 +46,12 @@ internal static class GroupConversion
         ConsumerGroup group = new(classic.Id);
         List<CoordinatorRecord> made = [];
         Add([.. members.Select(member => ConsumerRecords.Member(group.Id, member))]);
+
+        // Without the hash of the topics, the heartbeat starts a new epoch in place of the rebalance that was due.
+        bool isDue = classic is not { State: ClassicState.Stable, LeaderId: not null }
+            || classic.HasUnassigned(image.Topics);
         Add([ConsumerRecords.Epoch(
-            group.Id, classic.Generation, hashes.Of(TopicSubscriptions.NamesOf(group), image))]);
+            group.Id, classic.Generation, isDue ? 0 : hashes.Of(TopicSubscriptions.NamesOf(group), image))]);
         Add([.. members.Select(member => ConsumerRecords.Target(group.Id, member.Id, member.Assigned))]);
         Add([ConsumerRecords.TargetEpoch(group.Id, classic.Generation, 0)]);
         Add([.. members.Select(member => ConsumerRecords.Current(group.Id, member))]);
@@ -79,23 +83,20 @@ internal static class GroupConversion
         !replaced.IsClassic && group.IsClassicWithout([replaced]) && group.Members.Count <= options.MaxSize
         && options.Migration.HasFlag(MigrationPolicy.Downgrade);
 
-    /// <summary>Builds a classic group from the remaining members. The epoch becomes the generation, and each member
-    /// gets its target assignment.</summary>
-    /// <param name="needsRebalance">True if the members must rejoin. Until then they keep the partitions that they
-    /// still read, so that an upgrade in between sees those partitions as held.</param>
+    /// <summary>Builds a classic group from the remaining members. The epoch becomes the generation.</summary>
+    /// <remarks>Until they rejoin, the members keep the partitions that they still read, so that an upgrade in between
+    /// sees those partitions as held.</remarks>
     public static ClassicGroup Downgrade(
-        ConsumerGroup group, IReadOnlyCollection<ConsumerMember> leaving, bool needsRebalance, TopicsImage topics,
-        long nowMs)
+        ConsumerGroup group, IReadOnlyCollection<ConsumerMember> leaving, TopicsImage topics, long nowMs)
     {
-        ClassicGroup classic = ClassicGroup.Stable(
+        ClassicGroup classic = ClassicGroup.Downgraded(
             group.Id, group.Epoch,
             group.Members.Values.Where(member => leaving.All(left => left.Id != member.Id)).Select(Downgrade), nowMs);
         foreach (ClassicMember member in classic.Members)
         {
             ConsumerMember known = group.Members[member.Id];
             member.Assignment = ConsumerAssignments.Encode(
-                needsRebalance ? known.Assigned.Union(known.PendingRevocation) : group.TargetOf(member.Id),
-                member.MetadataFor(classic.ProtocolName), topics);
+                known.Assigned.Union(known.PendingRevocation), member.MetadataFor(classic.ProtocolName), topics);
         }
 
         return classic;

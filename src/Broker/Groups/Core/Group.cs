@@ -32,6 +32,10 @@ internal abstract class Group(string id)
     /// <summary>True if the group is deleted once it has no members and no offsets.</summary>
     public virtual bool MayExpire => true;
 
+    /// <summary>The time of the record of the group epoch. For an empty group, that is when its last member left. A
+    /// classic group has no such record.</summary>
+    public long EpochTimestampMs { get; set; }
+
     public abstract MemberFacts? FactsOf(string memberId);
 
     /// <summary>Validates the sender of an offset commit.</summary>
@@ -49,7 +53,15 @@ internal abstract class Group(string id)
     public abstract bool IsSubscribedTo(string topic);
 
     /// <summary>Returns the start of an offset's retention period, or null while it must not expire.</summary>
-    public abstract long? RetentionBase(string topic, long commitTimestampMs);
+    public virtual long? RetentionBase(string topic, long commitTimestampMs)
+    {
+        if (IsEmpty)
+        {
+            return Math.Max(EpochTimestampMs, commitTimestampMs);
+        }
+
+        return IsSubscribedTo(topic) ? null : commitTimestampMs;
+    }
 
     /// <summary>The tombstones that remove the group.</summary>
     public abstract IReadOnlyList<CoordinatorRecord> Tombstones();

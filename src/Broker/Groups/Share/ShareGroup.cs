@@ -67,7 +67,5 @@ internal sealed class ShareGroup(string id) : AssignedGroup(id)
 
     public override bool IsSubscribedTo(string topic) => _members.Values.Any(member => member.Topics.Contains(topic));
 
-    public override long? RetentionBase(string topic, long commitTimestampMs) => null;
-
     public override IReadOnlyList<CoordinatorRecord> Tombstones() => ShareRecords.Tombstones(this);
 }

@@ -151,9 +151,10 @@ internal static class ShareRecords
     private static void ReplayCurrent(
         ShareGroup group, string memberId, ShareGroupCurrentMemberAssignmentValue? value)
     {
-        if (group.Members.TryGetValue(memberId, out ShareMember? member))
+        // In a compacted log, a member's assignment can come before its metadata.
+        if (group.Members.TryGetValue(memberId, out ShareMember? member) || value is not null)
         {
-            group.Put(member with
+            group.Put((member ?? new ShareMember(memberId)) with
             {
                 Epoch = value?.MemberEpoch ?? 0,
                 PreviousEpoch = value?.PreviousMemberEpoch ?? -1,

@@ -23,7 +23,14 @@ internal static class SimpleAssignor
         Uuid[] topics = [.. members.SelectMany(member => member.Topics).Distinct()];
         if (isHomogeneous)
         {
-            Spread(members, PartitionsOf(topics, assignable), new HashSet<Uuid>(topics), assignment);
+            List<TopicIdPartition> partitions = PartitionsOf(topics, assignable);
+            if (topics.Length > 1 && partitions.Count >= members.Count)
+            {
+                // No partition is shared, so a busy topic could otherwise end up with few members.
+                return TopicSpread.Assign(members, partitions, Quotas(partitions.Count, members.Count));
+            }
+
+            Spread(members, partitions, new HashSet<Uuid>(topics), assignment);
         }
         else
         {

@@ -216,9 +216,6 @@ internal sealed class StreamsGroup(string id) : Group(id)
 
     public override bool IsSubscribedTo(string topic) => !IsEmpty && Topology?.SubtopologyOf(topic) is not null;
 
-    public override long? RetentionBase(string topic, long commitTimestampMs) =>
-        IsSubscribedTo(topic) ? null : commitTimestampMs;
-
     public override IReadOnlyList<CoordinatorRecord> Tombstones() => StreamsRecords.Tombstones(this);
 
     private void Forget(StreamsMember member)

@@ -41,7 +41,9 @@ internal static class StreamsMembers
         StreamsMember? away = group.StaticMember(request.InstanceId);
         member = known ?? new StreamsMember(request.MemberId);
         replaced = null;
-        if (away is null)
+
+        // The owner of an instance id joins again after a lost response, or after it was fenced.
+        if (away is null || (away.Id == request.MemberId && away.Epoch != StreamsMember.LeftEpoch))
         {
             return known is null && group.Members.Count >= maxSize
                 ? new GroupError(

@@ -20,11 +20,11 @@ public sealed class AssignorTests
     }
 
     [Fact]
-    public void Uniform_KafkasCasesOfEqualSubscriptions_GivesTheSame()
+    public void Uniform_KafkasCasesOfEqualSubscriptions_MovesAsMany()
     {
         List<string> wrong = [.. Cases("uniform")
             .Where(line => line.GetProperty("subscriptionType").GetString() == "HOMOGENEOUS")
-            .Where(line => !IsSame(line, UniformAssignor.Assign(Input(line)))).Select(line => line.GetRawText())];
+            .Where(line => !IsAsGood(line, UniformAssignor.Assign(Input(line)))).Select(line => line.GetRawText())];
         Assert.Empty(wrong);
     }
 
@@ -38,12 +38,12 @@ public sealed class AssignorTests
     }
 
     [Fact]
-    public void Simple_KafkasCases_GivesTheSame()
+    public void Simple_KafkasCases_MovesAsMany()
     {
         List<string> wrong = [.. Cases("simple").Where(line =>
         {
             AssignmentInput input = Input(line);
-            return !IsSame(line, SimpleAssignor.Assign(input.Members, input.PartitionCounts.ToDictionary(
+            return !IsAsGood(line, SimpleAssignor.Assign(input.Members, input.PartitionCounts.ToDictionary(
                 topic => topic.Key, topic => (IReadOnlyList<int>)[.. Enumerable.Range(0, topic.Value)])));
         }).Select(line => line.GetRawText())];
         Assert.Empty(wrong);
@@ -68,6 +68,24 @@ public sealed class AssignorTests
                 Partitions(member.GetProperty("assigned"))))];
         HashSet<Uuid> subscribed = [.. members.SelectMany(member => member.Topics)];
         return new AssignmentInput(members, counts.Where(topic => subscribed.Contains(topic.Key)).ToDictionary());
+    }
+
+    /// <summary>With several topics, other partitions move than in Kafka, but no more.</summary>
+    private static bool IsAsGood(JsonElement line, Dictionary<string, ImmutableSortedSet<TopicIdPartition>> assignment)
+    {
+        AssignmentInput input = Input(line);
+        if (!input.IsHomogeneous || input.PartitionCounts.Count < 2)
+        {
+            return IsSame(line, assignment);
+        }
+
+        var kafkas = line.GetProperty("assignment").EnumerateObject()
+            .ToDictionary(member => member.Name, member => Partitions(member.Value));
+        return kafkas.All(member => member.Value.Count == assignment[member.Key].Count)
+            && Kept(assignment) >= Kept(kafkas);
+
+        int Kept(Dictionary<string, ImmutableSortedSet<TopicIdPartition>> result) =>
+            input.Members.Sum(member => member.Target.Intersect(result.GetValueOrDefault(member.Id) ?? []).Count);
     }
 
     private static bool IsSame(

@@ -22,6 +22,21 @@ public sealed class ShareGroupTests
     }
 
     [Fact]
+    public void Replay_CompactedLogHasTheAssignmentFirst_KeepsIt()
+    {
+        ShareGroup group = new("group");
+        ShareMember member = new("m") { Epoch = 5, ClientHost = "/moved" };
+        CoordinatorRecord[] log = [ShareRecords.Current(group.Id, member), ShareRecords.Member(group.Id, member)];
+
+        foreach (CoordinatorRecord record in log)
+        {
+            ShareRecords.Replay(group, record.Key, record.Value, 0);
+        }
+
+        Assert.Equal((5, "/moved"), (group.Members["m"].Epoch, group.Members["m"].ClientHost));
+    }
+
+    [Fact]
     public void DescribeOffsets_NoShareCoordinator_IsAnError()
     {
         ManualCluster cluster = new ManualCluster("share.coordinator.state.topic.replication.factor=4").WithOrders();

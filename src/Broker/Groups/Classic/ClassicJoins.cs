@@ -37,7 +37,8 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
     private ErrorCode Check(JoinContext joining)
     {
         ClassicGroup group = joining.Group;
-        string? formerId = group.StaticMemberId(joining.Request.GroupInstanceId);
+        string? formerId =
+            joining.Request.MemberId.Length == 0 ? group.StaticMemberId(joining.Request.GroupInstanceId) : null;
         if (!Accepts(group, formerId ?? joining.Request.MemberId))
         {
             group.RemovePending(joining.Request.MemberId);

@@ -68,8 +68,16 @@ public sealed record ConsumerOptions : ClientOptions
     /// <summary><c>fetch.max.bytes</c>: the size limit of a fetch response. Default: 50 MiB.</summary>
     public int FetchMaxBytes { get; init; } = 50 * 1024 * 1024;
 
-    /// <summary><c>max.partition.fetch.bytes</c>: the size limit per partition and fetch. Default: 1 MiB.</summary>
-    public int MaxPartitionFetchBytes { get; init; } = 1024 * 1024;
+    /// <summary><c>max.partition.fetch.bytes</c>: the size limit per partition and fetch. Default: 1 MiB, which grows
+    /// up to 10 MiB over a long link.</summary>
+    public int MaxPartitionFetchBytes
+    {
+        get => FixedPartitionFetchBytes ?? (1024 * 1024);
+        init => FixedPartitionFetchBytes = value;
+    }
+
+    /// <summary>Null unless <see cref="MaxPartitionFetchBytes"/> is set.</summary>
+    internal int? FixedPartitionFetchBytes { get; init; }
 
     /// <summary><c>max.poll.records</c>: the maximum number of records per poll. Batches stay whole if they fit.
     /// Default: 500.</summary>

@@ -47,8 +47,9 @@ internal static class ConsumerProperties
             FetchMinBytes = reader.Int("fetch.min.bytes", defaults.FetchMinBytes, min: 0),
             FetchMaxWait = reader.IntMs("fetch.max.wait.ms", defaults.FetchMaxWait),
             FetchMaxBytes = reader.Int("fetch.max.bytes", defaults.FetchMaxBytes, min: 0),
-            MaxPartitionFetchBytes = reader.Int(
-                "max.partition.fetch.bytes", defaults.MaxPartitionFetchBytes, min: 0),
+            FixedPartitionFetchBytes = reader.Has("max.partition.fetch.bytes")
+                ? reader.Int("max.partition.fetch.bytes", defaults.MaxPartitionFetchBytes, min: 0)
+                : defaults.FixedPartitionFetchBytes,
             MaxPollRecords = reader.Int("max.poll.records", defaults.MaxPollRecords, min: 1),
             CheckCrcs = reader.Bool("check.crcs", defaults.CheckCrcs),
             Rack = reader.Text("client.rack") ?? defaults.Rack,

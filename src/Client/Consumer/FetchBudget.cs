@@ -1,4 +1,5 @@
 using System.Numerics;
+using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Client.Consumer;
 
@@ -33,10 +34,10 @@ internal sealed class FetchBudget(ConsumerOptions options)
     };
 
     /// <summary>Returns the bytes to request for one partition, if so many partitions have a backlog.</summary>
-    public int PartitionBytes(int backlogs)
+    public int PartitionBytes(int backlogs, int windowBytes = FetchWindow.MinBytes)
     {
         long least = Math.Max(MinPartitionBytes, (long)MinBatchesPerFetch * _largestBatch);
-        int bytes = (int)Math.Min(Math.Max(ShareOf(backlogs), least), options.MaxPartitionFetchBytes);
+        int bytes = (int)Math.Min(Math.Max(ShareOf(backlogs), least), options.FixedPartitionFetchBytes ?? windowBytes);
 
         // A broker cuts the last batch at this limit, and the next fetch gets that batch again.
         bytes -= bytes > _largestBatch ? bytes % _largestBatch : 0;

@@ -1,9 +1,13 @@
+using KRaftSharp.Protocol.Connections;
+
 namespace KRaftSharp.Client.Consumer;
 
 /// <summary>The fetch state of one broker: its session, and the plan for its next request.</summary>
 internal sealed class FetchNode
 {
     public ConsumerFetchSession Session { get; } = new();
+
+    public FetchWindow Window { get; } = new();
 
     /// <summary>True while a Fetch is in flight.</summary>
     public bool IsBusy { get; set; }

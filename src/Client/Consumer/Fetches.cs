@@ -54,7 +54,7 @@ internal sealed class Fetches(
             if (node.IsDue(nowMs))
             {
                 node.CheckAtMs = nowMs + (long)options.FetchMaxWait.TotalMilliseconds;
-                Send(nodeId, node, TargetsOf(node, budget.PartitionBytes(backlogs)));
+                Send(nodeId, node, TargetsOf(node, budget.PartitionBytes(backlogs, node.Window.Bytes)));
             }
         }
     }
@@ -103,6 +103,7 @@ internal sealed class Fetches(
 
         node.IsBusy = true;
         long sentMs = cluster.Runtime.NowMs;
+        node.Window.OnSent(sentMs);
         inbox.Expect(
             channel.SendAsync(
                 request, new VersionRange(4, haveIds ? short.MaxValue : LastVersionWithNames),
@@ -118,6 +119,7 @@ internal sealed class Fetches(
         int nodeId, FetchNode node, Dictionary<TopicPartition, FetchTarget> wanted, BrokerResponse response)
     {
         node.IsBusy = false;
+        node.Window.OnEnded(response.Message as FetchResponse, response.ArrivedMs);
         if (response.Message is not FetchResponse result)
         {
             ConsumerLogMessages.FetchFailed(_logger, nodeId, response.TransportError, response.Reason);

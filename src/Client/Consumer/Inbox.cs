@@ -83,6 +83,7 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
     private async Task ReceiveAsync(Task<BrokerResponse> pending, Action<BrokerResponse> handle)
     {
         BrokerResponse response = await pending.NoContext();
+        response.ArrivedMs = runtime.NowMs;
         _responses.Enqueue((response, () => handle(response)));
         _signal.Set();
     }

@@ -46,6 +46,9 @@ public sealed class BrokerResponse(
     /// <summary>The memory that this response keeps alive; 0 if unknown.</summary>
     internal int BufferBytes => (_buffer as FrameBytes)?.Capacity ?? 0;
 
+    /// <summary>The time at which a consumer's inbox got it. The poll that handles it can be much later.</summary>
+    internal long ArrivedMs { get; set; }
+
     internal bool IsPortClosed { get; init; }
 
     /// <summary>True if this repeats the result of an earlier attempt during the reconnect backoff.</summary>

@@ -17,7 +17,7 @@ namespace KRaftSharp.Mirror.Fetching;
 internal sealed class SourceFetcher(
     SourceChannel channel, IFetcherOwner link, FetchedWriter writer, MirrorServices services)
 {
-    public const int MaxBytes = 8 * 1024 * 1024;
+    public const int MaxBytes = 12 * 1024 * 1024;
     public const int MinBytes = 128 * 1024;
 
     private const int FirstBytes = 1024 * 1024;

@@ -6,6 +6,13 @@ public sealed class FetchBudgetTests
 {
     private const int MiB = 1024 * 1024;
 
+    [Fact]
+    public void PartitionBytes_OverALongLink_GrowUnlessTheyAreSet()
+    {
+        Assert.Equal(4 << 20, new FetchBudget(new()).PartitionBytes(1, windowBytes: 4 << 20));
+        Assert.Equal(1 << 20, new FetchBudget(new() { MaxPartitionFetchBytes = 1 << 20 }).PartitionBytes(1, 4 << 20));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]

@@ -1,0 +1,56 @@
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Protocol.Connections;
+
+/// <summary>The bytes that a fetcher asks of one partition, unless a setting fixes them. Not thread-safe.</summary>
+/// <remarks>One fetch is in flight, so Kafka's 1 MiB allows only 17 MB/s at a round trip of 60 ms. The size grows while
+/// responses are full and late. Near the broker it stays small, which costs less CPU time. So it does on a slow link,
+/// where a large response would time out.</remarks>
+public sealed class FetchWindow
+{
+    public const int MinBytes = 1024 * 1024;
+    public const int MaxBytes = 10 * MinBytes;
+
+    private const int NearMs = 5;
+    private const int NearBytesPerMs = 200_000;
+    private const int SlowMs = 2000;
+
+    private long _sentMs;
+
+    public int Bytes { get; private set; } = MinBytes;
+
+    public void OnSent(long nowMs) => _sentMs = nowMs;
+
+    /// <param name="response">Null if the request has failed.</param>
+    public void OnEnded(FetchResponse? response, long nowMs)
+    {
+        long elapsedMs = nowMs - _sentMs;
+        long received = response is null ? 0 : RecordBytesOf(response);
+        if (response is null || elapsedMs > 2 * SlowMs)
+        {
+            Bytes = MinBytes;
+        }
+        else if (elapsedMs <= NearMs + (received / NearBytesPerMs))
+        {
+            Bytes = Math.Max(MinBytes, Bytes / 2);
+        }
+        else if (elapsedMs < SlowMs && received > Bytes / 2)
+        {
+            Bytes = Math.Min(MaxBytes, Bytes * 2);
+        }
+    }
+
+    private static long RecordBytesOf(FetchResponse response)
+    {
+        long bytes = 0;
+        foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
+        {
+            foreach (FetchResponse.PartitionData data in topic.Partitions)
+            {
+                bytes += data.Records?.Length ?? 0;
+            }
+        }
+
+        return bytes;
+    }
+}

@@ -320,7 +320,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             }
 
             int position = active.SizeBytes;
-            active.Fresh.OnAppended(position, log.NowMs());
+            active.Fresh.OnAppended(position, active.NextOffset, log.NowMs());
             foreach (BatchInfo batch in _stagedBatches)
             {
                 active.IndexBatch(batch, position, log.Options.IndexIntervalBytes);

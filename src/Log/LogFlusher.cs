@@ -9,11 +9,11 @@ namespace KRaftSharp.Log;
 internal sealed class LogFlusher(LogState log)
 {
     private Task _flush = Task.CompletedTask;
-    private bool _isClosing;
+    private volatile bool _isClosing;
     private long _lastFlushMs = log.NowMs();
 
-    /// <summary>True until a flush has covered partition.metadata and the directory's own name.</summary>
-    public bool IsIdentityDirty { get; set; } = true;
+    /// <summary>True once the last flush has begun, which can be on another thread.</summary>
+    public bool IsClosing => _isClosing;
 
     /// <summary>The last flush that was started.</summary>
     public Task Pending => _flush;
@@ -77,9 +77,38 @@ internal sealed class LogFlusher(LogState log)
         return Start(recordsOnly: false, log.Snapshots.Take(log.Producers));
     }
 
+    /// <summary>Runs further flushes on another thread, after those that were started. A closed log skips them.
+    /// </summary>
+    public Task Enqueue(Action flushes)
+    {
+        lock (log.Recovery)
+        {
+            return _flush = RunAfterAsync(_flush, flushes);
+        }
+    }
+
+    private async Task RunAfterAsync(Task previous, Action flushes)
+    {
+        try
+        {
+            await previous;
+            await (log.IsClosed ? Task.CompletedTask : log.OpenOptions.Storage.RunFlushesAsync(flushes));
+        }
+        catch (StorageException error) when (!log.IsClosed)
+        {
+            log.Fail(error);
+            throw;
+        }
+        catch (StorageException)
+        {
+            // The log was deleted or moved meanwhile.
+        }
+    }
+
     private Task? StartLocked(bool recordsOnly, TakenSnapshot? snapshot)
     {
-        FlushWork work = new(log.EndOffset, log.Recovery.Truncations, log.Segments.IsDirectoryDirty, IsIdentityDirty)
+        FlushWork work = new(
+            log.EndOffset, log.Recovery.Truncations, log.Segments.IsDirectoryDirty, log.IsIdentityDirty)
         {
             Epochs = log.Epochs.TakeChanges(),
             Snapshot = snapshot,
@@ -98,7 +127,7 @@ internal sealed class LogFlusher(LogState log)
             return null;
         }
 
-        IsIdentityDirty &= !log.Segments.IsDirectoryDirty;
+        log.IsIdentityDirty &= !log.Segments.IsDirectoryDirty;
         log.Segments.IsDirectoryDirty = false;
         return _flush = RunFlushAsync(_flush, work);
     }

@@ -9,8 +9,6 @@ namespace KRaftSharp.Log;
 /// <summary>Finds records by offset or timestamp. Any thread; takes no lock.</summary>
 internal sealed class LogReader(LogState log)
 {
-    private const int PreloadPieceBytes = 256 * 1024;
-
     // Even of fresh bytes, the first ones are checked. A client that fetches again at a damaged batch makes it known.
     private const int CheckedFreshBytes = 16 * 1024;
 
@@ -83,22 +81,12 @@ internal sealed class LogReader(LogState log)
         }
     }
 
-    public int? Preload(long startOffset, int maxBytes)
+    public bool MayBeUncached(long offset)
     {
-        using LogSlice slice = Locate(startOffset, maxBytes, long.MaxValue, minOneBatch: true);
-        for (int done = 0; done < slice.Length; done += PreloadPieceBytes)
-        {
-            int length = Math.Min(PreloadPieceBytes, slice.Length - done);
-            using LogReadResult piece = ReadAll(slice with { Position = slice.Position + done, Length = length });
-            if (piece.Error != ErrorCode.None)
-            {
-                return null;
-            }
-        }
-
-        // A log that was closed meanwhile has no segments.
-        bool hasLaterSegment = log.Segments.All is [.., var active] && active.BaseOffset > slice.SegmentBaseOffset;
-        return slice.Length > 0 && (slice.Length >= maxBytes || hasLaterSegment) ? slice.Length : null;
+        LogSegment[] segments = log.Segments.All;
+        int at = SegmentList.FindFloor(segments, offset);
+        using LogSegment? segment = at >= 0 && segments[at].TryAcquire() ? segments[at] : null;
+        return segment is not null && !segment.Fresh.AreCached(offset, log.NowMs(), segment.File);
     }
 
     public TimestampedOffset? FindOffsetByTimestamp(long timestampMs) => log.Guard(() =>
@@ -174,10 +162,30 @@ internal sealed class LogReader(LogState log)
             return false;
         }
 
-        int length = segment.Fresh.Cover(slice.Position, log.NowMs(), file.WrittenMs)
-            ? Math.Min(slice.Length, CheckedFreshBytes)
-            : slice.Length;
-        return SegmentCheck.IsIntact(segment, slice.Start, length, slice.Length);
+        long last = slice.Position + slice.Length - 1;
+        if (segment.Fresh.Cover(slice.Position, log.NowMs(), file.WrittenMs))
+        {
+            if (!UncachedReads.WouldWait(segment.File, last))
+            {
+                int length = Math.Min(slice.Length, CheckedFreshBytes);
+                return SegmentCheck.IsIntact(segment, slice.Start, length, slice.Length);
+            }
+
+            segment.Fresh.OnEvicted();
+        }
+
+        if (!SegmentCheck.IsIntact(segment, slice.Start, slice.Length, slice.Length))
+        {
+            return false;
+        }
+
+        // The check skips a last batch that is cut off. A socket thread would wait for its pages.
+        if (UncachedReads.WouldWait(segment.File, last))
+        {
+            ReadAll(slice).Dispose();
+        }
+
+        return true;
     }
 
     /// <summary>Reads the batches before the first damaged one. Fails if there are none.</summary>

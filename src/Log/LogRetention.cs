@@ -16,6 +16,9 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         PatienceMs = 0,
     };
 
+    /// <summary>Null if the owner may wait for a flush.</summary>
+    public RetentionClaim? Claim { get; set; }
+
     public bool AdvanceLogStartOffset(long offset)
     {
         log.ThrowIfOffline();
@@ -43,7 +46,7 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         }
     }
 
-    public int ApplyRetention(long nowMs, RetentionReport? report) => log.Guard(() =>
+    public int ApplyRetention(long nowMs, RetentionReport? report) => Run(areAll: true, () =>
     {
         long first = log.Segments.All is [var oldest, ..] ? oldest.BaseOffset : 0;
         int count = Report(DeleteBelowLogStart(), "the log start offset ", log.StartOffset);
@@ -89,7 +92,18 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         return due < log.Segments.All.Length ? log.Segments.All[due].BaseOffset : log.EndOffset;
     }
 
-    public int DeleteSegmentsBelowLogStart() => log.Guard(DeleteBelowLogStart);
+    public int DeleteSegmentsBelowLogStart() => Run(areAll: false, DeleteBelowLogStart);
+
+    private int Run(bool areAll, Func<int> rules)
+    {
+        if (Claim is { } claim)
+        {
+            return claim.Run(rules, areAll);
+        }
+
+        log.Swap?.Finish();
+        return log.Guard(rules);
+    }
 
     private int DeleteBelowLogStart()
     {
@@ -151,13 +165,20 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
             count--;
         }
 
-        if (count > 0)
+        count = count > 0 ? Claim?.Admit(count) ?? count : 0;
+        if (count == 0)
         {
-            TieredLog.SnapshotAt(log, segments[count].BaseOffset);
-            log.FirstLocalOffset = segments[count].BaseOffset;
-            DropFiles(count);
+            return 0;
         }
 
+        TieredLog.SnapshotAt(log, flusher, segments[count].BaseOffset);
+        if (log.Snapshots.IsUnwritten(segments[count].BaseOffset))
+        {
+            return 0; // it had to be rebuilt
+        }
+
+        log.FirstLocalOffset = segments[count].BaseOffset;
+        DropFiles(count);
         return count;
     }
 
@@ -219,8 +240,13 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
             appender.RollTo(log.EndOffset);
         }
 
-        MoveStart(Math.Max(log.StartOffset, log.Segments.All[count].BaseOffset));
-        DropFiles(count);
+        count = Claim?.Admit(count) ?? count;
+        if (count > 0)
+        {
+            MoveStart(Math.Max(log.StartOffset, log.Segments.All[count].BaseOffset));
+            DropFiles(count);
+        }
+
         return count;
     }
 
@@ -241,7 +267,15 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
 
     private void DropFiles(int count)
     {
-        log.Segments.Drop(log.Segments.All[..count], log.DeleteDelayMs);
+        if (Claim is null)
+        {
+            log.Segments.Drop(log.Segments.All[..count], log.DeleteDelayMs);
+        }
+        else
+        {
+            log.Segments.DropLeaving(count, log.DeleteDelayMs);
+        }
+
         log.Snapshots.DeleteBefore(log.Segments.All[0].BaseOffset);
     }
 }

@@ -24,6 +24,9 @@ public readonly struct LogSlice : IDisposable
     /// <summary>True if the slice is empty because the batch at its position exceeds the size limit.</summary>
     public bool IsTooLarge { get; init; }
 
+    /// <summary>The offset at which the next segment begins, or null in the active one.</summary>
+    public long? SegmentEndOffset => Lease is { IsSealed: true } segment ? segment.NextOffset : null;
+
     internal LogSegment? Lease { get; init; }
 
     /// <summary>The version of the segment before the search.</summary>

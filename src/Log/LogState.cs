@@ -58,6 +58,12 @@ internal sealed class LogState
 
     public LogDamage Damage { get; }
 
+    /// <summary>The cleaner's swap that is under way, or null. On the owner's strand.</summary>
+    public RunningSwap? Swap { get; set; }
+
+    /// <summary>True until a flush has covered partition.metadata and the directory's own name.</summary>
+    public bool IsIdentityDirty { get; set; } = true;
+
     public LogOptions Options { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public long StartOffset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -140,9 +146,9 @@ internal sealed class LogState
         }
 
         storage.CreateDirectory(Directory);
-        PartitionMetadata.Write(storage, Directory, TopicId, isDurable: true);
+        PartitionMetadata.Write(storage, Directory, TopicId, isDurable: false);
         Epochs.Replace([.. Epochs.Entries]);
-        Segments.IsDirectoryDirty = true;
+        Segments.IsDirectoryDirty = IsIdentityDirty = true;
         foreach (LogSegment segment in Segments.All)
         {
             Damage.NoteUnreadable(segment, segment.Version, new BatchLocation(segment.SizeBytes, segment.BaseOffset));

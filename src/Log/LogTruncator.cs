@@ -16,6 +16,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
             return false;
         }
 
+        FinishSwap();
         if (offset < log.Segments.All[0].BaseOffset)
         {
             // A tiered log must not raise its start: as leader it would delete the store's records below it.
@@ -115,6 +116,8 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
             return false; // the flush could replace the new epoch file by the old one
         }
 
+        FinishSwap();
+
         // These files come first. Beside the old segments recovery ignores them, and the new one is wrong without them.
         long offset = prefix.EndOffset;
         log.Snapshots.Write(offset, prefix.ProducerSnapshot);
@@ -140,6 +143,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
     /// <summary>Replaces all files by an empty segment. The log's start and end offsets stay.</summary>
     public void RestartFilesAt(long offset, long? deleteDelayMs = null)
     {
+        FinishSwap();
         LowerRecoveryPoint(offset);
         log.Segments.Reset(() => log.CreateSegment(offset), deleteDelayMs ?? log.DeleteDelayMs);
         (log.FirstLocalOffset, log.Tiered, log.Compaction) = (0, null, default);
@@ -151,6 +155,12 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         log.Producers.Reset(offset);
         log.Recovery.Restart(offset);
         log.OnRecoveryPointLowered();
+    }
+
+    private void FinishSwap()
+    {
+        log.Swap?.Finish();
+        log.ThrowIfOffline();
     }
 
     /// <summary>Moves a cut back to the start of damage. The offsets between are lost until they are copied.</summary>
@@ -190,6 +200,8 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
 
     private void TruncateFully(long offset, long? highWatermark, OwnCut? own)
     {
+        FinishSwap();
+
         // A reset to a later offset follows the leader's log start: retention or a user has deleted these records.
         if (own?.Keeps ?? (offset < log.EndOffset && MayBeCommitted(log.StartOffset)))
         {

@@ -150,7 +150,12 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The time at which the last flush ended, or the log was opened.</summary>
     public long LastFlushMs => _flusher.LastFlushMs;
 
+    /// <inheritdoc cref="RetentionClaim.Listing"/>
+    public Task PendingRetention => _retention.Claim?.Listing ?? Task.CompletedTask;
+
     internal LogState State => _state;
+
+    internal LogFlusher Flusher => _flusher;
 
     /// <summary>Opens the log in a directory, or creates it; recovers it when the last stop was unclean.</summary>
     /// <exception cref="StorageException">The disk failed.</exception>
@@ -224,9 +229,8 @@ public sealed class PartitionLog : IDisposable
     public LogSlice Locate(long startOffset, int maxBytes, long upperBoundOffset, bool minOneBatch) =>
         _reader.Locate(startOffset, maxBytes, upperBoundOffset, minOneBatch);
 
-    /// <summary>Reads records of one segment only to bring them into the page cache.</summary>
-    /// <returns>Their size. Null if they reach the end of the log, or cannot be read.</returns>
-    public int? Preload(long startOffset, int maxBytes) => _reader.Preload(startOffset, maxBytes);
+    /// <summary>Tests, without waiting for the disk, if a read from an offset may have to. Any thread.</summary>
+    public bool MayBeUncached(long offset) => _reader.MayBeUncached(offset);
 
     /// <summary>The first record whose timestamp is at least <paramref name="timestampMs"/>; null if none.</summary>
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
@@ -323,6 +327,19 @@ public sealed class PartitionLog : IDisposable
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
     public int ApplyRetention(long nowMs, RetentionReport? report = null) => _retention.ApplyRetention(nowMs, report);
 
+    /// <summary>Lets retention delete segments in a later callback, after another thread has done its flushes.
+    /// </summary>
+    /// <param name="post">Posts to the owner's strand.</param>
+    public void DeferRetention(Action<Action> post) => _retention.Claim = new RetentionClaim(_state, _flusher, post);
+
+    /// <summary>Ends the work that is under way on the files, before they pass to another owner. It may flush.
+    /// </summary>
+    public void Release()
+    {
+        _retention.Claim?.Cancel();
+        _state.Swap?.Finish();
+    }
+
     /// <summary>Forgets producers whose last record is older than producer.id.expiration.ms.</summary>
     public void RemoveExpiredProducers(long nowMs) => _state.Producers.RemoveExpired(nowMs);
 
@@ -378,7 +395,7 @@ public sealed class PartitionLog : IDisposable
     internal void AdoptTopicId(Uuid topicId)
     {
         TopicId = topicId;
-        _flusher.IsIdentityDirty = true;
+        _state.IsIdentityDirty = true;
         _state.Segments.IsDirectoryDirty = true;
     }
 

@@ -43,7 +43,7 @@ public static class TieredLog
 
         (LogSegment segment, long next, int truncations) = (segments[at], segments[at + 1].BaseOffset, log.Truncations);
         EpochEntry[] epochs = [.. log.Epochs.Entries.Where(entry => entry.StartOffset < next)];
-        byte[] snapshot = SnapshotAt(log.State, next);
+        byte[] snapshot = SnapshotAt(log.State, log.Flusher, next);
         int version = segment.Version;
         return !segment.TryAcquire() ? null : new SealedSegment(segment, () => log.Truncations != truncations)
         {
@@ -77,13 +77,13 @@ public static class TieredLog
         log.State.HasRemoteRecords && !log.IsClosed
             ? new LogPrefix(
                 log.LogStartOffset, log.LocalStartOffset, log.Epochs.Entries,
-                SnapshotAt(log.State, log.LocalStartOffset))
+                SnapshotAt(log.State, log.Flusher, log.LocalStartOffset))
             : null);
 
     /// <summary>Returns the producer snapshot at a segment's base offset.</summary>
     /// <remarks>Each roll leaves one. It is rebuilt from the batches if a crash has lost it, or if the segment was
     /// written by Kafka before 2.8.</remarks>
-    internal static byte[] SnapshotAt(LogState log, long offset)
+    internal static byte[] SnapshotAt(LogState log, LogFlusher flusher, long offset)
     {
         if (log.Snapshots.TryRead(offset) is { } found)
         {
@@ -105,7 +105,8 @@ public static class TieredLog
         }
 
         byte[] rebuilt = ProducerSnapshotFile.Format(producers.Entries);
-        log.Snapshots.Write(offset, rebuilt);
+        log.Segments.IsDirectoryDirty = true;
+        flusher.Start(snapshot: log.Snapshots.Add(offset, rebuilt));
         return rebuilt;
     }
 }

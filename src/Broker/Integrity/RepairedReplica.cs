@@ -29,7 +29,7 @@ internal sealed record RepairedReplica(Partition Partition, RepairServices Servi
 
     public async Task<bool> RunAsync(Func<bool> step)
     {
-        bool result = await new CleanerTarget(Partition.Log, Partition.Post).RunAsync(step);
+        bool result = await new CleanerTarget(Partition.Log, Partition.PostFlushing).RunAsync(step);
         await Pacer.NextSliceAsync(0);
         return result;
     }

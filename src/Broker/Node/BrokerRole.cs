@@ -80,6 +80,7 @@ internal sealed class BrokerRole
             SpaceOf = path => (environment.Storage as GuardedStorage)?.Find(path),
             IsCordoned = _directories.IsCordoned,
             Offload = environment.Offload,
+            OffloadRead = environment.OffloadRead,
             Cores = environment.Cores,
             FetcherCount = NodeOptionsFactory.FetcherCount(core.Config),
             MoveBytesPerSecond = _directories.MoveBytesPerSecond,

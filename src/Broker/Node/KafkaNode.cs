@@ -79,7 +79,7 @@ public sealed class KafkaNode
             Conditions = conditions,
         };
         MetadataLoader loader = new(
-            NodeOptionsFactory.Loader(config), quorum, NewStrand(), environment.Time,
+            NodeOptionsFactory.Loader(config), quorum, NewStrand(mayFlush: true), environment.Time,
             environment.Loggers.CreateLogger("kraftsharp.metadata"))
         {
             Resolve = new VariableResolver(config, new(config, environment.NewConfigSources), conditions).Resolve,
@@ -118,7 +118,8 @@ public sealed class KafkaNode
         Listeners = [.. config.Listeners.Select(ServedBy)];
 
         // Applying committed records can be slow and must not block the quorum.
-        Strand NewStrand() => new() { OnFatalError = environment.OnFatalError, Dispatcher = environment.Offload };
+        Strand NewStrand(bool mayFlush = false) =>
+            new() { OnFatalError = environment.OnFatalError, Dispatcher = environment.Offload, MayFlush = mayFlush };
     }
 
     public NodeConfig Config => _core.Config;

@@ -54,6 +54,9 @@ public sealed record NodeEnvironment(
     /// <summary>Runs slow work on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
 
+    /// <summary>Runs a consumer's read of old records on a thread that nothing else needs.</summary>
+    internal Action<Action>? OffloadRead { get => field ?? Offload; init; }
+
     /// <summary>The run-time levels of <see cref="Loggers"/>.</summary>
     public LogLevels LogLevels { get; init; } = new();
 

@@ -85,6 +85,7 @@ internal static class NodeOptionsFactory
         ReplicaFetchWaitMaxMs = config.GetInt("replica.fetch.wait.max.ms"),
         ReplicaFetchMinBytes = config.GetInt("replica.fetch.min.bytes"),
         ReplicaFetchMaxBytes = config.GetInt("replica.fetch.max.bytes"),
+        HasFixedFetchSize = config.IsSet("replica.fetch.max.bytes"),
         ReplicaFetchResponseMaxBytes = config.GetInt("replica.fetch.response.max.bytes"),
         ReplicaFetchBackoffMs = config.GetInt("replica.fetch.backoff.ms"),
         ReplicaSocketTimeoutMs = config.GetInt("replica.socket.timeout.ms"),

@@ -32,7 +32,7 @@ internal sealed class ScanPart : IBrokerPart
         _unfenced = unfenced;
         NodeEnvironment environment = core.Environment;
         ScanServices services = new(
-            logs, name => replicas.Get(name) is { } partition ? new CleanerTarget(partition.Log, partition.Post) : null,
+            logs, name => replicas.Get(name) is { } found ? new CleanerTarget(found.Log, found.PostFlushing) : null,
             environment.Storage, environment.Time, core.Logger, environment.OtherThread)
         {
             Audit = (name, isScrubbing, report) =>

@@ -59,6 +59,7 @@ internal sealed class SharePart : IBrokerPart
         {
             Replicas = replicas,
             State = _client,
+            OffloadRead = environment.OffloadRead,
             DeadLetters = new DeadLetters(
                 new DeadLetterTopics(creator, configs, Image, environment.Time), replicas, letterCalls,
                 environment.Time, core.Logger),

@@ -8,14 +8,14 @@ using KRaftSharp.Protocol.Scheduling;
 namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Periodic maintenance: checkpoints, resume points, retention, flushes and ISR checks.</summary>
+/// <remarks>Each job runs on the thread of its timer, so one that waits for a disk delays no other.</remarks>
 internal sealed class LogMaintenance : IDisposable
 {
     private readonly ReplicaManagerServices _services;
     private readonly Func<IEnumerable<Partition>> _partitions;
     private readonly List<ITimer> _timers = [];
     private readonly ResumePoints _resumePoints = new();
-    private readonly Strand _strand;
-    private bool _isWriting;
+    private readonly Dictionary<string, Task> _retentionByDisk = [];
 
     /// <param name="retry">Runs with each checkpoint.</param>
     /// <param name="expireCuts">Runs with each check of the retention.</param>
@@ -24,7 +24,6 @@ internal sealed class LogMaintenance : IDisposable
     {
         _services = settings;
         _partitions = partitions;
-        _strand = new Strand { OnFatalError = settings.OnStorageError };
         ReplicationOptions options = settings.Options;
         Every(options.CheckpointIntervalMs, Checkpoint + retry + SaveResumePoints);
         Every(options.RetentionCheckIntervalMs, ApplyRetention + expireCuts);
@@ -33,13 +32,7 @@ internal sealed class LogMaintenance : IDisposable
         Every(Math.Max(1, options.ReplicaLagTimeMaxMs / 2), CheckReplicas);
     }
 
-    public void Dispose() => _strand.Post(() =>
-    {
-        foreach (ITimer timer in _timers)
-        {
-            timer.Dispose();
-        }
-    });
+    public void Dispose() => _timers.ForEach(static timer => timer.Dispose());
 
     private void Every(long intervalMs, Action action)
     {
@@ -50,17 +43,30 @@ internal sealed class LogMaintenance : IDisposable
         }
 
         TimeSpan interval = TimeSpan.FromMilliseconds(Math.Max(intervalMs, 1));
-        _timers.Add(_services.Time.CreateTimer(_ => _strand.Post(action), null, interval, interval));
-    }
+        bool isRunning = false;
+        _timers.Add(_services.Time.CreateTimer(_ => RunUnlessRunning(), null, interval, interval));
 
-    private void Checkpoint()
-    {
-        if (!_isWriting)
+        void RunUnlessRunning()
         {
-            _isWriting = true;
-            CheckpointAsync().OwnedBy(_services.OnStorageError);
+            if (Interlocked.Exchange(ref isRunning, true))
+            {
+                return;
+            }
+
+            try
+            {
+                action();
+            }
+            catch (Exception error)
+            {
+                _services.OnStorageError(error);
+            }
+
+            Volatile.Write(ref isRunning, false);
         }
     }
+
+    private void Checkpoint() => CheckpointAsync().OwnedBy(_services.OnStorageError);
 
     private async Task CheckpointAsync()
     {
@@ -73,10 +79,6 @@ internal sealed class LogMaintenance : IDisposable
             ReplicationLogMessages.CheckpointFailed(_services.Logger, error);
             _services.OnStorageError(error);
         }
-        finally
-        {
-            _strand.Post(() => _isWriting = false);
-        }
     }
 
     private void SaveResumePoints() => _resumePoints.RunRound(
@@ -84,9 +86,30 @@ internal sealed class LogMaintenance : IDisposable
         where partition.Log.UnsavedBytes > 0
         select new CleanerTarget(partition.Log, partition.Post));
 
-    private void ApplyRetention() => OnEach(log => log.ApplyRetention(
-        _services.Time.ExpiryClockMs(), (first, last, reason) => BrokerLogMessages.RetentionDeleted(
-            _services.Logger, log.TopicPartition, "local offsets", first, last, reason)));
+    private void ApplyRetention()
+    {
+        foreach (IGrouping<string, Partition> disk in _partitions().GroupBy(static one => one.LogDirectory))
+        {
+            if (_retentionByDisk.GetValueOrDefault(disk.Key) is not { IsCompleted: false })
+            {
+                _retentionByDisk[disk.Key] = ApplyRetentionAsync(disk);
+                _retentionByDisk[disk.Key].OwnedBy(_services.OnStorageError);
+            }
+        }
+    }
+
+    /// <summary>Takes one log at a time, because each flush of a manifest holds a thread of the pool.</summary>
+    private async Task ApplyRetentionAsync(IEnumerable<Partition> partitions)
+    {
+        foreach (Partition partition in partitions.TakeWhile(static one => !one.Services.Flushes.IsClosed))
+        {
+            PartitionLog log = partition.Log;
+            partition.Post(() => log.ApplyRetention(
+                _services.Time.ExpiryClockMs(), (first, last, reason) => BrokerLogMessages.RetentionDeleted(
+                    _services.Logger, log.TopicPartition, "local offsets", first, last, reason)));
+            await log.PendingRetention;
+        }
+    }
 
     // This also forgets live producers whose records carry old timestamps, so it has its own, long interval.
     private void ExpireProducers() => OnEach(log => log.RemoveExpiredProducers(_services.Time.ExpiryClockMs()));
@@ -105,17 +128,7 @@ internal sealed class LogMaintenance : IDisposable
     {
         foreach (Partition partition in _partitions())
         {
-            partition.Post(() =>
-            {
-                try
-                {
-                    action(partition.Log);
-                }
-                catch (StorageException error)
-                {
-                    _services.OnStorageError(error);
-                }
-            });
+            partition.Post(() => action(partition.Log));
         }
     }
 

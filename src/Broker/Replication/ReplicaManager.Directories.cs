@@ -57,7 +57,7 @@ public sealed partial class ReplicaManager
     }
 
     /// <summary>Serves a detached replica again, or deletes its log if it is no longer assigned here.</summary>
-    internal void Attach(TopicPartition name) => _strand.Post(() =>
+    internal void Attach(TopicPartition name) => _strand.PostFlushing(() =>
     {
         _detached.Remove(name);
         if (!_isClosed && !ServeIfAssigned(name))
@@ -68,7 +68,7 @@ public sealed partial class ReplicaManager
 
     /// <summary>Tries the replicas again that could not have their folder. A name or inodes may be free now.
     /// </summary>
-    private void RetryRefused() => _strand.Post(() =>
+    private void RetryRefused() => _strand.PostFlushing(() =>
     {
         foreach (TopicPartition name in _isClosed ? [] : _directories.Refused)
         {

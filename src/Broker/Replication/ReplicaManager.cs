@@ -46,7 +46,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         _managerServices = settings;
         _offload = settings.Offload ?? (static work => work());
         ReplicationOptions options = settings.Options;
-        _strand = new Strand { OnFatalError = settings.OnStorageError };
+        _strand = new Strand { OnFatalError = settings.OnStorageError, Offload = settings.Offload };
         _brokers = new BrokerDirectory(options.InterBrokerListener, settings.BrokerEpoch);
         _isrChanges = new AlterPartitionSender(
             options.BrokerId, settings.Controller, _brokers, settings.Time, settings.Conditions, settings.OnFatalError);
@@ -78,6 +78,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             SpaceOf = settings.SpaceOf,
             Throttle = _throttles.Leader,
             Offload = settings.Offload,
+            OffloadRead = settings.OffloadRead,
             OnStorageError = settings.OnStorageError,
         };
         _assigner = new DirectoryAssigner(
@@ -129,13 +130,14 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     public void Observe(IPartitionObserver observer) => _observers = [.. _observers, observer];
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image) =>
-        _strand.Post(() => Apply(delta, image));
+       
+        _strand.PostFlushing(() => Apply(delta, image));
 
     /// <summary>Stops background work and checkpoints the high watermarks. LogManager closes the logs later.</summary>
     public async Task ShutdownAsync()
     {
         var closed = new TaskCompletionSource();
-        _strand.Post(() =>
+        _strand.PostFlushing(() => // The shutdown continues in this callback.
         {
             _isClosed = true;
             _services.Flushes.Close();
@@ -179,12 +181,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             FetchFilter.Apply(plan.Entries, mayRead, _image.Topics);
         }
 
-        var operation = new FetchOperation(plan, parameters, Sessions, _services, receivedAtMs);
-        if (operation.Start(active))
-        {
-            Deadlines.Add(operation.Waiter, operation.DeadlineMs);
-        }
-
+        var operation = new FetchOperation(plan, parameters, Sessions, _services, Deadlines, receivedAtMs);
+        operation.Start(active);
         return operation;
     }
 

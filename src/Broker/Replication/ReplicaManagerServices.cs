@@ -56,6 +56,9 @@ public sealed record ReplicaManagerServices
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
 
+    /// <inheritdoc cref="PartitionServices.OffloadRead"/>
+    public Action<Action>? OffloadRead { get; init; }
+
     /// <summary>Receives the errors of all work on logs. A log directory that failed goes offline, and the node
     /// continues if it can. Any other error ends the node.</summary>
     public required Action<Exception> OnStorageError { get; init; }

@@ -26,7 +26,7 @@ internal sealed class GroupShares
     {
         GroupId = groupId;
         Services = services;
-        _strand = new Strand { OnFatalError = services.OnFatalError };
+        _strand = new Strand { OnFatalError = services.OnFatalError, Offload = services.OffloadRead };
     }
 
     public string GroupId { get; }
@@ -57,6 +57,8 @@ internal sealed class GroupShares
     }
 
     public void Post(Action action) => _strand.Post(action);
+
+    public void PostSlow(Action action) => _strand.PostSlow(action);
 
     public ShareSession? Session(string memberId) => _sessions.GetValueOrDefault(memberId);
 

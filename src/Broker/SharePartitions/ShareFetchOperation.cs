@@ -17,6 +17,7 @@ internal sealed class ShareFetchOperation : IWaiter
     private readonly long[] _parked;
     private readonly Action<IReadOnlyList<SharePartResult>> _done;
     private RemoteParts? _remote;
+    private bool _isMoving;
     private volatile bool _isDone;
     private volatile bool _isExpired;
 
@@ -84,10 +85,29 @@ internal sealed class ShareFetchOperation : IWaiter
     /// <summary>Completes the fetch if there is enough data, otherwise parks it. On the strand.</summary>
     public void CompleteOrPark()
     {
-        if (_isDone)
+        if (_isDone || _isMoving)
         {
             return;
         }
+
+        // The strand moves to a thread for reads, so that only this group waits for old records.
+        if (_partitions.Exists(NeedsDisk))
+        {
+            _isMoving = true;
+            _group.PostSlow(TakeOrPark);
+        }
+        else
+        {
+            TakeOrPark();
+        }
+    }
+
+    private bool NeedsDisk(SharePartition from) => from.IsActive
+        && PartitionReader.ForConsumer(from.Partition, _group.Options.IsReadCommitted).NeedsDisk(from.State.NextOffset);
+
+    private void TakeOrPark()
+    {
+        _isMoving = false;
 
         // Read the versions first, so that a change between the check and parking wakes the fetch.
         long[] seen = [.. _partitions.Select(static partition => partition.Partition.HighWatermarkGate.Version)];

@@ -31,6 +31,9 @@ internal sealed record ShareServices
 
     public required ShareSessionTable Sessions { get; init; }
 
+    /// <summary>Runs a read of old records on another thread. Null in a single-threaded environment.</summary>
+    public Action<Action>? OffloadRead { get; init; }
+
     public UnfinishedWrites Writes { get; } = new();
 
     public long NowMs => Time.MonotonicMs();

@@ -53,10 +53,11 @@ internal static class CleanableLog
         log.State.OpenOptions.Space?.HasRoomToTidy(bytes, totalBytes) != false;
 
     /// <summary>Records the end of a cleaning. On the owner's strand.</summary>
-    public static void MarkCleaned(this PartitionLog log, long offset)
+    /// <returns>The write of the manifest, which must precede the cleaner's checkpoint.</returns>
+    public static Task MarkCleaned(this PartitionLog log, long offset)
     {
         log.State.CleanedTo = Math.Min(offset, log.LogEndOffset);
-        log.State.Segments.WriteManifest();
+        return log.Flusher.Enqueue(() => log.State.Segments.WriteManifest());
     }
 
     /// <summary>Returns the last record of each producer. On the owner's strand.</summary>
@@ -70,26 +71,6 @@ internal static class CleanableLog
         this PartitionLog log, long baseOffset, long createdMs, int bufferBytes) => new(
         log.State.OpenOptions.Storage, log.Directory, baseOffset, log.Options.IndexIntervalBytes, createdMs,
         bufferBytes);
-
-    /// <summary>Replaces segments by their cleaned copy. Returns false if the log has changed since.</summary>
-    /// <param name="truncations">The log's count of truncations when the segments were read.</param>
-    public static bool ReplaceSegments(this PartitionLog log, LogSegment cleaned, LogSegment[] old, int truncations) =>
-        log.State.Guard(() =>
-        {
-            if (truncations != log.Truncations
-                || !log.State.Segments.TryReplace(old, cleaned, log.State.DeleteDelayMs))
-            {
-                return false;
-            }
-
-            Array.ForEach(old[1..], merged => log.State.Snapshots.DeleteAt(merged.BaseOffset));
-            if (Array.Exists(old, static segment => segment.Aborted.Count > 0))
-            {
-                log.State.Segments.WriteAbortedChecksums();
-            }
-
-            return true;
-        });
 
     private static long BytesBetween(LogSegment[] segments, long from, long to)
     {

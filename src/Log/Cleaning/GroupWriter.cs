@@ -89,16 +89,28 @@ internal sealed class GroupWriter : IDisposable
 
     public Task FinishAsync() => _cleaned.FinishAsync();
 
-    /// <summary>Swaps in the new segment. Returns false if the log has changed. On the owner's strand.</summary>
-    public bool Replace(int truncations)
+    /// <summary>Swaps in the new segment. Returns false if the log has changed. May complete on the owner's strand.
+    /// </summary>
+    public async Task<bool> ReplaceAsync(CleanerTarget target)
     {
-        if (!_plan.Log.ReplaceSegments(_cleaned.Segment, _group, truncations))
+        RunningSwap swap = new(_plan.Log.State, _group, _cleaned.Segment);
+        try
         {
-            return false;
-        }
+            bool hasMore = await target.RunAsync(() => swap.TryBegin(_plan.Truncations));
+            for (; hasMore; hasMore = await target.RunAsync(swap.TryStep))
+            {
+                await _plan.Log.Flusher.Enqueue(swap.Flush);
+            }
 
-        _cleaned.TransferOwnership();
-        return true;
+            return swap.IsReplaced;
+        }
+        finally
+        {
+            if (swap.IsReplaced)
+            {
+                _cleaned.TransferOwnership();
+            }
+        }
     }
 
     public void Dispose()

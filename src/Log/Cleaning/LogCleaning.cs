@@ -44,7 +44,7 @@ internal sealed class LogCleaning(
         {
             await pacer.NextSliceAsync(0);
             bool isDone = await BuildMapAsync(hasHeld) && await CleanAsync()
-                && await target.RunAsync(MarkCleaned);
+                && await await target.RunAsync(MarkCleanedAsync);
             await pacer.NextSliceAsync(0);
             Stats.DurationMs = time.MonotonicMs() - startedMs;
             return isDone;
@@ -69,14 +69,14 @@ internal sealed class LogCleaning(
         ? (Task.CompletedTask, CleaningStart.None)
         : (_log.FlushAsync().AsTask(), new CleaningStart(_log.Truncations, _log.LastRecordsOfProducers()));
 
-    private bool MarkCleaned()
+    private async Task<bool> MarkCleanedAsync()
     {
         if (IsAborted)
         {
             return false;
         }
 
-        _log.MarkCleaned(Stats.EndOffset);
+        await _log.MarkCleaned(Stats.EndOffset);
         return true;
     }
 
@@ -185,7 +185,7 @@ internal sealed class LogCleaning(
 
         await pacer.NextSliceAsync(0);
         await writer.FinishAsync();
-        bool isReplaced = await target.RunAsync(() => writer.Replace(Plan.Truncations));
+        bool isReplaced = await writer.ReplaceAsync(target);
         await pacer.NextSliceAsync(0);
         return isReplaced;
     }

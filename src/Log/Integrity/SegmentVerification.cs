@@ -45,7 +45,8 @@ internal sealed class SegmentVerification
     private IStorage Storage => _log.OpenOptions.Storage;
 
     private bool IsUnchanged =>
-        !WasTruncated && !_log.IsClosed && !_log.IsOffline && _log.Segments.All.Contains(Segment);
+        !WasTruncated && !_log.IsClosed && !_log.IsOffline && _log.Segments.All.Contains(Segment)
+        && !Segment.IsLeaving;
 
     /// <summary>Checks the next slice, and returns its size. May complete on the owner's strand.</summary>
     /// <exception cref="StorageException">A file cannot be opened or written.</exception>

@@ -56,14 +56,13 @@ internal sealed class ProducerSnapshots
     }
 
     /// <summary>Takes a snapshot at the table's end offset. Returns null if one exists.</summary>
-    public TakenSnapshot? Take(ProducerTable table)
-    {
-        if (Latest >= table.EndOffset)
-        {
-            return null;
-        }
+    public TakenSnapshot? Take(ProducerTable table) =>
+        Latest >= table.EndOffset ? null : Add(table.EndOffset, ProducerSnapshotFile.Format(table.Entries));
 
-        TakenSnapshot taken = new(table.EndOffset, ProducerSnapshotFile.Format(table.Entries));
+    /// <summary>Adds a snapshot that a flush has yet to publish.</summary>
+    public TakenSnapshot Add(long offset, byte[] bytes)
+    {
+        TakenSnapshot taken = new(offset, bytes);
         _offsets.Add(taken.Offset);
         lock (_unwritten)
         {

@@ -95,6 +95,10 @@ internal sealed class LogSegment : IDisposable
 
     public bool IsSealed { get; private set; }
 
+    /// <summary>True from when retention or the cleaner is about to remove the files. Each later manifest says so.
+    /// </summary>
+    public bool IsLeaving { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>True if the segment has unflushed writes.</summary>
     public bool IsDirty { get; set; }
 

@@ -14,6 +14,7 @@ internal sealed class SegmentList(
     private const int ListedPerUnlisted = 32;
 
     /// <summary>Keeps a flush from writing for a dropped segment, whose successor may have the same name.</summary>
+    /// <remarks>It is held during flushes, so only a caller that may flush takes it.</remarks>
     private readonly Lock _fileNames = new();
 
     private readonly DelayedDeletion _deletion = new(storage, time, conditions);
@@ -143,7 +144,7 @@ internal sealed class SegmentList(
             LogSegment[] segments = _segments;
             if (!_isClosed)
             {
-                Manifest?.Update(segments, leaving);
+                Manifest?.Update(segments, [.. segments.SkipLast(1).Where(one => one.IsLeaving).Union(leaving)]);
             }
         }
     }
@@ -156,39 +157,34 @@ internal sealed class SegmentList(
         }
     }
 
+    /// <summary>Drops the first segments without a flush. The manifest must have them as leaving.</summary>
+    public void DropLeaving(int count, long deleteDelayMs) =>
+        Remove(_segments[..count], () => _segments[count..], deleteDelayMs);
+
     /// <summary>Drops all segments, then creates the new first one, which may reuse a name.</summary>
     public void Reset(Func<LogSegment> create, long deleteDelayMs) =>
         Exchange(_segments, () => [create()], deleteDelayMs);
 
-    /// <summary>Replaces adjacent sealed segments by a cleaned one. Returns false if they are gone.</summary>
-    public bool TryReplace(LogSegment[] old, LogSegment cleaned, long deleteDelayMs)
+    /// <summary>Takes the names from segments that a cleaned one replaces. They can still be read.</summary>
+    public void RemoveNames(LogSegment[] old, long deleteDelayMs)
+    {
+        Array.ForEach(old, static segment => segment.PinIndexes());
+
+        // The first segment loses its records last, so that a crash cannot leave its indexes to the cleaned one.
+        RenameToDeleted([.. PathsOf(old[..1]).Reverse(), .. PathsOf(old[1..])], deleteDelayMs);
+    }
+
+    /// <summary>Replaces adjacent sealed segments by a cleaned one, whose files have their final names.</summary>
+    public void Replace(LogSegment[] old, LogSegment cleaned)
     {
         LogSegment[] now = _segments;
         int first = Array.IndexOf(now, old[0]);
         int next = first + old.Length;
-        if (_isClosed || first < 0 || next >= now.Length || !now.AsSpan(first, old.Length).SequenceEqual(old))
-        {
-            return false;
-        }
-
-        lock (_fileNames)
-        {
-            WriteManifest(old);
-            Array.ForEach(old, static segment => segment.PinIndexes());
-            SegmentSwap.MarkSwap(storage, Directory, cleaned.BaseOffset);
-
-            // The first segment loses its records last, so that a crash cannot leave its indexes to the cleaned one.
-            RenameToDeleted([.. PathsOf(old[..1]).Reverse(), .. PathsOf(old[1..])], deleteDelayMs);
-            SegmentSwap.Complete(storage, Directory, cleaned.BaseOffset);
-            cleaned.Seal();
-            cleaned.MarkSealed(now[next].BaseOffset);
-            _segments = [.. now[..first], cleaned, .. now[next..]];
-        }
-
+        cleaned.Seal();
+        cleaned.MarkSealed(now[next].BaseOffset);
+        _segments = [.. now[..first], cleaned, .. now[next..]];
         UpdateSize();
         Release(old);
-        WriteManifest();
-        return true;
     }
 
     /// <summary>Writes a segment's transaction index, or deletes the file if the index is empty.</summary>
@@ -239,11 +235,15 @@ internal sealed class SegmentList(
         lock (_fileNames)
         {
             WriteManifest(dropped);
-            Array.ForEach(dropped, static segment => segment.PinIndexes());
-            RenameToDeleted(PathsOf(dropped), deleteDelayMs);
-            _segments = remaining();
+            Remove(dropped, remaining, deleteDelayMs);
         }
+    }
 
+    private void Remove(LogSegment[] dropped, Func<LogSegment[]> remaining, long deleteDelayMs)
+    {
+        Array.ForEach(dropped, static segment => segment.PinIndexes());
+        RenameToDeleted(PathsOf(dropped), deleteDelayMs);
+        _segments = remaining();
         UpdateSize();
         Release(dropped);
         IsDirectoryDirty = true;

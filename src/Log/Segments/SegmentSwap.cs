@@ -15,19 +15,12 @@ internal static class SegmentSwap
         [SegmentFiles.OffsetIndex, SegmentFiles.TimeIndex, SegmentFiles.TransactionIndex];
 
     /// <summary>Renames the flushed .cleaned files to .swap.</summary>
-    public static void MarkSwap(IStorage storage, string directory, long baseOffset)
-    {
+    public static void MarkSwap(IStorage storage, string directory, long baseOffset) =>
         Rename(storage, directory, baseOffset, SegmentFiles.Cleaned, SegmentFiles.Swap);
-        storage.SyncDirectory(directory);
-    }
 
-    /// <summary>Gives the .swap files their final names. The old files must be gone.</summary>
-    public static void Complete(IStorage storage, string directory, long baseOffset)
-    {
-        storage.SyncDirectory(directory);
+    /// <summary>Gives the .swap files their final names. The old files must be gone durably.</summary>
+    public static void Complete(IStorage storage, string directory, long baseOffset) =>
         Rename(storage, directory, baseOffset, SegmentFiles.Swap, "");
-        storage.SyncDirectory(directory);
-    }
 
     /// <summary>Deletes the files of an aborted cleaning.</summary>
     public static void Abandon(IStorage storage, string directory, long baseOffset)
@@ -75,7 +68,9 @@ internal static class SegmentSwap
         foreach (long baseOffset in complete)
         {
             DeleteReplaced(storage, directory, baseOffset, names);
+            storage.SyncDirectory(directory);
             Complete(storage, directory, baseOffset);
+            storage.SyncDirectory(directory);
         }
 
         return storage.ListFiles(directory);

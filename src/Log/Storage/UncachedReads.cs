@@ -37,6 +37,27 @@ internal static unsafe partial class UncachedReads
         return done + file.Read(target[done..], position + done);
     }
 
+    /// <summary>Tests if a byte is known to be missing from the page cache.</summary>
+    public static bool WouldWait(IStorageFile file, long position)
+    {
+        if (!IsSupported || FileWrapper.OsFileOf(file) is not DiskFile disk || !disk.TryHold())
+        {
+            return false;
+        }
+
+        try
+        {
+            return disk.Use(
+                static (handle, at) =>
+                    Read(handle, stackalloc byte[1], at, NoWait) < 0 && Marshal.GetLastPInvokeError() == WouldBlock,
+                position);
+        }
+        finally
+        {
+            disk.Release();
+        }
+    }
+
     private static int Read(SafeFileHandle file, Span<byte> target, long position)
     {
         // Read-ahead would make cold pages look cached. It is turned off on a second descriptor, because consumers

@@ -34,7 +34,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
         long start = Math.Max(append.LogStartOffset, partition.Log.LogStartOffset);
         return new LeaderStep<CopyResult>(state => Check(partition, state, append) ?? Append(partition, state, append))
         {
-            Truncates = start > 0 && start >= partition.Log.LogEndOffset,
+            MayFlush = start > 0 && start >= partition.Log.LogEndOffset,
         }.RunOn(partition);
     }
 

@@ -6,7 +6,7 @@ namespace KRaftSharp.Mirror.Writing;
 /// <summary>Runs a function on a partition's strand.</summary>
 internal sealed class LeaderStep<T>(Func<ReplicationState, T> run) : TaskCompletionSource<T>, IFollowerStep
 {
-    public bool Truncates { get; init; }
+    public bool MayFlush { get; init; }
 
     public void Run(ReplicationState state) => SetResult(run(state));
 

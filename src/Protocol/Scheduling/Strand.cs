@@ -11,13 +11,16 @@ namespace KRaftSharp.Protocol.Scheduling;
 /// </remarks>
 public sealed class Strand
 {
-    private static readonly ThreadLocal<Action<Action>?> HandOver = new();
-
     // Created on first contention: a node has several strands per partition, and most are never contended.
     private ConcurrentQueue<WorkItem>? _queue;
     private int _pending;
-    private int _pendingFlushes;
+    private int _pendingSlow;
     private int _started;
+
+    /// <summary>True while others wait for the current thread, so that it must not flush: on a socket thread, and in
+    /// every callback that was not posted as one that flushes. The simulated disk enforces this.</summary>
+    [field: ThreadStatic]
+    public static bool IsThreadShared { get; set; }
 
     /// <summary>Receives unhandled exceptions of callbacks. The strand then continues with the next callback.</summary>
     public Action<Exception>? OnFatalError { get; init; }
@@ -26,16 +29,19 @@ public sealed class Strand
     /// posting thread runs it.</summary>
     public Action<Action>? Dispatcher { get; init; }
 
+    /// <summary>Takes the strand over from a shared thread before a slow callback. Null where there is only one
+    /// thread.</summary>
+    public Action<Action>? Offload { get; init; }
+
+    /// <summary>True if all callbacks may flush. Such a strand needs a <see cref="Dispatcher"/>.</summary>
+    public bool MayFlush { get; init; }
+
     /// <summary>True while some thread runs this strand's callbacks.</summary>
     public bool IsBusy => Volatile.Read(ref _pending) != 0;
 
     /// <summary>The number of the callback that is running, or null. It stays the same while a callback is blocked.
     /// </summary>
     public int? RunningCallback => IsBusy ? Volatile.Read(ref _started) : null;
-
-    /// <summary>Makes the current thread pass a strand with a pending flush to <paramref name="handOver"/>, which
-    /// continues it on another thread. Other threads run a strand until it is idle.</summary>
-    public static void AvoidFlushesOnCurrentThread(Action<Action> handOver) => HandOver.Value = handOver;
 
     /// <summary>
     /// Runs <paramref name="callback"/> now if the strand is idle, else after everything posted before it; see
@@ -61,15 +67,22 @@ public sealed class Strand
         }
     }
 
-    /// <summary>Posts a callback that may wait for a flush. A thread that avoids flushes never runs it, but passes
-    /// the strand on.</summary>
-    public void PostFlushing(Action callback)
+    /// <summary>Posts a slow callback whose flushes must end before the strand's next callback, such as a truncation.
+    /// </summary>
+    public void PostFlushing(Action callback) => PostSlow(() =>
     {
-        Interlocked.Increment(ref _pendingFlushes);
+        IsThreadShared = false;
+        callback();
+    });
+
+    /// <summary>Posts a callback that a shared thread never runs; see <see cref="Offload"/>.</summary>
+    public void PostSlow(Action callback)
+    {
+        Interlocked.Increment(ref _pendingSlow);
         Enqueue(new WorkItem(
             static (strand, callback) =>
             {
-                Interlocked.Decrement(ref ((Strand)strand!)._pendingFlushes);
+                Interlocked.Decrement(ref ((Strand)strand!)._pendingSlow);
                 ((Action)callback!)();
             },
             this,
@@ -138,11 +151,10 @@ public sealed class Strand
             // Run only counted items. The poster of an uncounted one may still find the strand idle and run it.
             for (int done = 0; done < pending; done++)
             {
-                // The other duties of this thread must not wait for a flush.
-                if (Volatile.Read(ref _pendingFlushes) > 0 && HandOver.Value is { } handOver)
+                if (Volatile.Read(ref _pendingSlow) > 0 && IsThreadShared && Offload is { } offload)
                 {
                     Interlocked.Add(ref _pending, -done);
-                    handOver(Drain);
+                    offload(DrainAlone);
                     return;
                 }
 
@@ -153,8 +165,18 @@ public sealed class Strand
         }
     }
 
+    private void DrainAlone()
+    {
+        bool wasShared = IsThreadShared;
+        IsThreadShared = false;
+        Drain();
+        IsThreadShared = wasShared;
+    }
+
     private void Run(in WorkItem item)
     {
+        bool wasShared = IsThreadShared;
+        IsThreadShared = !MayFlush;
         _started++;
         try
         {
@@ -163,6 +185,10 @@ public sealed class Strand
         catch (Exception error) when (OnFatalError is { } onFatalError)
         {
             onFatalError(error);
+        }
+        finally
+        {
+            IsThreadShared = wasShared;
         }
     }
 

@@ -87,6 +87,7 @@ public sealed class KafkaServer : IAsyncDisposable
             ForEach = new Workers(config.GetInt("num.recovery.threads.per.data.dir")).ForEach,
             ForEachDirectory = new Workers(int.MaxValue).ForEach,
             Offload = NodeScheduler.RunInPool,
+            OffloadRead = new ReadThreads().Run,
         };
         try
         {
@@ -251,19 +252,13 @@ public sealed class KafkaServer : IAsyncDisposable
         QueuedMaxRequests = config.GetInt("queued.max.requests"),
         QueuedMaxRequestBytes = config.GetLong("queued.max.request.bytes"),
         Backlog = config.GetInt("socket.listen.backlog.size"),
-
-        // Kafka's default of 100 KiB keeps the data in the CPU caches until the receiver copies it. An auto-tuned
-        // buffer takes whole responses at once and costs a fifth of the fetch throughput.
         SendBufferBytes = BufferBytes(config, "socket.send.buffer.bytes"),
-
-        // Applied only if set: an auto-tuned buffer receives large requests in fewer calls.
-        ReceiveBufferBytes = config.IsSet("socket.receive.buffer.bytes")
-            ? BufferBytes(config, "socket.receive.buffer.bytes")
-            : null,
+        ReceiveBufferBytes = BufferBytes(config, "socket.receive.buffer.bytes"),
     };
 
+    // Kafka's default of 100 KiB would be all that a connection carries in a round trip.
     private static int? BufferBytes(NodeConfig config, string key) =>
-        config.GetInt(key) is > 0 and int bytes ? bytes : null;
+        config.IsSet(key) && config.GetInt(key) is > 0 and int bytes ? bytes : null;
 
     private static Uuid NewSecret()
     {

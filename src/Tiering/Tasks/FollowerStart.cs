@@ -54,7 +54,7 @@ internal sealed class FollowerStart(FetchedPartition fetched, TierServices servi
             if (epochEnd > segment.EndOffset && await ReadPrefixAsync(segment, start) is var prefix
                 && listed.In(prefix.Epochs, prefix.EndOffset).ReadableEnd(localStart) >= prefix.EndOffset)
             {
-                return await services.OnStrandAsync(_partition, () => TryApply(prefix));
+                return await services.OnStrandAsync(_partition, () => TryApply(prefix), mayFlush: true);
             }
         }
 

@@ -71,10 +71,11 @@ internal sealed record TierServices
 
     /// <summary>Runs a function on a partition's strand. The caller resumes elsewhere, and delays no append.
     /// </summary>
-    public Task<T> OnStrandAsync<T>(Partition partition, Func<T> function)
+    public Task<T> OnStrandAsync<T>(Partition partition, Func<T> function, bool mayFlush = false)
     {
         TaskCompletionSource<T> done = new();
-        partition.Post(() =>
+        Action<Action> post = mayFlush ? partition.PostFlushing : partition.Post;
+        post(() =>
         {
             try
             {

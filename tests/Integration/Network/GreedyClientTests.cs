@@ -132,6 +132,22 @@ public sealed class GreedyClientTests
     }
 
     [Fact]
+    public void AcceptedSocket_WhoseReaderStalls_TakesFewBytes()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux limits the unsent bytes.");
+        using TcpListener listener = new(System.Net.IPAddress.Loopback, 0);
+        listener.Start();
+        using Socket reader = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        reader.ReceiveBufferSize = 65_536;
+        reader.Connect(listener.LocalEndpoint);
+        using Socket socket = listener.AcceptSocket();
+        SocketListener.Configure(socket, new ListenerLimits());
+        socket.Blocking = false;
+
+        Assert.InRange(socket.Send(new byte[8 << 20], SocketFlags.None, out _), 1, 512 * 1024);
+    }
+
+    [Fact]
     public void FileSender_Imports_AreNamesThatMuslExports() => Assert.Equal(
         ["send", "sendfile"],
         typeof(FileSender).GetMethods(BindingFlags.NonPublic | BindingFlags.Static)

@@ -38,6 +38,9 @@ internal sealed class LogWorld
 
     public LogOptions Options { get; set; }
 
+    /// <summary>Receives reports of damage. Only with it does the log keep a manifest, as a replica.</summary>
+    public Action<string>? Damaged { get; init; }
+
     public PartitionLog Log => _log ?? throw new InvalidOperationException("the log is closed");
 
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -82,6 +85,7 @@ internal sealed class LogWorld
             LogStartOffset = logStart,
             HighWatermark = highWatermark,
             CleanedTo = cleanedTo,
+            Damaged = Damaged,
             Random = _random.Fork(),
         }));
     }

@@ -36,6 +36,13 @@ internal static class Orders
         return cluster;
     }
 
+    /// <summary>Reassigns a partition to the brokers 1 and 2.</summary>
+    public static void AddReplica(this ManualCluster cluster, int partition) =>
+        cluster.Call<AlterPartitionReassignmentsResponse>(new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = Name, Partitions = [new() { PartitionIndex = partition, Replicas = [1, 2] }] }],
+        });
+
     public static PartitionLog Log(this ManualCluster cluster, int broker, int partition = 0) =>
         cluster.Nodes[broker].Replicas!.Get(new TopicPartition(Name, partition))!.Log;
 

@@ -198,10 +198,30 @@ internal sealed class SocketListener : IAsyncDisposable
         {
             socket.SendBufferSize = send;
         }
+        else if (OperatingSystem.IsLinux())
+        {
+            LimitUnsentBytes(socket);
+        }
 
         if (limits.ReceiveBufferBytes is { } receive)
         {
             socket.ReceiveBufferSize = receive;
+        }
+    }
+
+    /// <summary>Lets the send buffer grow only by bytes that are in flight. A reader that stalls then holds little
+    /// memory, and a near one finds its bytes still in the CPU's caches.</summary>
+    private static void LimitUnsentBytes(Socket socket)
+    {
+        const int NotSentLowWatermark = 25;
+        const int UnsentBytes = 128 * 1024;
+        try
+        {
+            socket.SetRawSocketOption((int)ProtocolType.Tcp, NotSentLowWatermark, BitConverter.GetBytes(UnsentBytes));
+        }
+        catch (SocketException)
+        {
+            // Some sandboxes lack the option. The system's limit for all sockets still holds.
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed partial class SocketThreadProbe : IDisposable
             // In the pool, it is the sweep that has received.
             if (NodeScheduler.CurrentLane == Lane.Inline)
             {
-                Strand.AvoidFlushesOnCurrentThread(NodeScheduler.RunInPool);
+                Strand.IsThreadShared = true;
                 _hasAnswered = true;
             }
         }

@@ -23,9 +23,9 @@ internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response)
     /// <summary>Runs all steps, each on its partition's strand.</summary>
     public void Run(Action<Action> offload)
     {
-        if (_steps.Exists(static step => step.Truncates))
+        if (_steps.Exists(static step => step.MayFlush))
         {
-            // A truncation flushes its segment. On a socket thread, all clients of that thread would wait for the disk.
+            // One thread for all of them. Otherwise each partition would take its own from the pool.
             offload(RunSteps);
         }
         else

@@ -15,7 +15,10 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     public ReplicaFetcher? Fetcher { private get; init; }
 
     /// <summary>True if another fetcher may have changed the log since a response arrived. Any thread.</summary>
-    public bool IsAbandoned => Fetcher?.IsDisposed == true;
+    public bool IsAbandoned => IsRemoved || Fetcher?.IsDisposed == true;
+
+    /// <summary>False for a replica that catches up. It gets another fetcher when that changes.</summary>
+    public bool IsInSync { get; init; }
 
     /// <summary>True when the leader's session has this partition with the last sent values.</summary>
     public bool IsInSession { get; set; }
@@ -24,7 +27,7 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     public bool IsListed { get; set; }
 
     /// <summary>True once the partition is removed or has a new leader or epoch. Its responses are discarded.</summary>
-    public bool IsRemoved { get; set; }
+    public bool IsRemoved { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>True while excluded from requests: after an error, during a range lookup, or when throttled.</summary>
     public bool IsPaused { get; set; }

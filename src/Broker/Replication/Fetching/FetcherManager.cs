@@ -6,7 +6,10 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Keeps up to num.replica.fetchers fetchers for each broker that this node follows.</summary>
+/// <summary>Keeps up to num.replica.fetchers fetchers for each broker that this node follows, and as many for
+/// the replicas outside the ISR.</summary>
+/// <remarks>Producers wait for the first kind. On connections of their own, they never wait for old records to be read,
+/// sent or written.</remarks>
 internal sealed class FetcherManager : IFollowedPartitions, IDisposable
 {
     private readonly FetcherServices _services;
@@ -24,14 +27,14 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
 
     public void UseTier(ITieredFollowers followers) => _services.Tier = followers;
 
-    public void Follow(Partition partition, int leaderId, int leaderEpoch) => _strand.Post(() =>
+    public void Follow(Partition partition, int leaderId, int leaderEpoch, bool isInSync) => _strand.Post(() =>
     {
         if (_isClosed)
         {
             return;
         }
 
-        (int, int) place = (leaderId, IndexOf(partition.TopicPartition, _count));
+        (int, int) place = (leaderId, IndexOf(partition.TopicPartition, _count) + (isInSync ? 0 : _count));
         if (_places.TryGetValue(partition, out (int, int) former) && former != place)
         {
             _fetchers[former].Remove(partition);
@@ -44,7 +47,7 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
             _fetchers.Add(place, fetcher);
         }
 
-        fetcher.Add(partition, leaderEpoch);
+        fetcher.Add(partition, leaderEpoch, isInSync);
     });
 
     public void Unfollow(Partition partition) => _strand.Post(() =>

@@ -25,8 +25,10 @@ internal sealed class FollowerStep(
     /// <summary>The reason for which the log has refused the records, or null.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>True if the step cuts or restarts the log, which waits for the disk.</summary>
-    public bool Truncates => HasDiverged || StartsInBatch || HasUnprovenEnd || fetched.MustStartEmpty;
+    /// <summary>True if the step cuts or restarts the log, or its records can end a loss. A backlog counts too, because
+    /// the system makes fast writers wait for the disk.</summary>
+    public bool MayFlush => HasDiverged || StartsInBatch || HasUnprovenEnd || fetched.MustStartEmpty
+        || (data.Records is { Length: > 0 } && (!fetched.IsInSync || fetched.Partition.Log.Damage.Count > 0));
 
     private int BrokerId => fetched.Partition.Services.Options.BrokerId;
 

@@ -86,11 +86,7 @@ internal sealed class RangeLookup(
         });
     }
 
-    // A truncation waits for the disk, which must not happen on a socket thread.
-    private void Change(Action<PartitionLog> change, long offset) =>
-        services.Offload(() => ChangeOnStrand(change, offset));
-
-    private void ChangeOnStrand(Action<PartitionLog> change, long offset) => fetched.Partition.Post(() =>
+    private void Change(Action<PartitionLog> change, long offset) => fetched.Partition.PostFlushing(() =>
     {
         PartitionLog log = fetched.Partition.Log;
         ReplicaView view = fetched.Partition.View;

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Transport;
@@ -20,6 +21,7 @@ internal sealed class ReplicaFetcher : IDisposable
     private readonly Dictionary<(Uuid TopicId, int Index), FetchedPartition> _partitions = [];
     private readonly List<FetchedPartition> _listed = [];
     private readonly FollowerSession _session = new();
+    private readonly FetchWindow _window = new();
     private readonly FetchFailures _failures;
     private readonly ITimer _retry;
     private IRpcChannel? _channel;
@@ -51,9 +53,9 @@ internal sealed class ReplicaFetcher : IDisposable
     /// <summary>True from the call of <see cref="Dispose"/> on, even while the strand is blocked. Any thread.</summary>
     public bool IsDisposed => _isDisposed;
 
-    public void Add(Partition partition, int leaderEpoch) => _strand.Post(() =>
+    public void Add(Partition partition, int leaderEpoch, bool isInSync) => _strand.Post(() =>
     {
-        var fetched = new FetchedPartition(partition, leaderEpoch) { Fetcher = this };
+        var fetched = new FetchedPartition(partition, leaderEpoch) { Fetcher = this, IsInSync = isInSync };
         Drop(fetched.Key);
         _partitions.Add(fetched.Key, fetched);
         List(fetched);
@@ -174,7 +176,7 @@ internal sealed class ReplicaFetcher : IDisposable
             MinBytes = options.ReplicaFetchMinBytes,
             MaxBytes = options.ReplicaFetchResponseMaxBytes,
         };
-        _session.Fill(request, _listed, options.ReplicaFetchMaxBytes);
+        _session.Fill(request, _listed, options.HasFixedFetchSize ? options.ReplicaFetchMaxBytes : _window.Bytes);
         _listed.Clear();
         if (!_partitions.Values.Any(static partition => partition.IsInSession))
         {
@@ -183,6 +185,7 @@ internal sealed class ReplicaFetcher : IDisposable
         }
 
         (_isBusy, _isAbandoned) = (true, false);
+        _window.OnSent(_services.Time.MonotonicMs());
         TimeSpan timeout = TimeSpan.FromMilliseconds(options.ReplicaSocketTimeoutMs);
         _channel.Send(request, MaxFetchVersion, timeout, response => _strand.Post(
             static (fetcher, response) => ((ReplicaFetcher)fetcher!).OnResponse((RpcResult)response!), this, response));
@@ -237,6 +240,7 @@ internal sealed class ReplicaFetcher : IDisposable
             return;
         }
 
+        _window.OnEnded(result.Response as FetchResponse, _services.Time.MonotonicMs());
         if (result.Response is not FetchResponse response)
         {
             OnUnreachable(result.Status);

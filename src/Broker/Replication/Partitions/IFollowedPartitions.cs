@@ -4,7 +4,7 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 internal interface IFollowedPartitions
 {
     /// <summary>Starts fetching from this leader at the local log end.</summary>
-    void Follow(Partition partition, int leaderId, int leaderEpoch);
+    void Follow(Partition partition, int leaderId, int leaderEpoch, bool isInSync);
 
     /// <summary>Stops fetching for the partition.</summary>
     void Unfollow(Partition partition);

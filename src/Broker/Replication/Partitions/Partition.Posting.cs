@@ -5,8 +5,11 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 // The ways in which other components run their work on the strand.
 public sealed partial class Partition
 {
-    /// <summary>Runs an action that may flush, and so never on a socket thread.</summary>
-    internal void Post(Action action) => _strand.PostFlushing(action);
+    /// <summary>Runs an action that uses files without a flush, and so never on a socket thread.</summary>
+    internal void Post(Action action) => _strand.PostSlow(action);
+
+    /// <summary>Runs an action that may flush. Appends wait for it, so it is not for a healthy leader.</summary>
+    internal void PostFlushing(Action action) => _strand.PostFlushing(action);
 
     /// <summary>Runs an action that does not use the disk.</summary>
     internal void Inspect(Action action) => _strand.Post(action);
@@ -42,9 +45,9 @@ public sealed partial class Partition
     /// <summary>Applies this partition's part of a fetch response.</summary>
     internal void Follow(IFollowerStep step)
     {
-        if (step.Truncates)
+        if (step.MayFlush)
         {
-            PostTruncation(step);
+            PostFlushing(step);
         }
         else
         {
@@ -64,5 +67,5 @@ public sealed partial class Partition
     }
 
     // A method of its own, so that appends do not allocate its closure.
-    private void PostTruncation(IFollowerStep step) => Post(() => step.Run(_state));
+    private void PostFlushing(IFollowerStep step) => PostFlushing(() => step.Run(_state));
 }

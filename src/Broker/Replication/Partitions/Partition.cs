@@ -29,7 +29,8 @@ public sealed partial class Partition
         Traffic = services.TrafficOf(log.TopicPartition.Topic);
         _services = services;
         Fitness = new ReplicaFitness(this);
-        _strand = new Strand { OnFatalError = services.OnStorageError };
+        _strand = new Strand { OnFatalError = services.OnStorageError, Offload = services.Offload };
+        log.DeferRetention(Post);
         _state = new ReplicationState(
             services.Options.BrokerId, services.Options.ReplicaLagTimeMaxMs, services.Eligibility);
     }
@@ -74,7 +75,8 @@ public sealed partial class Partition
 
     internal void Configure(LogOptions options, int minIsr)
     {
-        _strand.Post(() =>
+        Action<Action> post = Log.Options.FlushMessages == 1 ? PostFlushing : Inspect; // for the FlushMarker
+        post(() =>
         {
             Log.UpdateOptions(options);
             _state.MinIsr = minIsr;
@@ -88,13 +90,14 @@ public sealed partial class Partition
     }
 
     /// <summary>Stops serving the replica and fails its parked requests.</summary>
-    internal void Leave(Action afterwards) => Post(() =>
+    internal void Leave(Action afterwards) => PostFlushing(() =>
     {
         _state.Leave();
         Fitness.StopFetching();
         Publish();
         FailWaiters();
         Array.ForEach(Observers, observer => observer.OnResigned(this));
+        Log.Release();
         afterwards();
     });
 
@@ -380,7 +383,8 @@ public sealed partial class Partition
 
     private void Publish()
     {
-        _view = ReplicaView.Of(_state);
+        (ReplicaView before, _view) = (_view, ReplicaView.Of(_state));
         _followerGates.AddChange(Log);
+        _services.AwaitJoiners(before, _view);
     }
 }

@@ -46,6 +46,10 @@ internal sealed class PartitionServices
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
 
+    /// <summary>Runs a consumer's read of old records on another thread. Null in a single-threaded environment.
+    /// </summary>
+    public Action<Action>? OffloadRead { get; init; }
+
     /// <summary>Null on a node without tiered storage. Set before the node serves.</summary>
     public IRemoteReads? RemoteReads { get; set; }
 
@@ -63,6 +67,16 @@ internal sealed class PartitionServices
     /// <summary>Returns the gate for a follower's fetches. Every partition that it replicates signals this
     /// gate.</summary>
     public FollowerGate FollowerGate(int brokerId) => _followers.GetOrAdd(brokerId, static _ => new FollowerGate());
+
+    /// <summary>Shortens the polls of the followers that have just joined the ISR. They move the partition to another
+    /// fetcher, whose parked fetch lacks it.</summary>
+    public void AwaitJoiners(ReplicaView before, ReplicaView now)
+    {
+        foreach (int id in before.IsLeader && now.IsLeader ? now.Isr.Except(before.Isr) : [])
+        {
+            FollowerGate(id).ShortenPolls(NowMs);
+        }
+    }
 
     /// <summary>The counters of a topic, which its partitions on this node share.</summary>
     public TopicTraffic TrafficOf(string topic) => _traffic.GetOrAdd(topic, static name => new TopicTraffic(name));

@@ -15,6 +15,7 @@ internal sealed class ReplicaFitness(Partition partition)
     private volatile RepairState _repair = RepairState.None;
     private ITimer? _pause;
     private volatile bool _isFetching;
+    private bool _wasInSync;
 
     /// <summary>True while the disk hangs. After a change, call <see cref="Partition.RefreshFetching"/> on a thread
     /// that may block.</summary>
@@ -80,6 +81,8 @@ internal sealed class ReplicaFitness(Partition partition)
     /// <param name="restarts">True if it needs a fetcher anew, even if it was fetching.</param>
     public void SteerFetching(ReplicationState state, bool restarts = false)
     {
+        bool isInSync = state.Isr.Contains(BrokerId);
+
         // All causes count, not only the gravest. The pause of a full disk outlasts its refusal.
         bool fetches = state is { Role: PartitionRole.Follower, LeaderId: >= 0 }
             && Allows(_isHanging ? StepBackCause.Hanging : null, state) && Allows(_repair.Cause, state)
@@ -88,10 +91,10 @@ internal sealed class ReplicaFitness(Partition partition)
         {
             StopFetching();
         }
-        else if (restarts || !_isFetching)
+        else if (restarts || !_isFetching || isInSync != _wasInSync)
         {
-            _isFetching = true;
-            partition.Services.Fetchers.Follow(partition, state.LeaderId, state.LeaderEpoch);
+            (_isFetching, _wasInSync) = (true, isInSync);
+            partition.Services.Fetchers.Follow(partition, state.LeaderId, state.LeaderEpoch, isInSync);
         }
     }
 

@@ -23,6 +23,9 @@ public sealed record ReplicationOptions
     /// <summary>replica.fetch.max.bytes, of one partition.</summary>
     public int ReplicaFetchMaxBytes { get; init; } = 1024 * 1024;
 
+    /// <summary>True if replica.fetch.max.bytes is set, and so does not grow over a long link.</summary>
+    public bool HasFixedFetchSize { get; init; }
+
     /// <summary>replica.fetch.response.max.bytes.</summary>
     public int ReplicaFetchResponseMaxBytes { get; init; } = 10 * 1024 * 1024;
 

@@ -12,9 +12,11 @@ namespace KRaftSharp.Broker.Replication.Reading;
 /// A consumer parks at the high watermark gate of each partition, a follower at its own gate. The thread that wakes the
 /// fetch runs it. A wake-up during a run is ignored but not lost: the run reads the gates' versions first, and parking
 /// with an outdated version wakes the fetch again. A consumer of remote records also parks at the gate of each read.
+/// A run that may wait for the disk first moves to another thread.
 /// </remarks>
 internal sealed class FetchOperation(
-    FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services, long receivedAtMs)
+    FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services,
+    DeadlineWheel deadlines, long receivedAtMs)
 {
     private readonly TaskCompletionSource<FetchResponse> _completion = new();
     private readonly FetchReader _reader = new(plan, fetch, sessions, services);
@@ -25,6 +27,8 @@ internal sealed class FetchOperation(
     private volatile State _state = State.Running;
     private volatile bool _isExpired;
     private bool _mayWait;
+    private bool _hasDeadline;
+    private int _activeCount;
     private DetachableWaiter? _waiter;
     private DetachableWaiter? _laterWaiter;
 
@@ -45,11 +49,8 @@ internal sealed class FetchOperation(
 
     public IReadOnlyList<IDisposable> Leases => _reader.Leases;
 
-    /// <summary>The deadline, set by <see cref="Start"/>.</summary>
-    public long DeadlineMs { get; private set; }
-
-    /// <summary>Runs the fetch for the first time. Returns true if it is parked.</summary>
-    public bool Start(List<FetchEntry> active)
+    /// <summary>Runs the fetch for the first time.</summary>
+    public void Start(List<FetchEntry> active)
     {
         if (fetch.IsFollower)
         {
@@ -57,14 +58,9 @@ internal sealed class FetchOperation(
             plan.Session?.DeactivateIdle();
         }
 
-        long waitMs = Math.Max(0, fetch.MaxWaitMs);
-        int partitions = active.Count;
-        _mayWait = waitMs > 0 && plan.Entries.Exists(static entry => entry.Partition is not null);
+        _activeCount = active.Count;
+        _mayWait = fetch.MaxWaitMs > 0 && plan.Entries.Exists(static entry => entry.Partition is not null);
         Run();
-        waitMs = Math.Min(waitMs, _followerGate?.MaxPollMs(services.NowMs, partitions) ?? waitMs);
-        waitMs = Math.Min(waitMs, _reader.PauseMs ?? waitMs);
-        DeadlineMs = receivedAtMs + (_reader.Remote?.MaxWaitMs ?? waitMs);
-        return !IsDone;
     }
 
     public void Wake()
@@ -83,7 +79,7 @@ internal sealed class FetchOperation(
 
     private bool TryUnpark() => Interlocked.CompareExchange(ref _state, State.Running, State.Parked) == State.Parked;
 
-    private void Run()
+    private void Run(bool mayBlock = false)
     {
         do
         {
@@ -94,6 +90,15 @@ internal sealed class FetchOperation(
                 _gates[i] = (gate, gate?.Version ?? 0);
             }
 
+            // Followers are few, and never wait behind consumers.
+            if (_reader.Prepare() && !mayBlock
+                && (fetch.IsFollower ? services.Offload : services.OffloadRead) is { } offload)
+            {
+                _ = Waiter; // Both threads would create one.
+                offload(RunBlocking);
+                return;
+            }
+
             if (TryComplete())
             {
                 return;
@@ -101,6 +106,8 @@ internal sealed class FetchOperation(
 
             IWaiter waiter = _waiter is null || fetch.IsFollower ? Waiter : RenewWaiter();
             List<WaitGate>? remote = _reader.Remote?.Gates;
+            bool isFirst = !_hasDeadline;
+            _hasDeadline = true;
             _state = State.Parked;
             for (int i = 0; i < _gates.Length && !IsDone; i++)
             {
@@ -111,8 +118,33 @@ internal sealed class FetchOperation(
             {
                 remote[i].Park(waiter, RemoteFetch.PendingVersion);
             }
+
+            if (isFirst && !IsDone)
+            {
+                AddDeadline();
+            }
         }
         while (_isExpired && TryUnpark()); // The deadline may have passed during the run.
+    }
+
+    private void RunBlocking()
+    {
+        try
+        {
+            Run(mayBlock: true);
+        }
+        catch (Exception error) when (!IsDone)
+        {
+            Fail(error); // This thread has no caller to take it.
+        }
+    }
+
+    private void AddDeadline()
+    {
+        long waitMs = Math.Max(0, fetch.MaxWaitMs);
+        waitMs = Math.Min(waitMs, _followerGate?.MaxPollMs(services.NowMs, _activeCount) ?? waitMs);
+        waitMs = Math.Min(waitMs, _reader.PauseMs ?? waitMs);
+        deadlines.Add(Waiter, receivedAtMs + (_reader.Remote?.MaxWaitMs ?? waitMs));
     }
 
     /// <summary>Withdraws the last waiter, which is still parked at the gates that have not opened. Otherwise each wake
@@ -133,9 +165,7 @@ internal sealed class FetchOperation(
         catch (OutOfMemoryException error)
         {
             // Only this request fails. The current thread may be running the strand of a partition.
-            _reader.Leases.ForEach(static lease => lease.Dispose());
-            Finish();
-            _completion.SetException(error);
+            Fail(error);
             return true;
         }
 
@@ -146,6 +176,13 @@ internal sealed class FetchOperation(
         }
 
         return response is not null;
+    }
+
+    private void Fail(Exception error)
+    {
+        _reader.Leases.ForEach(static lease => lease.Dispose());
+        Finish();
+        _completion.SetException(error);
     }
 
     private void Finish()

@@ -11,7 +11,13 @@ namespace KRaftSharp.Broker.Replication.Reading;
 internal sealed class FetchReader(
     FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services)
 {
+    /// <summary>The most that a backlog adds to a response for which producers wait.</summary>
+    private const int BacklogShareBytes = 1024 * 1024;
+
     private long? _pauseMs;
+
+    // The index of a follower's first entry that is behind the high watermark.
+    private int _backlogFrom = int.MaxValue;
 
     /// <summary>The time after which a throttled replica may be read, if it has to pause only briefly.</summary>
     public long? PauseMs => _pauseMs;
@@ -29,16 +35,35 @@ internal sealed class FetchReader(
 
     private bool IsFollowerSession => fetch.IsFollower && plan.IsIncremental;
 
-    /// <summary>Returns the response, or null if the fetch has to wait for more records.</summary>
-    /// <param name="mayWait">False if the request does not wait for new records. It still waits for the store.</param>
-    public FetchResponse? TryRead(bool mayWait, bool isExpired)
+    /// <summary>Chooses the partitions of the next read. Returns true if that read may wait for the disk.</summary>
+    public bool Prepare()
     {
-        Remote?.NextRound();
         if (plan.IsIncremental)
         {
             Entries = InReadOrder(plan.ActiveEntries(fetch.ReplicaId, services).FindAll(static entry => !entry.IsIdle));
         }
 
+        if (fetch.IsFollower)
+        {
+            PutBacklogLast();
+        }
+
+        foreach (FetchEntry entry in Entries)
+        {
+            if (entry.Partition is not null && EntryReader.ReaderOf(entry, fetch).NeedsDisk(entry.FetchOffset))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns the response, or null if the fetch has to wait for more records.</summary>
+    /// <param name="mayWait">False if the request does not wait for new records. It still waits for the store.</param>
+    public FetchResponse? TryRead(bool mayWait, bool isExpired)
+    {
+        Remote?.NextRound();
         int minBytes = mayWait && !isExpired ? Math.Min(fetch.MinBytes, fetch.MaxBytes) : 0;
         if (minBytes > 1 && !IsWorthReading(minBytes))
         {
@@ -49,7 +74,7 @@ internal sealed class FetchReader(
         try
         {
             long bytes = ReadAll(results, out bool isUrgent);
-            if (!isUrgent && !isExpired && MustWait(results, bytes < minBytes))
+            if (!isUrgent && !isExpired && MustWait(results, lacksBytes: bytes == 0 && minBytes > 0))
             {
                 return null;
             }
@@ -87,6 +112,20 @@ internal sealed class FetchReader(
             ? [.. entries.OrderBy(static entry => entry.IsUnknownOrOffline)
                 .ThenBy(static entry => entry.LookupError != ErrorCode.UnknownTopicId)]
             : entries;
+
+    /// <summary>Gives way to the partitions whose high watermark can wait for this follower. Ours have a fetcher of
+    /// their own once they are in the ISR, but those of Apache Kafka do not.</summary>
+    private void PutBacklogLast()
+    {
+        _backlogFrom = int.MaxValue;
+        if (Entries.Exists(IsBehind))
+        {
+            ILookup<bool, FetchEntry> behind = Entries.ToLookup(IsBehind);
+            (Entries, _backlogFrom) = ([.. behind[false], .. behind[true]], behind[false].Count());
+        }
+
+        static bool IsBehind(FetchEntry entry) => entry.FetchOffset < entry.Partition?.HighWatermark;
+    }
 
     /// <summary>True if a follower that may serve consumers lacks the current high watermark (KIP-392). Without
     /// rack-aware reads it arrives with the next records, which saves a round trip for each append.</summary>
@@ -140,8 +179,15 @@ internal sealed class FetchReader(
         isUrgent = false;
         long bytes = 0, throttledBytes = 0;
         int? share = null;
+        int reserved = _backlogFrom < Entries.Count ? Math.Clamp(fetch.MaxBytes / 4, 0, BacklogShareBytes) : 0;
+        (long start, long limit) = (0, fetch.MaxBytes - reserved);
         for (int i = 0; i < Entries.Count; i++)
         {
+            if (i == _backlogFrom)
+            {
+                (start, limit) = (bytes, bytes > 0 ? bytes + reserved : fetch.MaxBytes);
+            }
+
             FetchEntry entry = Entries[i];
             if (entry.Partition is not { View: var view } partition)
             {
@@ -151,20 +197,14 @@ internal sealed class FetchReader(
             }
 
             bool isThrottled = HasThrottle(partition) && !view.Isr.Contains(fetch.ReplicaId);
-            int maxBytes = (int)Math.Max(0, fetch.MaxBytes - bytes);
-            bool minOneBatch = bytes == 0;
+            int maxBytes = (int)Math.Max(0, limit - bytes);
+            bool minOneBatch = bytes == start;
             if (isThrottled)
             {
                 // A share can be smaller than a batch, and other partitions may always come first.
                 share ??= services.Throttle.TakeShare(services.NowMs, out _pauseMs);
                 maxBytes = (int)Math.Clamp(share.Value - throttledBytes, 0, maxBytes);
                 minOneBatch = share > 0 && throttledBytes == 0;
-                if (maxBytes > 0 && IsFollowerSession && !Preloads.IsReady(entry, fetch.ReplicaId, services))
-                {
-                    // Its part of the share stays unused, so that the throttle limits the loads too.
-                    throttledBytes += Math.Min(maxBytes, entry.MaxBytes);
-                    (maxBytes, minOneBatch) = (0, false);
-                }
             }
 
             results[i] = EntryReader.Read(entry, fetch, maxBytes, minOneBatch);
@@ -245,7 +285,6 @@ internal sealed class FetchReader(
             if (HasThrottle(entry.Partition))
             {
                 services.Throttle.Record(result.Records.Length, services.NowMs);
-                Preloads.Use(entry, result.Records.Length);
             }
         }
     }

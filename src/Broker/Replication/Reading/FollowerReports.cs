@@ -35,7 +35,8 @@ internal static class FollowerReports
 
             // Most partitions of a session are idle. They need only enough reports to keep the follower in sync.
             bool isIdle = ReferenceEquals(view, entry.LastReport.View)
-                && partition.Log.LogEndOffset == entry.FetchOffset && view.Isr.Contains(fetch.ReplicaId);
+                && partition.Log.LogEndOffset == entry.FetchOffset && view.Isr.Contains(fetch.ReplicaId)
+                && !IsOvertaken(entry, view, fetch.ReplicaId);
             if (isIdle && nowMs - entry.LastReport.TimeMs < lagTimeMaxMs / ReportsPerLagTime)
             {
                 continue;
@@ -51,6 +52,20 @@ internal static class FollowerReports
         }
     }
 
-    private static ReplicaProgress? FollowerOf(ReplicaView view, int id) =>
-        Array.Find(view.Followers, follower => follower.Id == id);
+    /// <summary>True if a late request of the follower's former fetcher has replaced the last report.</summary>
+    private static bool IsOvertaken(FetchEntry entry, ReplicaView view, int id) =>
+        FollowerOf(view, id)?.LogEndOffset < entry.FetchOffset;
+
+    private static ReplicaProgress? FollowerOf(ReplicaView view, int id)
+    {
+        foreach (ReplicaProgress follower in view.Followers)
+        {
+            if (follower.Id == id)
+            {
+                return follower;
+            }
+        }
+
+        return null;
+    }
 }

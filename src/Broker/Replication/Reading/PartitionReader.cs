@@ -75,12 +75,19 @@ internal readonly struct PartitionReader(
     public LogReadResult ReadChecked(long startOffset, int maxBytes, bool minOneBatch) =>
         log.ReadChecked(startOffset, maxBytes, EndOffset, minOneBatch);
 
-    /// <summary>Returns the size of a local read of at least one batch, without reading the records.</summary>
+    /// <summary>Returns the bytes that a local read adds towards a fetch's minimum, without reading the records.
+    /// </summary>
+    /// <returns>The maximum if the read ends at its limit, with its segment or at damage. No wait would lengthen it.
+    /// </returns>
     public int Measure(long offset, int maxBytes)
     {
-        using LogSlice slice = log.Locate(offset, maxBytes, EndOffset, minOneBatch: true);
-        return slice.Error == ErrorCode.CorruptMessage ? maxBytes : slice.Length; // no wait would bring records
+        using LogSlice slice = log.Locate(offset, int.MaxValue, EndOffset, minOneBatch: true);
+        bool isCut = slice.Length > Math.Max(0, maxBytes) || slice.SegmentEndOffset < EndOffset;
+        return isCut || slice.Error == ErrorCode.CorruptMessage ? int.MaxValue : slice.Length;
     }
+
+    /// <summary>Tests if reading or measuring from an offset may wait for the disk.</summary>
+    public bool NeedsDisk(long offset) => offset < EndOffset && log.MayBeUncached(offset);
 
     /// <summary>Returns the aborted transactions that may overlap a read from an offset.</summary>
     public IReadOnlyList<AbortedTransaction> AbortedIn(long offset, in LogReadResult read) =>

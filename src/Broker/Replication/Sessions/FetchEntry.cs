@@ -55,14 +55,6 @@ internal sealed class FetchEntry(FetchKey key)
     /// <summary>The view and the time at which the follower's offset was last reported to the partition.</summary>
     public (ReplicaView? View, long TimeMs) LastReport { get; set; }
 
-    /// <summary>The bytes that a throttled follower can still get from the page cache. Negative while another thread
-    /// loads more.</summary>
-    public int PreloadedBytes
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    }
-
     /// <summary>Takes the values of a request that names this partition.</summary>
     public void Update(FetchRequest.FetchPartition requested, bool isFollower)
     {

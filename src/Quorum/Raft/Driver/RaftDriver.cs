@@ -44,7 +44,7 @@ public sealed class RaftDriver : IQuorum
         ILogger logger,
         Action<Action>? dispatcher = null)
     {
-        Strand strand = new() { OnFatalError = OnFailure, Dispatcher = dispatcher };
+        Strand strand = new() { OnFatalError = OnFailure, Dispatcher = dispatcher, MayFlush = true };
         _context = new DriverContext(options, storage, directory, transport, time, prng, logger, strand);
         _notStarted = new QuorumView(
             new LeaderAndEpoch(null, 0), RaftRole.Unattached, 0, 0, 0, null, new VoterHistory(options.Voters), null);

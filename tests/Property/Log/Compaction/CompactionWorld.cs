@@ -100,6 +100,7 @@ internal sealed class CompactionWorld
         var buffers = new CleanerBuffers(
             Rng.Below(2) == 0 ? KeyOffsetMap.EntrySize * Rng.Between(2, 10) : 100_000, 0.9,
             Rng.Between(100, 3000));
+        _world.Storage.DefersAllFlushes = true;
         _pacer = new SlicePacer(_world.Clock);
         var cleaning = new LogCleaning(
             new CleanerTarget(Log, _strand.Post), new KeyOffsetMap(), _pacer, _world.Clock, buffers);

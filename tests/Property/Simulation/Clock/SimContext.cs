@@ -1,4 +1,5 @@
 using KRaftSharp.Client;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Tests.Property.Simulation.Clock;
 
@@ -47,6 +48,10 @@ internal sealed class SimContext(SimScheduler scheduler, string name, int nodeId
     {
         SynchronizationContext? outer = Current;
         SetSynchronizationContext(this);
+
+        // While a disk hangs, events run inside the blocked call. Each stands for another thread.
+        bool wasShared = Strand.IsThreadShared;
+        Strand.IsThreadShared = false;
         try
         {
             scheduled.Invoke();
@@ -61,6 +66,7 @@ internal sealed class SimContext(SimScheduler scheduler, string name, int nodeId
         }
         finally
         {
+            Strand.IsThreadShared = wasShared;
             SetSynchronizationContext(outer);
         }
     }

@@ -64,6 +64,7 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
             process.Storage, NewTransport(process), process.Time, process.Rng, new SimLoggerFactory(this, World))
         {
             OnFatalError = OnFault,
+            OffloadRead = read => World.Scheduler.Schedule(process.Context, TimeSpan.FromMilliseconds(1), read),
             FirstProducerEpoch = setup.FirstProducerEpoch,
         };
         PartFactory mirrors = MirrorPart.With((_, _) => NewSource!(process), SchemaTopicLog.Open);

@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Tests.Property.Simulation.Clock;
 
 namespace KRaftSharp.Tests.Property.Simulation.Disk;
@@ -12,6 +13,13 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
     private readonly HashSet<string> _locked = new(StringComparer.Ordinal);
 
     public SimDisk Disk => disk;
+
+    /// <summary>Receives the path of each flush that holds up a strand.</summary>
+    public Action<string> FlushedOnStrand { get; init; } =
+        static path => throw new InvalidOperationException($"{path} is flushed on a strand");
+
+    /// <summary>False if a caller outside a strand runs its flushes itself.</summary>
+    public bool DefersAllFlushes { get; set; }
 
     private bool IsGone => life.IsFrozen || !life.IsAlive;
 
@@ -168,6 +176,26 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         return new(done.Task);
     }
 
+    /// <summary>Runs the flushes of a strand as a later event, so that its other callbacks can come between.</summary>
+    public Task RunFlushesAsync(Action flushes)
+    {
+        if (!Strand.IsThreadShared && !DefersAllFlushes)
+        {
+            flushes();
+            return Task.CompletedTask;
+        }
+
+        TaskCompletionSource due = new();
+        scheduler.Schedule(life, TimeSpan.FromMicroseconds(random.Below(4000)), due.SetResult);
+        return RunAsync();
+
+        async Task RunAsync()
+        {
+            await due.Task;
+            flushes();
+        }
+    }
+
     public IDisposable LockDirectory(string directory)
     {
         if (!_locked.Add(directory))
@@ -198,6 +226,11 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
     private void WaitIfHanging(string path, bool isFlush)
     {
+        if (isFlush && Strand.IsThreadShared && !IsGone)
+        {
+            FlushedOnStrand(path);
+        }
+
         if (disk.Hang is { } hang && hang.WaitMs(path, isFlush, scheduler.NowMs) is > 0 and long waitMs)
         {
             hang.RunUntil(scheduler.NowMs + waitMs);

@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Tests.Property.Simulation.Clock;
 using KRaftSharp.Tests.Property.Simulation.Disk;
 
@@ -18,6 +19,21 @@ public sealed class SimStorageTests
         _storage = new SimStorage(_scheduler, _life, _disk, new Prng(3));
         _storage.CreateDirectory("/data/log");
         _storage.SyncDirectory("/data");
+    }
+
+    [Fact]
+    public void Flush_InAnOrdinaryCallbackOfAStrand_Fails()
+    {
+        List<Exception> failures = [];
+        Strand strand = new() { OnFatalError = failures.Add };
+
+        strand.PostFlushing(() => _storage.SyncDirectory("/data"));
+        strand.Post(() => _storage.WriteAtomically("/data/a", [1], isDurable: false));
+        Assert.Empty(failures);
+
+        strand.Post(() => _storage.SyncDirectory("/data"));
+        strand.PostSlow(() => _storage.WriteAtomically("/data/a", [1]));
+        Assert.Equal(2, failures.Count);
     }
 
     [Fact]

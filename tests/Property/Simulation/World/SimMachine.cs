@@ -64,7 +64,12 @@ internal abstract class SimMachine
             Life,
             _context,
             _time,
-            new SimStorage(_world.Scheduler, _context, Disk, _world.Rng.Fork()),
+            new SimStorage(_world.Scheduler, _context, Disk, _world.Rng.Fork())
+            {
+                DefersAllFlushes = true,
+                FlushedOnStrand = path => _world.Violations.Add(
+                    "no strand waits for a flush", $"node {Id}: {path}\n{Environment.StackTrace}"),
+            },
             new SimTransport(_world.Network, Host, _context, _time),
             Host,
             _world.Rng.Fork());

@@ -1,11 +1,8 @@
-using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.Replication.Throttling;
-using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication;
 
@@ -84,46 +81,6 @@ public sealed class ReplicationThrottleTests
         Assert.InRange(cluster.Log(2).LogEndOffset - before, 27, 33);
     }
 
-    [Fact]
-    public void NewReplica_WhileTheLeadersDiskIsSlow_DelaysNoProducerOfAnotherPartition()
-    {
-        (Queue<Action> slowReads, int loads) = (new(), 0);
-        ManualCluster cluster = MoveFromASlowDisk(slowReads);
-        cluster.Advance(1000);
-        long stopped = cluster.Log(2).LogEndOffset;
-
-        Assert.Equal(ErrorCode.None, cluster.Connect().Produce(partition: 1).Result().ErrorCode);
-        Assert.Equal(1, cluster.Log(2, partition: 1).LogEndOffset);
-        Assert.Equal((stopped, 1), (cluster.Log(2).LogEndOffset, slowReads.Count));
-
-        // The end of a load wakes the fetch, without a timer.
-        cluster.Run(slowReads.Dequeue());
-        Assert.InRange(cluster.Log(2).LogEndOffset - stopped, 1, 4);
-        cluster.AdvanceUntil(() =>
-        {
-            for (; slowReads.TryDequeue(out Action? read); loads++)
-            {
-                cluster.Run(read);
-            }
-
-            return cluster.Log(2).LogEndOffset == 200;
-        });
-        Assert.InRange(loads, 45, 100);
-    }
-
-    [Fact]
-    public void NewReplica_TopicIsDeletedDuringALoad_EndsWithoutAnError()
-    {
-        Queue<Action> slowReads = new();
-        ManualCluster cluster = MoveFromASlowDisk(slowReads);
-        cluster.Call<DeleteTopicsResponse>(
-            new DeleteTopicsRequest { TimeoutMs = Orders.TimeoutMs, Topics = [new() { Name = Orders.Name }] });
-        cluster.Advance(70_000); // file.delete.delay.ms
-
-        Assert.Null(cluster.Nodes[1].Replicas!.Get(new(Orders.Name, 0)));
-        Assert.Null(Record.Exception(() => cluster.Run(slowReads.Dequeue())));
-    }
-
     /// <summary>A caller that checks before each chunk exceeds the rate by at most one chunk.</summary>
     [Fact]
     public void Pieces_HeldBackWhileItIsExceeded_KeepToTheRate()
@@ -144,30 +101,11 @@ public sealed class ReplicationThrottleTests
         Assert.InRange(moved, 0.8 * 60 * Rate, (60 * Rate * 1.1) + Rate + Piece);
     }
 
-    /// <summary>Starts a move, and waits for its first load. The loads run only when the test runs them.</summary>
-    private static ManualCluster MoveFromASlowDisk(Queue<Action> slowReads)
-    {
-        ManualCluster cluster = new(NullLoggerFactory.Instance, ["replica.fetch.max.bytes=20000"], work =>
-        {
-            if (work.Method.DeclaringType?.DeclaringType == typeof(Preloads))
-            {
-                slowReads.Enqueue(work);
-            }
-            else
-            {
-                work();
-            }
-        });
-        StartThrottledMove(cluster);
-        cluster.AdvanceUntil(() => slowReads.Count > 0);
-        return cluster;
-    }
-
     /// <summary>Copies 200 records of partition 0 to broker 2, which is in sync for the empty partition 1.</summary>
     private static void StartThrottledMove(ManualCluster cluster)
     {
         cluster.WithOrders("leader.replication.throttled.replicas=*", partitions: 2, replicas: 1);
-        AddReplica(cluster, partition: 1);
+        cluster.AddReplica(partition: 1);
         cluster.Advance(2500);
         ManualConnection producer = cluster.Connect();
         for (int i = 0; i < 200; i++)
@@ -187,17 +125,8 @@ public sealed class ReplicationThrottleTests
                 },
             ],
         });
-        AddReplica(cluster, partition: 0);
+        cluster.AddReplica(partition: 0);
     }
-
-    private static void AddReplica(ManualCluster cluster, int partition) =>
-        cluster.Call<AlterPartitionReassignmentsResponse>(new AlterPartitionReassignmentsRequest
-        {
-            Topics =
-            [
-                new() { Name = Orders.Name, Partitions = [new() { PartitionIndex = partition, Replicas = [1, 2] }] },
-            ],
-        });
 
     private void Set(ConfigResource resource, string key, string? value)
     {

@@ -32,7 +32,7 @@ public sealed class TruncationTests
         }).WithOrders();
 
         ChangeLeaderAfterTwoUnreplicatedRecords();
-        Assert.Equal([(3, 1)], offloaded.Where(ends => ends.Before != ends.After));
+        Assert.Equal([(3, 1)], offloaded.Where(ends => ends.Before != ends.After).Distinct());
     }
 
     [Fact]

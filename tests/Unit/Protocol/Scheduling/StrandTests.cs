@@ -31,14 +31,13 @@ public sealed class StrandTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void PostFlushing_OnAThreadThatAvoidsFlushes_LeavesItWithAllThatFollows(bool isStrandBusy)
+    public void PostFlushing_OnASharedThread_LeavesItWithAllThatFollows(bool isStrandBusy)
     {
-        Strand strand = new();
         List<int> order = [];
         Action? rest = null;
-        Thread thread = new(() =>
+        Strand strand = new() { Offload = drain => rest = drain };
+        new Strand().Post(() =>
         {
-            Strand.AvoidFlushesOnCurrentThread(drain => rest = drain);
             Action posts = () =>
             {
                 strand.PostFlushing(() => order.Add(1));
@@ -46,8 +45,6 @@ public sealed class StrandTests
             };
             (isStrandBusy ? () => strand.Post(posts) : posts)();
         });
-        thread.Start();
-        thread.Join();
         Assert.Empty(order);
 
         rest!();

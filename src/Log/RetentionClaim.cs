@@ -1,0 +1,95 @@
+using KRaftSharp.Log.Segments;
+using KRaftSharp.Log.Storage;
+
+namespace KRaftSharp.Log;
+
+/// <summary>Keeps the flush of the manifest out of retention. A first run of the rules only claims the segments that
+/// are due. Another thread lists them as leaving, and a second run deletes them. On the owner's strand.</summary>
+/// <param name="post">Posts to the owner's strand.</param>
+internal sealed class RetentionClaim(LogState log, LogFlusher flusher, Action<Action> post)
+{
+    private LogSegment[] _claimed = [];
+    private long _dueEnd;
+    private long _listedEnd;
+    private Func<int>? _again;
+    private bool _isCancelled;
+
+    /// <summary>Completes when the last claim is in the manifest, or has failed.</summary>
+    public Task Listing { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Runs rules that ask <see cref="Admit"/> before each deletion, and returns their result.</summary>
+    /// <param name="areAll">False for a part of the rules, which must not take the second run from all.</param>
+    public int Run(Func<int> rules, bool areAll)
+    {
+        _dueEnd = 0;
+        int count = log.Guard(rules);
+        _again = areAll || _claimed.Length == 0 ? rules : _again;
+        Claim();
+        return count;
+    }
+
+    /// <summary>Returns how many of these first segments can go now. The others are claimed.</summary>
+    public int Admit(int count)
+    {
+        LogSegment[] segments = log.Segments.All;
+        _dueEnd = Math.Max(_dueEnd, segments[count].BaseOffset);
+        return segments.Take(count).Count(segment => segment.BaseOffset < _listedEnd);
+    }
+
+    /// <summary>Withdraws the claim, and makes no further one.</summary>
+    public void Cancel()
+    {
+        _isCancelled = true;
+        Array.ForEach(_claimed, static segment => segment.IsLeaving = false);
+    }
+
+    private void Claim()
+    {
+        if (_claimed.Length == 0 && _dueEnd > 0 && !_isCancelled)
+        {
+            // A segment that the cleaner is replacing waits for the next check.
+            _claimed = [.. log.Segments.All.TakeWhile(one => one.BaseOffset < _dueEnd && !one.IsLeaving)];
+            Listing = _claimed.Length > 0 ? ListAsync(log.Recovery.Truncations) : Listing;
+        }
+    }
+
+    private async Task ListAsync(int truncations)
+    {
+        Array.ForEach(_claimed, static segment => segment.IsLeaving = true);
+        if (Array.Exists(_claimed, static segment => segment.Aborted.IsChanged))
+        {
+            _ = flusher.Start(); // A later flush could write the index while its file is renamed.
+        }
+
+        try
+        {
+            await flusher.Enqueue(() => log.Segments.WriteManifest());
+            post(() => OnListed(truncations));
+        }
+        catch (StorageException)
+        {
+            // The log is offline and has reported the failure.
+        }
+    }
+
+    private void OnListed(int truncations)
+    {
+        if (_isCancelled || flusher.IsClosing || log.IsClosed || log.IsOffline)
+        {
+            return;
+        }
+
+        // After a truncation, other files can have these offsets.
+        (_dueEnd, _listedEnd) = (0, truncations == log.Recovery.Truncations ? _claimed[^1].BaseOffset + 1 : 0);
+        log.Guard(_again!);
+
+        // A dropped segment keeps its mark, because a flush may be listing it just now.
+        foreach (LogSegment kept in _claimed.Intersect(log.Segments.All))
+        {
+            kept.IsLeaving = false;
+        }
+
+        (_claimed, _listedEnd) = ([], 0);
+        Claim();
+    }
+}

@@ -14,10 +14,10 @@ internal sealed class LargeNode : IDisposable
     private readonly string _output;
 
     /// <param name="output">The file for the server log.</param>
-    public LargeNode(string[] command, string output)
+    public LargeNode(string[] command, string output, bool limitsHeap = true)
     {
         ProcessStartInfo start = new("sh", ["-c", """exec "$@" >"$0" 2>&1""", output, .. command]);
-        start.Environment["DOTNET_GCHeapHardLimit"] = $"{HeapMb << 20:x}";
+        start.Environment["DOTNET_GCHeapHardLimit"] = limitsHeap ? $"{HeapMb << 20:x}" : null;
         (_process, _output) = (Process.Start(start)!, output);
     }
 

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using KRaftSharp.Benchmarks.Backup;
+using KRaftSharp.Benchmarks.Cloud;
 using KRaftSharp.Benchmarks.Mirror;
 using KRaftSharp.Benchmarks.Tiered;
 using KRaftSharp.Benchmarks.Traffic;
@@ -103,6 +104,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                     await new LargeFigures(Data, Port, turns, isQuick).MeasureAsync(
                         [.. options[options.Contains("--binary") ? "--binary" : "--tool"]], [.. options["--kafka"]]),
                 ],
+                "cloud" => [await new CloudFigures(Data, [.. options["--tool"]], turns).MeasureAsync(CloudSides())],
                 "start" => [await StartFigures.MeasureAsync([sides[0], .. native, sides[1]], turns)],
                 "failover" => [await FailoverFigures.MeasureAsync(sides, turns)],
                 "brokers" => await MeasureBrokersAsync(sides, turns),
@@ -141,9 +143,9 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     {
         const string Page = "docs/reference/benchmarks.md";
         await ReplaceAsync(Page, [.. tables.Select(one => (one.Key, $"{one.Value}"))]);
-        if (tables.Keys.All(name => name == "large"))
+        if (tables.Keys.All(name => name is "large" or "cloud"))
         {
-            return; // No headline comes from this table.
+            return; // No headline comes from these tables.
         }
 
         await ReplaceAsync(Page, [("machine", Machine)]);
@@ -171,6 +173,20 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     private static string Table(Headline[] headlines) =>
         Figures.Line([$"on {Environment.ProcessorCount} cores", "KRaftSharp", "Apache Kafka"]) + "|---|--:|--:|\n"
         + string.Concat(headlines.Select(line => Figures.Line([line.Name, line.Cell(0), line.Cell(1)])));
+
+    /// <summary>Returns the sides of the part cloud. Another checkout takes the place of the tuned Kafka.</summary>
+    private CloudSide[] CloudSides()
+    {
+        CloudSide kafka = new("Apache Kafka", [.. options["--kafka"]]);
+        CloudSide ours = Ours("KRaftSharp", options["--tool"]);
+        CloudSide third = options["--against"].SingleOrDefault() is { } checkout
+            ? Ours("The other checkout", [Path.Combine(checkout, "scripts/kraftsharp")])
+            : kafka with { Name = "Kafka, tuned", IsTuned = true };
+        return options.Contains("--quick") ? [ours] : [ours, kafka, third];
+
+        static CloudSide Ours(string name, IEnumerable<string> tool) =>
+            new(name, [.. tool, "server", "--config"]) { HasMirrors = true };
+    }
 
     private Side NewSide(string name, string folder, int portOffset, params string[] flags) =>
         new(name, ClusterScript, Path.Combine(Data, folder), Port + portOffset, flags);

@@ -2,7 +2,7 @@
 # Measures acks=all on two brokers with one and with four fetchers, by turns, over a link with a delay.
 #   bench.sh fetchers [--delay MS] [--buffer BYTES] [--mb N] [--rounds N]
 #   --delay    in each direction, between the brokers only (default: 20)
-#   --buffer   socket.send.buffer.bytes (default: 102400, as in a node); with -1, the system chooses
+#   --buffer   socket.send.buffer.bytes (default: 102400, as in Kafka); with -1, the system chooses
 #   --mb       data per run, in 24 partitions (default: 120)
 #   --rounds   rounds after one to warm up (default: 3)
 # It runs in a network namespace of its own, and needs root, iproute2 and cc.

@@ -5,8 +5,9 @@
 #   --binary   a native binary for the part large, which is not built
 #   --write    puts the tables into docs/reference/benchmarks.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
-#   --against  also measures another checkout of KRaftSharp, in the parts durable and deletion
-#   PART       start, failover, traffic, partitions, large, brokers, durable, deletion, copies or clients. The default is all
+#   --against  also measures another checkout of KRaftSharp, in the parts durable, deletion and cloud
+#   PART       start, failover, traffic, partitions, large, brokers, durable, deletion, copies, clients or cloud. The default
+#              is all; cloud only for root, because it needs namespaces, FUSE, loop devices, ext4 and iproute2
 # It takes over an hour, and needs Linux, Java, kcat, curl, a C compiler and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a directory of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the directory for the nodes' data).
@@ -23,7 +24,7 @@ while [ $# -gt 0 ]; do
     --native | --write | --quick) options+=("$1" yes) ;;
     --binary) need_value "$@"; [ -x "$2" ] || fail "$2 is not a program"; binary=$(realpath "$2"); shift ;;
     --against) need_value "$@"; against=$2; add_other; options+=("$1" "$2"); shift ;;
-    start | failover | traffic | partitions | large | brokers | durable | deletion | copies | clients) parts+=("$1") ;;
+    start | failover | traffic | partitions | large | brokers | durable | deletion | copies | clients | cloud) parts+=("$1") ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $1 (see --help)" ;;
   esac
@@ -31,7 +32,11 @@ while [ $# -gt 0 ]; do
 done
 [[ $given != *--quick* || $given != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
 [[ -z $against || $given != *--write* ]] || fail "the manual shows no other checkout, so --write does not take --against"
-[ ${#parts[@]} -gt 0 ] || parts=(start failover traffic partitions large brokers durable deletion copies clients)
+if [ ${#parts[@]} = 0 ]; then
+  parts=(start failover traffic partitions large brokers durable deletion copies clients)
+  [ "$EUID" != 0 ] || parts+=(cloud)
+fi
+[[ ${parts[*]} != *cloud* || $EUID = 0 ]] || fail "the part cloud needs root"
 for part in "${parts[@]}"; do options+=(--part "$part"); done
 export KRAFTSHARP_START_TIMEOUT=600
 [ -r /proc/loadavg ] || fail "the benchmarks need Linux"
@@ -65,12 +70,17 @@ stop() {
 
 against=${against:-$root} # also the source of the mirror
 sides=(ours other kafka native)
-[ "${parts[*]}" != large ] || sides=() # it runs its own nodes
+[[ ${parts[*]} != large && ${parts[*]} != cloud ]] || sides=() # they run their own nodes
 make_sides report
+rig=()
+if [[ ${parts[*]} == *cloud* ]]; then
+  "$against/scripts/kraftsharp" --version >/dev/null # builds it while there is a network
+  rig=("$root/benchmarks/Cloud/rig.sh" "$data")
+fi
 trap stop EXIT
 trap 'exit 130' INT TERM HUP
 set -m # a process group of its own, which ends with this script
-"$bench" report --root "$root" --data "$data" --port "$port" "${options[@]}" \
+"${rig[@]}" "$bench" report --root "$root" --data "$data" --port "$port" "${options[@]}" \
   --machine "$(processor), Apache Kafka $kafka_version on Java $java_version" \
   --client "ours='$bench' worker ours" --client "confluent='$bench' worker confluent" \
   --client "java=java -Xmx1G -cp '$kafka_jars' '$root/benchmarks/Clients/JavaClient.java'" </dev/null &

@@ -130,7 +130,6 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     public void Observe(IPartitionObserver observer) => _observers = [.. _observers, observer];
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image) =>
-       
         _strand.PostFlushing(() => Apply(delta, image));
 
     /// <summary>Stops background work and checkpoints the high watermarks. LogManager closes the logs later.</summary>

@@ -156,7 +156,7 @@ internal sealed class DigestServer(
 
     private LogDigest NewDigest(Run run, CompareData request)
     {
-        CleanerTarget target = new(run.Partition.Log, run.Partition.Post);
+        CleanerTarget target = new(run.Partition.Log, run.Partition.PostFlushing);
         return new LogDigest(run.Snapshot, new(request.FromOffset, request.ToOffset, request.Parts), request.RunId)
         {
             Scrubbing = request.IsScrubbing

@@ -26,9 +26,8 @@ public sealed class RemoteHistory
         get
         {
             long highest = -1;
-            for (int i = _segments.All.Count - 1; i >= 0; i--)
+            foreach (RemoteSegment segment in _segments.Backward)
             {
-                RemoteSegment segment = _segments.All[i];
                 if (highest >= 0 && _segments.EndsSearchBack(segment, highest))
                 {
                     break;

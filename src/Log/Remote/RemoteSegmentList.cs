@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections;
 using KRaftSharp.Log.Epochs;
 using KRaftSharp.Protocol;
 
@@ -6,47 +6,48 @@ namespace KRaftSharp.Log.Remote;
 
 /// <summary>The remote segments of one partition, of every leader and in every state before the end of their deletion.
 /// Immutable. A change or a lookup takes logarithmic time.</summary>
+/// <remarks>Every broker has the lists of the whole cluster, so they are packed. Each read makes a new object: compare
+/// segments by their ids.</remarks>
 public sealed class RemoteSegmentList
 {
-    private static readonly Comparer<RemoteSegment> IdOrder =
-        Comparer<RemoteSegment>.Create(static (left, right) => left.Id.CompareTo(right.Id));
-
-    private static readonly Comparer<RemoteSegment> OffsetOrder = Comparer<RemoteSegment>.Create(static (left, right) =>
-        left.StartOffset == right.StartOffset
-            ? left.Id.CompareTo(right.Id)
-            : left.StartOffset.CompareTo(right.StartOffset));
-
-    private readonly ImmutableSortedSet<RemoteSegment> _byId;
-    private readonly ImmutableSortedSet<RemoteSegment> _byOffset;
+    private readonly RemotePartition? _partition;
+    private readonly PackedSet _byId;
+    private readonly PackedSet _byOffset;
+    private readonly int _count;
 
     // No segment spans more offsets. This bounds the search for those that hold an offset.
     private readonly long _maxSpan;
 
     private RemoteSegmentList(
-        ImmutableSortedSet<RemoteSegment> byId, ImmutableSortedSet<RemoteSegment> byOffset, long maxSpan, long bytes)
+        RemotePartition? partition, PackedSet byId, PackedSet byOffset, int count, long maxSpan, long bytes)
     {
-        _byId = byId;
-        _byOffset = byOffset;
-        _maxSpan = maxSpan;
-        FinishedBytes = bytes;
+        (_partition, _byId, _byOffset) = (partition, byId, byOffset);
+        (_count, _maxSpan, FinishedBytes) = (count, maxSpan, bytes);
     }
 
     public static RemoteSegmentList Empty { get; } = Of([]);
 
-    /// <summary>The segments by start offset.</summary>
-    public IReadOnlyList<RemoteSegment> All => _byOffset;
+    /// <summary>The partition of a list that has segments.</summary>
+    public RemotePartition Partition => _partition ?? throw new InvalidOperationException("The list is empty.");
+
+    /// <summary>The segments by start offset. The indexer walks from the nearer end.</summary>
+    public IReadOnlyList<RemoteSegment> All => new Segments(this);
 
     /// <summary>The bytes of all finished copies, with overlaps and lost branches. Not for retention.</summary>
     public long FinishedBytes { get; }
 
-    /// <param name="segments">Segments with distinct ids, in any order.</param>
+    internal IEnumerable<RemoteSegment> Backward => _byOffset.Backward().Select(Unpack);
+
+    /// <param name="segments">Segments of one partition with distinct ids, in any order.</param>
     public static RemoteSegmentList Of(IReadOnlyList<RemoteSegment> segments) => new(
-        segments.ToImmutableSortedSet(IdOrder), segments.ToImmutableSortedSet(OffsetOrder),
+        segments is [var first, ..] ? first.Partition : null, PackedSet.Of(segments.Select(PackId)),
+        PackedSet.Of(segments.Select(PackedSegments.Pack)), segments.Count,
         segments.Count == 0 ? 0 : segments.Max(SpanOf), segments.Sum(FinishedBytesOf));
 
     public RemoteSegment? Find(Uuid id) =>
-        Search(_byId, segment => segment.Id.CompareTo(id) >= 0) is var at && at < _byId.Count && _byId[at].Id == id
-            ? _byId[at]
+        _byId.From(PackedSegments.PackId(id, 0)).FirstOrDefault() is { IsEmpty: false } entry
+        && PackedSegments.UnpackId(entry) is var found && found.Id == id
+            ? Unpack(_byOffset.From(PackedSegments.KeyOf(found.StartOffset, id)).First())
             : null;
 
     /// <summary>Adds a segment whose copy has started, or changes the state of a known one.</summary>
@@ -72,18 +73,9 @@ public sealed class RemoteSegmentList
     public RemoteHistory In(IReadOnlyList<EpochEntry> epochs, long logEndOffset) => new(this, epochs, logEndOffset);
 
     /// <summary>Returns the segments that end at or after an offset, by start offset.</summary>
-    internal IEnumerable<RemoteSegment> From(long offset)
-    {
-        long first = Math.Max(offset, 0) - _maxSpan;
-        for (int i = Search(_byOffset, segment => segment.StartOffset >= first); i < _byOffset.Count; i++)
-        {
-            RemoteSegment segment = _byOffset[i];
-            if (segment.EndOffset >= offset)
-            {
-                yield return segment;
-            }
-        }
-    }
+    internal IEnumerable<RemoteSegment> From(long offset) => _byOffset
+        .From(PackedSegments.KeyOf(Math.Max(offset, 0) - _maxSpan)).Select(Unpack)
+        .Where(segment => segment.EndOffset >= offset);
 
     /// <summary>Returns true if no segment that sorts at or before this one can reach beyond an offset.</summary>
     internal bool EndsSearchBack(RemoteSegment segment, long offset) => offset - segment.StartOffset >= _maxSpan;
@@ -93,23 +85,30 @@ public sealed class RemoteSegmentList
     private static long FinishedBytesOf(RemoteSegment segment) =>
         segment.State == RemoteSegmentState.CopyFinished ? segment.SizeBytes : 0;
 
-    /// <summary>Returns the first index from which a condition holds, or the count.</summary>
-    private static int Search(ImmutableSortedSet<RemoteSegment> segments, Func<RemoteSegment, bool> isReached)
-    {
-        (int low, int high) = (0, segments.Count);
-        while (low < high)
-        {
-            int middle = low + ((high - low) / 2);
-            (low, high) = isReached(segments[middle]) ? (low, middle) : (middle + 1, high);
-        }
+    private static ReadOnlyMemory<byte> PackId(RemoteSegment segment) =>
+        PackedSegments.PackId(segment.Id, segment.StartOffset);
 
-        return low;
-    }
+    private RemoteSegment Unpack(ReadOnlyMemory<byte> bytes) => PackedSegments.Unpack(bytes, Partition);
 
     private RemoteSegmentList Add(RemoteSegment segment) => new(
-        _byId.Add(segment), _byOffset.Add(segment), Math.Max(_maxSpan, SpanOf(segment)),
-        FinishedBytes + FinishedBytesOf(segment));
+        segment.Partition, _byId.With(PackId(segment)), _byOffset.With(PackedSegments.Pack(segment)), _count + 1,
+        Math.Max(_maxSpan, SpanOf(segment)), FinishedBytes + FinishedBytesOf(segment));
 
     private RemoteSegmentList Remove(RemoteSegment segment) => new(
-        _byId.Remove(segment), _byOffset.Remove(segment), _maxSpan, FinishedBytes - FinishedBytesOf(segment));
+        _partition, _byId.Without(PackId(segment)), _byOffset.Without(PackedSegments.Pack(segment)), _count - 1,
+        _maxSpan, FinishedBytes - FinishedBytesOf(segment));
+
+    private sealed class Segments(RemoteSegmentList list) : IReadOnlyList<RemoteSegment>
+    {
+        public int Count => list._count;
+
+        public RemoteSegment this[int index] => list.Unpack(index <= Count / 2
+            ? list._byOffset.From(default).ElementAt(index)
+            : list._byOffset.Backward().ElementAt(Count - 1 - index));
+
+        public IEnumerator<RemoteSegment> GetEnumerator() =>
+            list._byOffset.From(default).Select(list.Unpack).GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    }
 }

@@ -30,7 +30,7 @@ internal sealed record HeapUser(string Noun, long Count, int BytesEach, string R
             new("committed offset", groups?.Count(shard => shard.Offsets.Count) ?? 0, 250, FewerGroups),
             new("replica", logs.Length, 12_000, "Delete topics, or move partitions to other brokers."),
             new("segment", logs.Sum(log => (long)log.SegmentCount), 1000, FewerSegments),
-            new("remote segment", node.Part<TieringPart>()?.SegmentCount ?? 0, 300, FewerSegments),
+            new("remote segment", node.Part<TieringPart>()?.SegmentCount ?? 0, 80, FewerSegments),
             new("connection", connections, 10_000, "Let applications reuse their clients, or set max.connections."),
         ];
     }

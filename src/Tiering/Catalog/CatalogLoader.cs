@@ -113,7 +113,7 @@ internal sealed class CatalogLoader
             OnLoss(cursor.Partition, [.. lists.SelectMany(static list => list.All)]);
         }
 
-        lists.ForEach(list => OnChanged(list.All[0].Partition));
+        lists.ForEach(list => OnChanged(list.Partition));
     }
 
     private void Replace(CatalogCursor? before, CatalogCursor next)

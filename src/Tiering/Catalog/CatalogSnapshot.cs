@@ -17,6 +17,7 @@ internal sealed record CatalogSnapshot(
     Uuid TopicId, IReadOnlyList<CatalogPosition> Positions, IReadOnlyList<RemoteSegmentList> Lists)
 {
     private const short Version = 0;
+    private const int PieceBytes = 32 * 1024;
     private const int HeaderBytes = sizeof(short) + Uuid.Size + sizeof(int);
     private const int PositionBytes = sizeof(long) + sizeof(int) + sizeof(bool);
 
@@ -24,7 +25,6 @@ internal sealed record CatalogSnapshot(
     /// <param name="write">Receives each piece, which is valid only during the call.</param>
     public void Encode(Action<ReadOnlyMemory<byte>> write)
     {
-        const int PieceBytes = 32 * 1024;
         ArrayBufferWriter<byte> piece = new();
         uint crc = 0;
         WireWriter header = new(piece.GetSpan(HeaderBytes + (Positions.Count * PositionBytes)));
@@ -58,36 +58,35 @@ internal sealed record CatalogSnapshot(
         write(piece.WrittenMemory);
     }
 
-    /// <summary>Returns null if the bytes are damaged or of another version.</summary>
-    public static CatalogSnapshot? Decode(ReadOnlyMemory<byte> bytes)
+    /// <summary>Decodes in pieces too. Returns null if the bytes are damaged or of another version.</summary>
+    /// <param name="read">Fills a buffer from a position on.</param>
+    public static CatalogSnapshot? Decode(long length, Action<Memory<byte>, long> read)
     {
-        if (bytes.Length < HeaderBytes + sizeof(uint) || Crc32C.Compute(bytes.Span[..^sizeof(uint)])
-            != BinaryPrimitives.ReadUInt32BigEndian(bytes.Span[^sizeof(uint)..]))
-        {
-            return null;
-        }
-
-        WireReader reader = new(bytes[..^sizeof(uint)]);
-        short version = reader.ReadInt16();
-        Uuid topicId = reader.ReadUuid();
+        Pieces bytes = new(length, read);
+        WireReader header = new(bytes.Take(HeaderBytes));
+        (short version, Uuid topicId, int count) = (header.ReadInt16(), header.ReadUuid(), header.ReadInt32());
         List<CatalogPosition> positions = [];
-        for (int left = reader.ReadArrayLength(compact: false, PositionBytes); left > 0; left--)
+        for (WireReader reader = new(bytes.Take((long)count * PositionBytes)); reader.Remaining > 0;)
         {
             positions.Add(new CatalogPosition(reader.ReadInt64(), reader.ReadInt32(), reader.ReadBool()));
         }
 
-        bool isValid = version == Version && !reader.HasError && positions.TrueForAll(static at => at.Offset >= 0);
-        return isValid && ReadLists(ref reader) is { } lists ? new CatalogSnapshot(topicId, positions, lists) : null;
+        bool isValid = version == Version && !header.HasError && positions.Count == count
+            && positions.TrueForAll(static at => at.Offset >= 0);
+        return isValid && ReadLists(bytes) is { } lists && bytes.Remaining == sizeof(uint)
+            && bytes.Crc == (uint)bytes.TakeInt32()
+            ? new CatalogSnapshot(topicId, positions, lists)
+            : null;
     }
 
-    private static List<RemoteSegmentList>? ReadLists(ref WireReader reader)
+    private static List<RemoteSegmentList>? ReadLists(Pieces bytes)
     {
         List<RemoteSegmentList> lists = [];
         List<RemoteSegment> run = [];
-        while (reader.Remaining > 0)
+        while (bytes.Remaining > sizeof(uint))
         {
             RemotePartition? last = run.Count > 0 ? run[0].Partition : null;
-            if (SegmentRecords.Decode(reader.ReadBytes(compact: false)) is not RemoteLogSegmentMetadataRecord record
+            if (SegmentRecords.Decode(bytes.Take(bytes.TakeInt32())) is not RemoteLogSegmentMetadataRecord record
                 || SegmentRecords.SegmentOf(record, last) is not { } segment)
             {
                 return null;
@@ -103,5 +102,40 @@ internal sealed record CatalogSnapshot(
         }
 
         return run.Count > 0 ? [.. lists, RemoteSegmentList.Of(run)] : lists;
+    }
+
+    private sealed class Pieces(long length, Action<Memory<byte>, long> read)
+    {
+        private byte[] _buffer = new byte[PieceBytes];
+        private Memory<byte> _unread;
+        private long _position;
+
+        public long Remaining => length - _position;
+
+        /// <summary>The checksum of all that was taken.</summary>
+        public uint Crc { get; private set; }
+
+        public int TakeInt32() => new WireReader(Take(sizeof(int))).ReadInt32();
+
+        /// <summary>Returns the next bytes, which are valid until the next call, or none if there are too few.
+        /// </summary>
+        public ReadOnlyMemory<byte> Take(long count)
+        {
+            if (count < 0 || count > Math.Min(Remaining, Array.MaxLength))
+            {
+                return default;
+            }
+
+            if (count > _unread.Length)
+            {
+                _buffer = count > _buffer.Length ? new byte[count] : _buffer;
+                _unread = _buffer.AsMemory(0, (int)Math.Min(_buffer.Length, Remaining));
+                read(_unread, _position);
+            }
+
+            Memory<byte> taken = _unread[..(int)count];
+            (_unread, _position, Crc) = (_unread[(int)count..], _position + count, Crc32C.Append(Crc, taken.Span));
+            return taken;
+        }
     }
 }

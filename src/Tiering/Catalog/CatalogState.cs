@@ -46,14 +46,14 @@ internal sealed class CatalogState(int partitionCount)
 
     /// <summary>Returns the <see cref="Lists"/> whose records are in one partition of the catalog's topic.</summary>
     public IEnumerable<RemoteSegmentList> ListsAt(int home) =>
-        Sorted(_lists.Values.Where(list => HomeOf(list.All[0].Partition) == home));
+        Sorted(_lists.Values.Where(list => HomeOf(list.Partition) == home));
 
     /// <summary>Takes the lists of a snapshot. Call it before the first cursor exists.</summary>
     public void Restore(IEnumerable<RemoteSegmentList> lists)
     {
         foreach (RemoteSegmentList list in lists)
         {
-            Replace(list.All[0].Partition, list);
+            Replace(list.Partition, list);
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class CatalogState(int partitionCount)
     private static List<RemoteSegmentList> Sorted(IEnumerable<RemoteSegmentList> lists)
     {
         List<RemoteSegmentList> sorted = [.. lists];
-        sorted.Sort(static (left, right) => KeyOf(left.All[0].Partition).CompareTo(KeyOf(right.All[0].Partition)));
+        sorted.Sort(static (left, right) => KeyOf(left.Partition).CompareTo(KeyOf(right.Partition)));
         return sorted;
     }
 
@@ -137,7 +137,7 @@ internal sealed class CatalogState(int partitionCount)
         {
             case RemoteLogSegmentMetadataRecord { RemoteLogSegmentId.TopicIdPartition: var partition } added:
                 list = ListOf(partition.Id, partition.Partition);
-                segment = SegmentRecords.SegmentOf(added, list.All is [var first, ..] ? first.Partition : null);
+                segment = SegmentRecords.SegmentOf(added, list.All.Count > 0 ? list.Partition : null);
                 break;
             case RemoteLogSegmentMetadataUpdateRecord { RemoteLogSegmentId: var id } update:
                 list = ListOf(id.TopicIdPartition.Id, id.TopicIdPartition.Partition);

@@ -40,7 +40,7 @@ internal sealed class RemoteCatalog : IRemoteCatalog, IMetadataSubscriber
 
     public event Action<RemotePartition>? Changed;
 
-    public IReadOnlyList<RemotePartition> Partitions => [.. _state.Lists.Select(static list => list.All[0].Partition)];
+    public IReadOnlyList<RemotePartition> Partitions => [.. _state.Lists.Select(static list => list.Partition)];
 
     /// <summary>The remote segments of the whole cluster.</summary>
     public long SegmentCount => _state.SegmentCount;

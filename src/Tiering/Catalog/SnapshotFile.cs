@@ -38,7 +38,9 @@ internal sealed class SnapshotFile(CatalogServices services, CatalogState state)
                     return null;
                 }
 
-                CatalogSnapshot? snapshot = CatalogSnapshot.Decode(services.Storage.ReadAllBytes(_path));
+                // A short read shows in the checksum.
+                using IStorageFile file = services.Storage.Open(_path, StorageOpenMode.Read);
+                var snapshot = CatalogSnapshot.Decode(file.Length, (piece, at) => file.Read(piece.Span, at));
                 if (snapshot?.TopicId == topicId && snapshot.Positions.Count == state.PartitionCount)
                 {
                     return snapshot;

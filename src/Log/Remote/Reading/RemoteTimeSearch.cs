@@ -1,5 +1,6 @@
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Segments;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Remote.Reading;
@@ -32,10 +33,10 @@ internal sealed class RemoteTimeSearch(RemoteLineage lineage)
     /// <param name="best">The result of the local log.</param>
     public async Task<TimestampedOffset?> FindMaxAsync(TimestampedOffset? best)
     {
-        HashSet<RemoteSegment> searched = new(ReferenceEqualityComparer.Instance);
+        HashSet<Uuid> searched = [];
         while (Candidate(best, searched) is { } range)
         {
-            searched.Add(range.Segment);
+            searched.Add(range.Segment.Id);
             TimestampedOffset? found = await FindFirstAsync(range, range.Segment.MaxTimestampMs);
             if (found is null && await MaxTimestampAsync(range) is >= 0 and long highestMs)
             {
@@ -49,13 +50,13 @@ internal sealed class RemoteTimeSearch(RemoteLineage lineage)
     }
 
     /// <summary>Returns the first range with the highest time among those that can still override a result.</summary>
-    private RemoteRange? Candidate(TimestampedOffset? best, HashSet<RemoteSegment> searched)
+    private RemoteRange? Candidate(TimestampedOffset? best, HashSet<Uuid> searched)
     {
         RemoteRange? candidate = null;
         foreach (RemoteRange range in Ranges())
         {
             TimestampedOffset claimed = new(range.Segment.MaxTimestampMs, range.StartOffset, 0);
-            if (Overrides(claimed, best) && !searched.Contains(range.Segment))
+            if (Overrides(claimed, best) && !searched.Contains(range.Segment.Id))
             {
                 (candidate, best) = (range, claimed);
             }

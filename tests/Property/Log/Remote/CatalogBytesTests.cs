@@ -17,7 +17,7 @@ public sealed class CatalogBytesTests
     {
         CatalogSnapshot snapshot = SnapshotOf(new Prng(seed.Item), maxSegments: 400);
 
-        CatalogSnapshot read = CatalogSnapshot.Decode(BytesOf(snapshot))!;
+        CatalogSnapshot read = Decode(BytesOf(snapshot))!;
 
         Assert.Equal(snapshot.TopicId, read.TopicId);
         Assert.Equal(snapshot.Positions, read.Positions);
@@ -29,7 +29,7 @@ public sealed class CatalogBytesTests
     {
         Prng random = new(seed.Item);
 
-        Assert.Null(CatalogSnapshot.Decode(Damage(BytesOf(SnapshotOf(random, maxSegments: 3)), random)));
+        Assert.Null(Decode(Damage(BytesOf(SnapshotOf(random, maxSegments: 3)), random)));
     }
 
     [Property(MaxTest = 1000)]
@@ -39,7 +39,7 @@ public sealed class CatalogBytesTests
         byte[] bytes = [.. Damage(BytesOf(SnapshotOf(random, maxSegments: 3))[..^4], random), 0, 0, 0, 0];
         BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(^4), Crc32C.Compute(bytes.AsSpan(..^4)));
 
-        Assert.All(CatalogSnapshot.Decode(bytes)?.Lists ?? [], AssertUsable);
+        Assert.All(Decode(bytes)?.Lists ?? [], AssertUsable);
     }
 
     [Property(MaxTest = 1000)]
@@ -63,6 +63,41 @@ public sealed class CatalogBytesTests
         Assert.All(catalog.Lists, AssertUsable);
     }
 
+    [Property(MaxTest = 10)]
+    public void List_AnyChanges_HasTheSegmentsOfAPlainList(DoNotSize<ulong> seed)
+    {
+        Prng random = new(seed.Item);
+        (RemoteSegmentList list, List<RemoteSegment> plain) = (RemoteSegmentList.Empty, []);
+        for (int step = 0; step < 400 || plain.Count > 0; step++)
+        {
+            if (plain.Count == 0 || (step < 400 && random.Below(4) > 0))
+            {
+                plain.Add(SegmentOf(random, RemoteSegments.Flights, 0) with { Id = random.NextUuid() });
+                list = list.With(plain[^1].In(RemoteSegmentState.CopyStarted)).With(plain[^1]);
+            }
+            else
+            {
+                RemoteSegment old = plain[random.Below(plain.Count)];
+                Assert.Equal(Describe([old]), Describe([list.Find(old.Id)!]));
+                list = list.With(old.In(RemoteSegmentState.DeleteStarted));
+                list = list.With(old.In(RemoteSegmentState.DeleteFinished));
+                Assert.True(plain.Remove(old) && list.Find(old.Id) is null);
+            }
+
+            if (step % 100 == 0)
+            {
+                string expected = Describe(plain.OrderBy(one => (one.StartOffset, one.Id)));
+                Assert.Equal(expected, Describe(list));
+                Assert.Equal(expected, Describe(Enumerable.Range(0, list.All.Count).Select(at => list.All[at])));
+            }
+        }
+
+        Assert.Empty(list.All);
+    }
+
+    private static CatalogSnapshot? Decode(byte[] bytes) =>
+        CatalogSnapshot.Decode(bytes.Length, (piece, at) => bytes.AsMemory((int)at, piece.Length).CopyTo(piece));
+
     private static void AssertUsable(RemoteSegmentList list) => Assert.All(
         list.In([new EpochEntry(0, 0), new EpochEntry(1, 50)], 1000).From(0),
         range => Assert.InRange(range.StartOffset, 0, Math.Min(range.EndOffset, 999)));
@@ -78,7 +113,9 @@ public sealed class CatalogBytesTests
         };
     }
 
-    private static string Describe(RemoteSegmentList list) => string.Join('\n', list.All.Select(one => (
+    private static string Describe(RemoteSegmentList list) => Describe(list.All);
+
+    private static string Describe(IEnumerable<RemoteSegment> segments) => string.Join('\n', segments.Select(one => (
         one.Partition.TopicId, one, one.MaxTimestampMs, one.SizeBytes, one.State, one.IsTxnIndexEmpty, one.BrokerId,
         one.EventTimestampMs, string.Join(' ', one.Epochs), one.CustomMetadata?.Length)));
 

@@ -28,7 +28,8 @@ public sealed class LineageTests
         List<long> tiered = [.. Offsets(start, log.Length - 1).Where(at => sources.Keys.Any(one => Holds(one, at)))];
         List<RemoteRange> ranges = [.. history.From(start)];
         Assert.Equal(tiered, ranges.SelectMany(range => Offsets(range.StartOffset, range.EndOffset)));
-        Assert.All(ranges, range => Assert.True(Holds(range.Segment, range.EndOffset)));
+        Assert.All(ranges, range => Assert.True(
+            Holds(sources.Keys.Single(one => one.Id == range.Segment.Id), range.EndOffset)));
         Assert.Equal(tiered.LastOrDefault(start - 1), Math.Max(history.HighestOffset, start - 1));
         Assert.InRange(history.SizeBytes(start), (10 * tiered.Count) - ranges.Count, 10 * tiered.Count);
         foreach (long offset in Offsets(start, log.Length))

@@ -12,6 +12,7 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
     private const int FirstReadBytes = 16 * 1024;
     private const int FirstRetryMs = 10_000;
     private const int KeysPerDeletion = 1000;
+    private const int KeysPerPage = 1000;
 
     private readonly Retries _retries = new(services, Math.Min(FirstRetryMs, services.RetryMs));
     private long _responses;
@@ -26,17 +27,31 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
     /// <summary>A number that rises while the store lists, reads or deletes files.</summary>
     public long Responses => Volatile.Read(ref _responses);
 
-    public Task<List<ObjectEntry>> ListAsync(string prefix, CancellationToken cancellation) => _retries.RunAsync(
+    public Task<List<ObjectEntry>> ListAsync(string prefix, CancellationToken cancellation) =>
+        ListAsync(prefix, static _ => true, cancellation);
+
+    public Task<List<ObjectEntry>> ListAsync(
+        string prefix, Predicate<ObjectEntry> keeps, CancellationToken cancellation) => FoldAsync(
+        prefix, static () => new List<ObjectEntry>(), (kept, file) => kept.AddRange(keeps(file) ? [file] : []),
+        cancellation);
+
+    /// <summary>Adds each listed file to a result, and keeps none itself.</summary>
+    /// <param name="begin">Makes an empty result for each attempt.</param>
+    public Task<T> FoldAsync<T>(
+        string prefix, Func<T> begin, Action<T, ObjectEntry> add, CancellationToken cancellation) => _retries.RunAsync(
         async () =>
         {
-            List<ObjectEntry> entries = [];
+            T result = begin();
             await foreach (ObjectEntry entry in store.ListAsync(prefix, cancellation))
             {
-                entries.Add(entry);
-                Interlocked.Increment(ref _responses);
+                add(result, entry);
+                if (Interlocked.Increment(ref _responses) % KeysPerPage == 0)
+                {
+                    services.BeforeFile();
+                }
             }
 
-            return entries;
+            return result;
         },
         cancellation);
 

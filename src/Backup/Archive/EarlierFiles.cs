@@ -1,8 +1,5 @@
-using System.Security.Cryptography;
-using System.Text;
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Client;
-using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.Backup.Archive;
 
@@ -11,30 +8,36 @@ namespace KRaftSharp.Backup.Archive;
 internal sealed class EarlierFiles
 {
     private readonly Dictionary<TopicPartition, (long End, DamagedFileException Cause)> _broken = [];
-    private readonly SortedDictionary<string, ObjectEntry> _listed = new(StringComparer.Ordinal);
 
-    private EarlierFiles(List<ObjectEntry> listing) => listing.ForEach(file => _listed[file.Key] = file);
+    /// <summary>The <see cref="BackupPoint.Listing"/> of the new point.</summary>
+    public string? Checksum { get; private init; }
 
     /// <param name="previous">The point that the new one continues, or null.</param>
+    /// <param name="number">The number of the new point.</param>
     public static async Task<EarlierFiles> CheckAsync(
-        BackupArchive archive, BackupPoint? previous, CancellationToken cancellation)
+        BackupArchive archive, BackupPoint? previous, int number, CancellationToken cancellation)
     {
         if (previous is null)
         {
-            return new EarlierFiles([]);
+            return new EarlierFiles { Checksum = DataListing.EmptyChecksum };
         }
 
-        List<ObjectEntry> listing = await archive.ListAsync(BackupKeys.Data, cancellation);
-        EarlierFiles files = new(listing);
-        IndexWalk walk = new(archive, listing);
-        walk.Add(previous);
-
         // While the older files are as the previous run saw them, its check holds, and their indexes need no read.
-        int oldest = previous.Listing == files.ChecksumBefore(previous.Number) ? previous.Number : 0;
+        int oldest = previous.Number;
+        DataListing listing =
+            await DataListing.ReadAsync(archive, [oldest, number], BackupKeys.FolderOf(previous.Run), cancellation);
+        if (previous.Listing != listing.ChecksumBefore(oldest))
+        {
+            (oldest, listing) = (0, await DataListing.ReadAsync(archive, [number], BackupKeys.Data, cancellation));
+        }
+
+        EarlierFiles files = new() { Checksum = listing.ChecksumBefore(number) };
+        IndexWalk walk = new(archive, listing.ReadableIndexes);
+        walk.Add(previous);
         while (walk.NextKey is { } key && BackupKeys.NumberOf(BackupKeys.RunOf(key)!) >= oldest)
         {
             Dictionary<TopicPartition, long> ends = walk.NextEnds();
-            if (await files.CheckIndexAsync(walk, key, cancellation) is { } damage)
+            if (await files.CheckIndexAsync(walk, listing, cancellation) is { } damage)
             {
                 ends.ToList().ForEach(one => files.Break(one.Key, one.Value, damage));
             }
@@ -47,25 +50,11 @@ internal sealed class EarlierFiles
     public DamagedFileException? FindDamage(TopicPartition partition, long start) =>
         _broken.TryGetValue(partition, out var broken) && broken.End > start ? broken.Cause : null;
 
-    /// <summary>Returns the <see cref="BackupPoint.Listing"/> for the point with this number.</summary>
-    public string ChecksumBefore(int number)
-    {
-        using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        string end = BackupKeys.RunsOf(number);
-        foreach (ObjectEntry file in _listed.Values.TakeWhile(one => string.CompareOrdinal(one.Key, end) < 0))
-        {
-            string line = $"{file.Key} {file.Size} {file.WrittenAt.UtcTicks} {file.IsArchived}\n";
-            hash.AppendData(Encoding.UTF8.GetBytes(line));
-        }
-
-        return Convert.ToHexStringLower(hash.GetHashAndReset());
-    }
-
     /// <summary>Checks the data files of the walk's next index. Returns the damage of the index itself.</summary>
     private async Task<DamagedFileException?> CheckIndexAsync(
-        IndexWalk walk, string key, CancellationToken cancellation)
+        IndexWalk walk, DataListing listing, CancellationToken cancellation)
     {
-        if (CheckListed(key, size: null) is { } unreadable)
+        if (listing.CheckIndex(walk.NextKey!) is { } unreadable)
         {
             walk.Skip();
             return unreadable;
@@ -74,12 +63,9 @@ internal sealed class EarlierFiles
         try
         {
             IndexView view = (await walk.NextAsync(0, cancellation))!;
-            foreach (DataFile file in view.Index.Files)
+            foreach ((DataFile file, DamagedFileException damage) in listing.CheckFiles(view))
             {
-                if (CheckListed(view.KeyOf(file), file.Size) is { } damage)
-                {
-                    Array.ForEach(file.Pieces, piece => Break(view.PartitionOf(piece), piece.Contents.To, damage));
-                }
+                Array.ForEach(file.Pieces, piece => Break(view.PartitionOf(piece), piece.Contents.To, damage));
             }
 
             return null;
@@ -89,15 +75,6 @@ internal sealed class EarlierFiles
             return damage;
         }
     }
-
-    private DamagedFileException? CheckListed(string key, long? size) =>
-        _listed.TryGetValue(key, out ObjectEntry file) switch
-        {
-            false => DamagedFileException.Missing(key),
-            true when file.IsArchived => DamagedFileException.Archived(key),
-            true when size is not null && file.Size != size => DamagedFileException.Corrupt(key, "its size is wrong"),
-            true => null,
-        };
 
     private void Break(TopicPartition partition, long end, DamagedFileException cause)
     {

@@ -6,8 +6,8 @@ namespace KRaftSharp.Backup.Archive;
 
 /// <summary>Follows the indexes of partitions back to their log starts, newest first. It reads each index once, also
 /// for many points, and holds only the partitions that it has not finished.</summary>
-/// <param name="listing">The data files and indexes, if the caller has listed them.</param>
-internal sealed class IndexWalk(BackupArchive archive, IReadOnlyList<ObjectEntry>? listing = null)
+/// <param name="listed">The keys of the readable indexes, if the caller has listed them.</param>
+internal sealed class IndexWalk(BackupArchive archive, IEnumerable<string>? listed = null)
 {
     // An index names only the one before it. After so many, a list of all is worth its requests.
     private const int ShortChain = 4;
@@ -81,13 +81,15 @@ internal sealed class IndexWalk(BackupArchive archive, IReadOnlyList<ObjectEntry
         return view.Where((partition, piece) => piece.Contents.To > needs.GetValueOrDefault(partition)?.Start);
     }
 
+    private static bool IsReadableIndex(ObjectEntry file) => !file.IsArchived && BackupKeys.IsIndex(file.Key);
+
     private async Task<IndexView> ReadAsync(string key, CancellationToken cancellation)
     {
         if (_reads++ == ShortChain)
         {
-            IEnumerable<string> keys = (listing ?? await archive.ListAsync(BackupKeys.Data, cancellation))
-                .Where(file => !file.IsArchived).Select(file => file.Key);
-            _indexes = new FilesAhead(archive, keys.Where(BackupKeys.IsIndex).Order(_pending.Comparer));
+            IEnumerable<string> keys = listed
+                ?? (await archive.ListAsync(BackupKeys.Data, IsReadableIndex, cancellation)).Select(file => file.Key);
+            _indexes = new FilesAhead(archive, keys.Order(_pending.Comparer));
         }
 
         return await _indexes.ReadIndexAsync(key, cancellation);

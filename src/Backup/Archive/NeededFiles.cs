@@ -8,17 +8,27 @@ namespace KRaftSharp.Backup.Archive;
 /// the first byte of each, which also shows its size and whether it may be read.</summary>
 internal sealed class NeededFiles
 {
-    private readonly Dictionary<string, DataFile> _files = [];
+    private const int FilesPerStep = 64 * FilesAhead.Width;
+
+    // By run, and sorted by number. A large backup has millions, so they are no objects.
+    private readonly Dictionary<string, Entry[]> _files = [];
     private readonly HashSet<string> _indexes = [];
 
     public void Add(IndexView view)
     {
         _indexes.Add(view.Key);
-        Array.ForEach(view.Index.Files, file => _files[view.KeyOf(file)] = file with { Pieces = [] });
+        string run = BackupKeys.RunOf(view.Key)!;
+        _files[run] =
+        [
+            .. view.Index.Files.Select(file => new Entry(file.Number, file.Size, file.Checksum))
+                .Union(_files.GetValueOrDefault(run, [])).Order(),
+        ];
     }
 
     /// <summary>True for a data file, and for an index that was added.</summary>
-    public bool Contains(string key) => _files.ContainsKey(key) || _indexes.Contains(key);
+    public bool Contains(string key) => _indexes.Contains(key)
+        || (BackupKeys.RunOf(key) is { } run && BackupKeys.FileOf(run, key) is { } number
+            && Array.BinarySearch(_files.GetValueOrDefault(run, []), new Entry(number, 0, 0)) >= 0);
 
     /// <summary>Returns the files that are missing, archived or damaged, by their keys.</summary>
     /// <param name="readsAll">True for the number of a point whose files are read whole, for their checksums.</param>
@@ -27,23 +37,28 @@ internal sealed class NeededFiles
     {
         ConcurrentQueue<DamagedFileException> found = [];
         ReadBuffers buffers = new(archive.Services);
-        await TaskGroup.ForEachAsync(
-            [.. _files.Keys], FilesAhead.Width,
-            async (key, token) =>
-            {
-                try
-                {
-                    await (readsAll(BackupKeys.NumberOf(BackupKeys.RunOf(key)!))
-                        ? ReadAsync(key, _files[key], token)
-                        : archive.ReadAsync(key, _files[key].Size, 0, new byte[1], token));
-                }
-                catch (DamagedFileException damage)
-                {
-                    found.Enqueue(damage);
-                }
-            },
-            cancellation);
+        foreach (var some in _files.SelectMany(run => run.Value, (run, file) => (run.Key, file)).Chunk(FilesPerStep))
+        {
+            await TaskGroup.ForEachAsync(
+                some, FilesAhead.Width, (one, token) => CheckAsync(one.Key, one.file, token), cancellation);
+        }
+
         return [.. found.OrderBy(damage => damage.Key, StringComparer.Ordinal)];
+
+        async Task CheckAsync(string run, Entry file, CancellationToken token)
+        {
+            string key = BackupKeys.Batches(run, file.Number);
+            try
+            {
+                await (readsAll(BackupKeys.NumberOf(run))
+                    ? ReadAsync(key, new(file.Number, file.Size, file.Checksum, []), token)
+                    : archive.ReadAsync(key, file.Size, 0, new byte[1], token));
+            }
+            catch (DamagedFileException damage)
+            {
+                found.Enqueue(damage);
+            }
+        }
 
         async Task ReadAsync(string key, DataFile file, CancellationToken token)
         {
@@ -57,5 +72,10 @@ internal sealed class NeededFiles
                 buffers.Return(buffer);
             }
         }
+    }
+
+    private readonly record struct Entry(int Number, int Size, long Checksum) : IComparable<Entry>
+    {
+        public int CompareTo(Entry other) => Number.CompareTo(other.Number);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
 
     public async Task<BackupPoint> RunAsync(TopicPattern pattern, BackupPoint? previous, CancellationToken cancellation)
     {
-        EarlierFiles files = await EarlierFiles.CheckAsync(archive, previous, cancellation);
+        EarlierFiles files = await EarlierFiles.CheckAsync(archive, previous, BackupKeys.NumberOf(run), cancellation);
         PointCopy copy = new(archive, source, _planner, run);
         BackupPoint? point = previous;
         for (int round = 1; ; round++)
@@ -61,7 +61,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
                     Absent = await Coverage.FindAbsentAsync(point, pattern, previous, source, cancellation),
                     Brokers = cluster.Brokers,
                     Change = owner.FindChange(_warn),
-                    Listing = files.ChecksumBefore(point.Number),
+                    Listing = files.Checksum,
                 };
             }
         }

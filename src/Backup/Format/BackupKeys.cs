@@ -42,11 +42,18 @@ internal static partial class BackupKeys
     /// <summary>Returns the run of a file in a run's folder; null for any other key.</summary>
     public static string? RunOf(string key) => RunKey().IsMatch(key) ? key.Split('/')[1] : null;
 
+    /// <summary>Returns the number in the key of a data file; null for another file of the run.</summary>
+    public static int? FileOf(string run, string key) =>
+        int.TryParse(Path.GetFileNameWithoutExtension(key.AsSpan()), CultureInfo.InvariantCulture, out int number)
+        && key == Batches(run, number)
+            ? number
+            : null;
+
     /// <summary>Tells the mark of a run or a prune from a file with contents.</summary>
     public static bool IsMark(string key) =>
         RunOf(key) is { } run ? key == Started(run) || key == Claim(run) : key == Pruned(PointOf(key));
 
-    public static bool IsIndex(string key) => RunKey().IsMatch(key) && key.EndsWith(".index", StringComparison.Ordinal);
+    public static bool IsIndex(string key) => key.EndsWith(".index", StringComparison.Ordinal) && RunKey().IsMatch(key);
 
     [GeneratedRegex(@"\Apoints/[01][0-9]{9}\.(?:point|summary|pruned)\z")]
     private static partial Regex PointKey();

@@ -17,7 +17,8 @@ internal sealed record BackupServices(TimeProvider Time, Prng Random, Action<str
     /// <summary>The size below which the last piece of a partition shares its file with others.</summary>
     public int PackedBytes => FileBytes / 8;
 
-    /// <summary>Runs before each data file is read or filled, so that the process can free memory.</summary>
+    /// <summary>Runs before each data file is read or filled, and during a listing, so that the process can free
+    /// memory.</summary>
     public Action BeforeFile { get; init; } = static () => { };
 
     /// <summary>A name of this process, from which a prune on the same machine can see that it has ended.</summary>

@@ -60,17 +60,18 @@ internal sealed class Pruning
         {
             Spared = last?.Time < beforeMs && last != summaries[^1] ? last : null,
         };
-        List<ObjectEntry> listing = await archive.ListAsync(BackupKeys.Data, cancellation);
-        await plan.FindNeededAsync(listing, cancellation);
+        await plan.FindNeededAsync(cancellation);
         await (plan.Removed.Count > 0 ? plan.CheckKeptAsync(cancellation) : Task.CompletedTask);
         await plan.FindEndedTopicsAsync(cancellation);
-        foreach (IGrouping<string, ObjectEntry> run in listing
-            .Where(file => BackupKeys.RunOf(file.Key) is not null).GroupBy(file => BackupKeys.RunOf(file.Key)!))
+        List<ObjectEntry> others = await archive.ListAsync(
+            BackupKeys.Data, file => !plan._keptFiles.Contains(file.Key) && BackupKeys.RunOf(file.Key) is not null,
+            cancellation);
+        foreach (IGrouping<string, ObjectEntry> run in others.GroupBy(file => BackupKeys.RunOf(file.Key)!))
         {
             // A run whose number has a point is finished, or can never finish.
             if (BackupKeys.NumberOf(run.Key) < points.Next)
             {
-                plan._unneeded.AddRange(run.Where(file => !plan._keptFiles.Contains(file.Key)));
+                plan._unneeded.AddRange(run);
             }
             else if (await plan.IsDeadAsync(run, cancellation))
             {
@@ -213,10 +214,10 @@ internal sealed class Pruning
         }
     }
 
-    private async Task FindNeededAsync(List<ObjectEntry> listing, CancellationToken cancellation)
+    private async Task FindNeededAsync(CancellationToken cancellation)
     {
         HashSet<string> names = [];
-        IndexWalk walk = new(_archive, listing);
+        IndexWalk walk = new(_archive);
         int[] kept = [.. _points.Numbers.Where(number => number > _lastRemoved).Reverse()];
         FilesAhead files = new(_archive, kept.Select(BackupKeys.Point));
         foreach (int number in kept)

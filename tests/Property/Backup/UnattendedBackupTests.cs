@@ -81,7 +81,7 @@ public sealed class UnattendedBackupTests
         int changes = 0;
         TargetCluster target = new(keepsOffsets: true) { OnChange = () => changes++ };
 
-        Check(() => EarlierFiles.CheckAsync(archive, world.Points[^1].Point, default));
+        Check(() => EarlierFiles.CheckAsync(archive, world.Points[^1].Point, Points + 1, default));
         Assert.Equal(1, slow.CountOf(StoreCall.Read));
         Check(() => Verification.RunAsync(archive, default));
         Check(() => Pruning.PlanAsync(archive, world.Points[Points / 2].Point.Time, default));

@@ -10,7 +10,15 @@ internal sealed record VerifyReport(bool IsDone, int Partitions, double Part, lo
 /// <param name="Partition">-1 for the whole topic.</param>
 /// <param name="End">The offset after the range. Both offsets are -1 if they are not known.</param>
 /// <param name="State">One of <see cref="VerifyStates"/>.</param>
-internal sealed record VerifyFinding(string Topic, int Partition, long First, long End, string State, string Detail);
+internal sealed record VerifyFinding(string Topic, int Partition, long First, long End, string State, string Detail)
+{
+    private const string LateDetail = "only the source has these records: they were not copied before the switch";
+
+    internal bool IsLate => Detail == LateDetail;
+
+    public static VerifyFinding Late(string topic, int partition, long first, long end) =>
+        new(topic, partition, first, end, VerifyStates.Missing, LateDetail);
+}
 
 internal static class VerifyStates
 {

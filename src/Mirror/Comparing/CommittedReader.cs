@@ -43,6 +43,20 @@ internal sealed class CommittedReader(ILogReads log, ComparisonRun run) : IDispo
             ErrorCode.OffsetNotAvailable, $"{log.Name} has no committed records from offset {Offset} on");
     });
 
+    /// <summary>Hands on the committed batches, and tests a condition before each request.</summary>
+    public async Task ReadWhileAsync(Func<bool> continues, Action<RecordBatchView> handle)
+    {
+        Queue<ReadOnlyMemory<byte>> batches = [];
+        while (continues())
+        {
+            await ReadAsync(batches);
+            while (batches.TryDequeue(out var bytes) && RecordBatchView.TryParse(bytes.Span, out var batch))
+            {
+                handle(batch);
+            }
+        }
+    }
+
     public void Dispose()
     {
         _part?.Dispose();

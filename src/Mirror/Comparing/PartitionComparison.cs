@@ -2,8 +2,6 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Log.Integrity.Comparing;
 using KRaftSharp.Mirror.Commands;
 using KRaftSharp.Mirror.State;
-using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Records;
 using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Mirror.Comparing;
@@ -12,8 +10,6 @@ namespace KRaftSharp.Mirror.Comparing;
 internal sealed class PartitionComparison(TopicPartition name, ILogReads theirs, ILogReads ours, ComparisonRun run)
     : IDisposable
 {
-    private const int MaxAttempts = 3;
-
     private readonly CommittedReader _source = new(theirs, run);
     private readonly CommittedReader _copy = new(ours, run);
     private IReadOnlyList<CopyDifference> _differences = [];
@@ -25,12 +21,18 @@ internal sealed class PartitionComparison(TopicPartition name, ILogReads theirs,
     /// <summary>The offset at which a topic that is writable has left its source, or null.</summary>
     public long? SwitchedAt { get; init; }
 
+    private long MovedStart => Math.Max(_source.MovedStart, _copy.MovedStart);
+
     public async Task<List<VerifyFinding>> RunAsync()
     {
         List<VerifyFinding> findings = [];
         try
         {
             await (IsCompacted ? CompareKeysAsync() : CompareOffsetsAsync());
+            if (SwitchedAt is { } switched && await FindLateAsync(switched) is { } late)
+            {
+                findings.Add(late);
+            }
         }
         catch (Exception error) when (error is MirrorException or InvalidDataException)
         {
@@ -66,15 +68,43 @@ internal sealed class PartitionComparison(TopicPartition name, ILogReads theirs,
     private async Task CompareOffsetsAsync()
     {
         (long first, long end) = await BeginAsync();
-        OffsetComparison comparison = new(end) { Start = first };
+        await PassAsync(first, end, keys: null);
+    }
+
+    /// <summary>A tombstone can expire during a read, so only a difference that is found twice counts.</summary>
+    private async Task CompareKeysAsync() =>
+        _differences = await FindOtherKeysAsync() is [] ? [] : await FindOtherKeysAsync();
+
+    private async Task<IReadOnlyList<CopyDifference>> FindOtherKeysAsync()
+    {
+        (long first, long end) = await BeginAsync();
+        KeyComparison keys = new(new(first, end, DigestRange.MaxParts), run.Time.GetTimestamp());
+        long copyStart = _copy.Offset;
+        do
+        {
+            (_source.Offset, _copy.Offset) = (first, copyStart);
+            await PassAsync(first, end, keys);
+            await ReviewAsync(keys, first, end);
+            _source.Offset = end;
+            await _source.ReadWhileAsync(
+                () => keys.HasOpenKeys && _source.Offset < _source.StableEnd, batch => keys.Close(batch, end));
+        }
+        while (keys.EndPass(MovedStart));
+        return keys.Differences;
+    }
+
+    private async Task PassAsync(long first, long end, KeyComparison? keys)
+    {
+        OffsetComparison comparison = new(end, keys) { Start = first };
         _differences = comparison.Differences;
         while (comparison.Position < end)
         {
             await Task.WhenAll(FillAsync(_source, comparison.Source), FillAsync(_copy, comparison.Copy));
-            comparison.Start = Math.Max(first, Math.Max(_source.MovedStart, _copy.MovedStart));
+            comparison.Start = Math.Max(first, MovedStart);
             comparison.Run();
-            _rest.First = comparison.Position;
-            Report((double)(_rest.First - first) / (end - first));
+            await (keys is { IsFull: true } ? ReviewAsync(keys, first, end) : Task.CompletedTask);
+            _rest.First = keys is null ? comparison.Position : first;
+            Report((double)(comparison.Position - first) / (end - first));
         }
 
         async Task FillAsync(CommittedReader reader, OffsetComparison.Side side)
@@ -84,69 +114,23 @@ internal sealed class PartitionComparison(TopicPartition name, ILogReads theirs,
         }
     }
 
-    /// <summary>A tombstone can expire during a read, so only a difference that is found twice counts.</summary>
-    private async Task CompareKeysAsync()
+    private async Task ReviewAsync(KeyComparison keys, long first, long end)
     {
-        bool hasDiffered = false;
-        for (int attempt = 0; attempt < MaxAttempts; attempt++)
-        {
-            (long first, long end) = await BeginAsync();
-            if (first >= end)
-            {
-                return;
-            }
-
-            KeyComparison comparison = new(new(first, end, DigestRange.MaxParts), run.Time.GetTimestamp());
-            (long sourceStart, long copyStart) = (_source.Offset, _copy.Offset);
-            do
-            {
-                (_source.Offset, _copy.Offset) = (sourceStart, copyStart);
-                await PassAsync(comparison, first, end);
-            }
-            while (comparison.EndPass());
-
-            if (Math.Max(_source.MovedStart, _copy.MovedStart) > first)
-            {
-                continue;
-            }
-
-            if (comparison.Differences.Count == 0 || hasDiffered)
-            {
-                _differences = comparison.Differences;
-                return;
-            }
-
-            hasDiffered = true;
-        }
-
-        throw new MirrorException(ErrorCode.OffsetOutOfRange, "retention has deleted records during each attempt");
+        using CommittedReader copy = new(ours, run) { Offset = first };
+        await copy.ReadWhileAsync(() => keys.HasOpenKeys && copy.Offset < Math.Max(end, copy.StableEnd), keys.Review);
+        keys.EndReview();
     }
 
-    private async Task PassAsync(KeyComparison comparison, long first, long end)
+    /// <summary>Returns null if the source has only markers and aborted records after the switch.</summary>
+    private async Task<VerifyFinding?> FindLateAsync(long switched)
     {
-        Queue<ReadOnlyMemory<byte>> batches = [];
-        await ReadAsync(_source, () => end);
-        await ReadAsync(_copy, () => end);
-
-        // The last response of the source can have reached beyond the range, before the copy had added its keys.
-        _source.Offset = _copy.Offset = end;
-        await ReadAsync(_copy, () => _copy.StableEnd);
-        await ReadAsync(_source, () => _source.StableEnd);
-
-        async Task ReadAsync(CommittedReader reader, Func<long> until)
-        {
-            while (reader.Offset < until())
-            {
-                await reader.ReadAsync(batches);
-                while (batches.TryDequeue(out var bytes) && RecordBatchView.TryParse(bytes.Span, out var batch))
-                {
-                    comparison.Add(batch, isCopy: reader == _copy);
-                }
-
-                double reached = (Math.Min(_source.Offset, end) / 2.0) + (Math.Min(_copy.Offset, end) / 2.0);
-                Report((reached - first) / (end - first));
-            }
-        }
+        long end = await _source.FindOffsetAsync(PeerMessages.Latest);
+        (_source.Offset, _rest) = (switched, (switched, end));
+        bool hasRecords = false;
+        await _source.ReadWhileAsync(() => !hasRecords && _source.Offset < end, _ => hasRecords = true);
+        return hasRecords || _source.MovedStart > switched
+            ? VerifyFinding.Late(name.Topic, name.Partition, switched, end)
+            : null;
     }
 
     private void Report(double part)

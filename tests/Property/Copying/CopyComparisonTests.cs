@@ -53,31 +53,36 @@ public sealed class CopyComparisonTests
             Entry[] written = Draw(random, End + random.Below(8));
             Entry[] source = Compact(written, random);
             Entry[] copy = Compact(Spoil([.. written.Where(one => one.Offset < End)], random), random);
-            KeyComparison comparison = new(new(0, End, DigestRange.MaxParts), round, maxSlots: 32);
-            do
-            {
-                Add(comparison, source.Where(one => one.Offset < End), isCopy: false);
-                Add(comparison, copy, isCopy: true);
-                Add(comparison, source.Where(one => one.Offset >= End), isCopy: false);
-            }
-            while (comparison.EndPass());
+            (IReadOnlyList<CopyDifference> found, _) = CompareKeys(source, copy, random.Between(2, 50), random);
 
             HashSet<byte> later = [.. source.Where(one => one.Offset >= End).Select(one => one.Key)];
             Entry[] theirs = Live(source, later), ours = Live(copy, later);
+            HashSet<byte> differing = [.. theirs.Except(ours).Concat(ours.Except(theirs)).Select(one => one.Key)];
             Assert.Equal(
-                theirs.Except(ours).Concat(ours.Except(theirs)).Select(one => one.Offset).Distinct().Order(),
-                comparison.Differences.SelectMany(
+                differing.Select(key => source.Concat(copy).Where(one => one.Key == key).Max(one => one.Offset))
+                    .Distinct().Order(),
+                found.SelectMany(
                     range => Enumerable.Range((int)range.First, (int)(range.End - range.First)), (_, at) => (long)at));
         }
+    }
 
-        void Add(KeyComparison comparison, IEnumerable<Entry> entries, bool isCopy)
-        {
-            foreach (byte[] bytes in Batches([.. entries], random, 1))
-            {
-                Assert.True(RecordBatchView.TryParse(bytes, out RecordBatchView batch));
-                comparison.Add(batch, isCopy);
-            }
-        }
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(0, 80)]
+    [InlineData(80, 0)]
+    public void Keys_EqualAndTenTimesTheMemory_ReadTheSourceOnce(int cleanedInSource, int cleanedInCopy)
+    {
+        // 40 tombstones that can expire, and then two records for each of 40 other keys.
+        Entry[] written =
+        [
+            .. Enumerable.Range(0, End).Select(at => at < 40
+                ? new Entry(at, at, (byte)(100 + at), null)
+                : new Entry(at, at, (byte)(at % 40), 1)),
+        ];
+
+        var (found, passes) = CompareKeys(written[cleanedInSource..], written[cleanedInCopy..], maxKeys: 4, new(1));
+
+        Assert.Equal((0, 1), (found.Count, passes));
     }
 
     [Theory]
@@ -106,6 +111,37 @@ public sealed class CopyComparisonTests
                 && one.First <= lack.First && one.End >= lack.End));
             Assert.Empty(LackList.Decode(value.AsMemory(0, random.Below(value.Length))));
         }
+    }
+
+    private static (IReadOnlyList<CopyDifference> Found, int Passes) CompareKeys(
+        Entry[] source, Entry[] copy, int maxKeys, Prng random)
+    {
+        KeyComparison keys = new(new(0, End, DigestRange.MaxParts), (long)random.NextBits(), maxKeys);
+        List<byte[]> theirs = Batches(source, random, 1), ours = Batches(copy, random, 2);
+        int passes = 0;
+        do
+        {
+            (OffsetComparison pass, Queue<byte[]> there, Queue<byte[]> here) = (new(End, keys), new(theirs), new(ours));
+            while (pass.Position < End)
+            {
+                Fill(pass.Source, there, random);
+                Fill(pass.Copy, here, random);
+                pass.Run();
+                if (keys.IsFull || pass.Position == End)
+                {
+                    ours.ForEach(bytes => keys.Review(View(bytes)));
+                    keys.EndReview();
+                }
+            }
+
+            theirs.ForEach(bytes => keys.Close(View(bytes), End));
+            passes++;
+        }
+        while (keys.EndPass(start: 0));
+        return (keys.Differences, passes);
+
+        static RecordBatchView View(byte[] bytes) =>
+            RecordBatchView.TryParse(bytes, out RecordBatchView batch) ? batch : throw new InvalidDataException();
     }
 
     private static Entry[] Draw(Prng random, int end) =>
@@ -142,8 +178,13 @@ public sealed class CopyComparisonTests
         return [.. spoiled];
     }
 
-    private static Entry[] Compact(Entry[] entries, Prng random) => Array.FindAll(
-        entries, one => random.Below(2) == 0 || Array.FindLast(entries, other => other.Key == one.Key) == one);
+    private static Entry[] Compact(Entry[] entries, Prng random)
+    {
+        // A tombstone expires together with the earlier records of its key.
+        Entry[] expired = Array.FindAll(entries, one => one.Value is null && random.Below(3) == 0);
+        return Array.FindAll(entries, one => !expired.Any(last => last.Key == one.Key && last.Offset >= one.Offset)
+            && (random.Below(2) == 0 || Array.FindLast(entries, other => other.Key == one.Key) == one));
+    }
 
     private static Entry[] Live(Entry[] entries, HashSet<byte> later) =>
     [

@@ -1,76 +1,155 @@
+using System.Runtime.InteropServices;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Integrity.Comparing;
 
 /// <summary>Compares the last record of each key in a compacted copy and in its source, which compact independently.
 /// Not thread-safe.</summary>
-/// <remarks>A pass takes the committed batches of both logs in the range, and then those after it. A key that is
-/// written again after the range does not count, because a cleaner may have removed its record on one side.</remarks>
+/// <remarks>An <see cref="OffsetComparison"/> reads both side by side. A key is open from a record that one side lacks
+/// until one that both have, and only open keys take memory. A review of the copy alone closes further ones. A key that
+/// is written again after the range does not count, because a cleaner may have removed its record on one side.
+/// </remarks>
 /// <param name="salt">Is new for each comparison, so that two keys with one hash do not mislead the next one.</param>
-/// <param name="maxSlots">Limits the memory. More keys than three eighths of it take further passes.</param>
-public sealed class KeyComparison(DigestRange range, long salt, int maxSlots = 1 << 21)
+/// <param name="maxKeys">The number of open keys at which a review is due. Each takes 44 bytes.</param>
+public sealed class KeyComparison(DigestRange range, long salt, int maxKeys = 650_000)
 {
-    // The low bits of a value hold the part. The next one tells it from a deleted key, and the next names the side.
-    private const long PartMask = DigestRange.MaxParts - 1;
-    private const long LiveBit = PartMask + 1;
-    private const long CopyBit = 2 * LiveBit;
+    private readonly Dictionary<ulong, OpenKey> _open = [];
+    private readonly bool[] _differs = new bool[range.Parts];
 
-    private readonly KeyTable _keys = new(maxSlots);
-    private readonly long[] _sums = new long[range.Parts];
+    // The hashes of the keys of this pass.
+    private ulong _lowest;
+    private ulong _highest = ulong.MaxValue;
 
-    /// <summary>The parts of the range whose last records differ. They are known after the last pass.</summary>
+    public bool HasOpenKeys => _open.Count > 0;
+
+    public bool IsFull => _open.Count >= maxKeys;
+
+    /// <summary>The parts of the range in which keys have differed last. They are known after the last pass.</summary>
     public IReadOnlyList<CopyDifference> Differences
     {
         get
         {
             List<CopyDifference> found = [];
-            foreach (int part in Enumerable.Range(0, range.Parts).Where(part => _sums[part] != 0))
+            foreach (int part in Enumerable.Range(0, range.Parts).Where(part => _differs[part]))
             {
                 new CopyDifference(DifferenceKind.Different, range.StartOf(part), range.StartOf(part + 1))
-                    .AddTo(found, continues: part > 0 && _sums[part - 1] != 0);
+                    .AddTo(found, continues: part > 0 && _differs[part - 1]);
             }
 
             return found;
         }
     }
 
+    /// <summary>Closes the keys that a batch has from an offset on.</summary>
     /// <exception cref="InvalidDataException">The batch is damaged.</exception>
-    public void Add(RecordBatchView batch, bool isCopy)
+    public void Close(RecordBatchView batch, long from)
     {
         using RecordReader records = RecordDigests.Open(batch);
         while (records.MoveNext())
         {
-            ref readonly RecordView record = ref records.Current;
-            if (!record.HasKey || record.Offset < range.From)
+            if (records.Current.Offset >= from)
             {
-                continue;
+                _open.Remove(KeyOf(records.Current));
             }
-
-            // The two sides of a key are neighbors, so that one pass has both.
-            ulong key = RecordDigests.OfKey(record.Key, salt) & ~1UL;
-            if (record.Offset >= range.To)
-            {
-                _keys.Put(key, 0);
-                _keys.Put(key + 1, 0);
-                continue;
-            }
-
-            long value = (RecordDigests.Of(record) & -(2 * CopyBit)) | LiveBit | (uint)range.PartOf(record.Offset);
-            (key, value) = isCopy ? (key + 1, value | CopyBit) : (key, value);
-            _keys.Put(key, record.HasValue ? value : 0);
         }
 
         RecordDigests.CheckEnd(records, batch);
     }
 
-    /// <summary>Returns true if other keys need another pass.</summary>
-    public bool EndPass()
+    /// <summary>Takes the next committed batch of the whole copy, also beyond the range.</summary>
+    /// <exception cref="InvalidDataException">The batch is damaged.</exception>
+    public void Review(RecordBatchView batch)
     {
-        foreach (long value in _keys.Values)
+        using RecordReader records = RecordDigests.Open(batch);
+        while (records.MoveNext())
         {
-            _sums[value & PartMask] += (value & CopyBit) == 0 ? value : CopyBit - value;
+            ref readonly RecordView record = ref records.Current;
+            ulong key = KeyOf(record);
+            if (record.Offset >= range.From && _open.TryGetValue(key, out OpenKey open))
+            {
+                open.WasLive = record.Offset < open.First ? record.HasValue : open.WasLive;
+                open.IsReplaced = record.Offset >= range.To || (record.Offset > open.Last && record.HasValue);
+                _open[key] = open;
+            }
         }
 
-        return _keys.MoveNext();
+        RecordDigests.CheckEnd(records, batch);
     }
+
+    /// <summary>Closes the keys that are deleted on both sides, or that a later record decides. If too many stay, a
+    /// further pass takes some of them.</summary>
+    public void EndReview()
+    {
+        bool wasFull = IsFull;
+        CloseWhere(static (_, open) =>
+            open.IsReplaced || !((open.IsLiveInSource ?? open.WasLive) || (open.IsLiveInCopy ?? open.WasLive)));
+        while (wasFull && _open.Count > maxKeys - (maxKeys / 4))
+        {
+            _highest = _lowest + ((_highest - _lowest) / 2);
+            CloseWhere((key, _) => key > _highest);
+        }
+    }
+
+    /// <summary>Takes the keys that a last review has left open as differences. Returns true if other keys need
+    /// another pass.</summary>
+    /// <param name="start">The offset below which retention has meanwhile taken the records of one side.</param>
+    public bool EndPass(long start)
+    {
+        foreach (OpenKey open in _open.Values.Where(open => open.Last >= start))
+        {
+            _differs[range.PartOf(open.Last)] = true;
+        }
+
+        _open.Clear();
+        if (_highest == ulong.MaxValue)
+        {
+            return false;
+        }
+
+        (_lowest, _highest) = (_highest + 1, _highest + (_highest - _lowest) + 1);
+        return true;
+    }
+
+    /// <summary>Returns 0 for a record without a key.</summary>
+    internal ulong KeyOf(in RecordView record) => record.HasKey ? RecordDigests.OfKey(record.Key, salt) : 0;
+
+    /// <summary>Takes what the two sides have at the next offset.</summary>
+    internal void Add(ComparedRecord? theirs, ComparedRecord? ours)
+    {
+        if (theirs is { } both && both == ours)
+        {
+            _open.Remove(both.Key);
+            return;
+        }
+
+        Open(theirs, isCopy: false);
+        Open(ours, isCopy: true);
+    }
+
+    private void Open(ComparedRecord? found, bool isCopy)
+    {
+        if (found is not { Key: not 0 } record || record.Key < _lowest || record.Key > _highest)
+        {
+            return;
+        }
+
+        ref OpenKey open = ref CollectionsMarshal.GetValueRefOrAddDefault(_open, record.Key, out bool wasOpen);
+        (open.First, open.Last) = (wasOpen ? open.First : record.Offset, record.Offset);
+        open = isCopy ? open with { IsLiveInCopy = record.HasValue } : open with { IsLiveInSource = record.HasValue };
+    }
+
+    private void CloseWhere(Func<ulong, OpenKey, bool> closes)
+    {
+        foreach ((ulong key, _) in _open.Where(one => closes(one.Key, one.Value)))
+        {
+            _open.Remove(key);
+        }
+    }
+
+    /// <param name="First">The first offset at which the sides differ. Before it, the copy stands for both.</param>
+    /// <param name="IsLiveInSource">Null if that side has had no record since then.</param>
+    /// <param name="WasLive">True if a review has found that the key had a value before then.</param>
+    /// <param name="IsReplaced">True if a review has found that the copy ends with a later value.</param>
+    private record struct OpenKey(
+        long First, long Last, bool? IsLiveInSource, bool? IsLiveInCopy, bool WasLive, bool IsReplaced);
 }

@@ -6,7 +6,8 @@ namespace KRaftSharp.Log.Integrity.Comparing;
 /// <summary>Compares the committed records of a copy with those of its source, offset by offset. It holds no more
 /// than the batches that it is given. Not thread-safe.</summary>
 /// <param name="end">The offset after the last one that is compared.</param>
-public sealed class OffsetComparison(long end)
+/// <param name="keys">Judges the records of a compacted log, in place of <see cref="Differences"/>.</param>
+public sealed class OffsetComparison(long end, KeyComparison? keys = null)
 {
     private readonly List<CopyDifference> _differences = [];
     private bool _isInDifference;
@@ -23,11 +24,11 @@ public sealed class OffsetComparison(long end)
     /// <summary>The offset up to which all is compared.</summary>
     public long Position => Math.Min(end, Math.Max(Start, Math.Min(Source.Position, Copy.Position)));
 
-    /// <summary>Compares as much as both sides have supplied.</summary>
+    /// <summary>Compares as much as both sides have supplied, or until the keys need a review.</summary>
     /// <exception cref="InvalidDataException">A batch is damaged.</exception>
     public void Run()
     {
-        while (true)
+        while (keys is not { IsFull: true })
         {
             // Batches with the same bytes need not be decompressed.
             while (Source.Records.Count + Copy.Records.Count == 0 && Source.Batches.TryPeek(out var theirs)
@@ -36,6 +37,10 @@ public sealed class OffsetComparison(long end)
                 Source.Batches.Dequeue();
                 Copy.Batches.Dequeue();
                 _isInDifference = false;
+                if (keys is { HasOpenKeys: true } && RecordBatchView.TryParse(ours.Span, out RecordBatchView batch))
+                {
+                    keys.Close(batch, from: 0);
+                }
             }
 
             (long inSource, long inCopy) = (Source.Position, Copy.Position);
@@ -45,7 +50,7 @@ public sealed class OffsetComparison(long end)
                 return;
             }
 
-            if (!(inSource == offset && Source.TryOpen()) && !(inCopy == offset && Copy.TryOpen()))
+            if (!(inSource == offset && Source.TryOpen(keys)) && !(inCopy == offset && Copy.TryOpen(keys)))
             {
                 Judge(offset, Source.TakeAt(offset), Copy.TakeAt(offset));
             }
@@ -58,8 +63,14 @@ public sealed class OffsetComparison(long end)
         && one[AttributesAt..ProducerIdAt].SequenceEqual(other[AttributesAt..ProducerIdAt])
         && one[RecordCountAt..].SequenceEqual(other[RecordCountAt..]);
 
-    private void Judge(long offset, long? theirs, long? ours)
+    private void Judge(long offset, ComparedRecord? theirs, ComparedRecord? ours)
     {
+        if (keys is not null && offset >= Start)
+        {
+            keys.Add(theirs, ours);
+            return;
+        }
+
         bool differs = offset >= Start && theirs != ours;
         if (differs)
         {
@@ -86,7 +97,7 @@ public sealed class OffsetComparison(long end)
 
         public bool IsEmpty => Batches.Count + Records.Count == 0;
 
-        internal Queue<(long Offset, long Digest)> Records { get; } = [];
+        internal Queue<ComparedRecord> Records { get; } = [];
 
         /// <summary>The lowest offset at which the side can still have a record.</summary>
         internal long Position => this switch
@@ -97,7 +108,7 @@ public sealed class OffsetComparison(long end)
         };
 
         /// <summary>Turns the next batch into records, unless some are left.</summary>
-        internal bool TryOpen()
+        internal bool TryOpen(KeyComparison? keys)
         {
             if (Records.Count > 0 || !RecordBatchView.TryParse(Batches.Dequeue().Span, out RecordBatchView batch))
             {
@@ -107,14 +118,15 @@ public sealed class OffsetComparison(long end)
             using RecordReader records = RecordDigests.Open(batch);
             while (records.MoveNext())
             {
-                Records.Enqueue((records.Current.Offset, RecordDigests.Of(records.Current)));
+                ref readonly RecordView one = ref records.Current;
+                Records.Enqueue(new(one.Offset, RecordDigests.Of(one), keys?.KeyOf(one) ?? 0, one.HasValue));
             }
 
             RecordDigests.CheckEnd(records, batch);
             return true;
         }
 
-        internal long? TakeAt(long offset) =>
-            Records.TryPeek(out var record) && record.Offset == offset ? Records.Dequeue().Digest : null;
+        internal ComparedRecord? TakeAt(long offset) =>
+            Records.TryPeek(out var record) && record.Offset == offset ? Records.Dequeue() : null;
     }
 }

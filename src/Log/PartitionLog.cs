@@ -98,8 +98,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The number of aborted transactions in the local segments. Any thread.</summary>
     public long AbortedCount => Segments.Sum(static segment => (long)segment.Aborted.Count);
 
-    /// <summary>The greatest timestamp in the local segments, or -1. Any thread.</summary>
-    public long MaxTimestampMs => _state.Segments.All.Max(static segment => segment.MaxTimestampMs);
+    /// <summary>The greatest timestamp in the last segment that has records, or -1. Any thread.</summary>
+    public long MaxTimestampMs =>
+        Array.FindLast(_state.Segments.All, static segment => segment.SizeBytes > 0)?.MaxTimestampMs ?? -1;
 
     /// <summary>True after a disk failure. The log is then unusable.</summary>
     public bool IsOffline => Failure is not null;
@@ -126,6 +127,10 @@ public sealed class PartitionLog : IDisposable
             _state.RemovedTo = value;
         }
     }
+
+    /// <summary>The reason why records that only the object store should have cannot be read, or null. Any thread.
+    /// </summary>
+    public string? RemoteDamage { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public LeaderEpochCache Epochs => _state.Epochs;
 

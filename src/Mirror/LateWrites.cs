@@ -26,6 +26,9 @@ internal sealed class LateWrites(KafkaNode node, MirrorDefinition mirror)
 
     public IEnumerable<string> Warnings => _findings.Select(one => $"Topic {one.Key}: {one.Value}").Concat(_errors);
 
+    /// <summary>The records of the source's partitions that have no copy with which they could be compared.</summary>
+    public List<VerifyFinding> Uncopied { get; } = [];
+
     public async Task<LateWrites> FindAsync(MirrorLogins logins, int timeoutMs)
     {
         if (_ours.Own.All(topic => topic.State.IsClosed))
@@ -62,7 +65,8 @@ internal sealed class LateWrites(KafkaNode node, MirrorDefinition mirror)
         Warnings = [.. status.Warnings, .. Warnings],
     };
 
-    private async Task CompareAsync(SyncRound round)
+    /// <exception cref="MirrorException">The source does not respond.</exception>
+    public async Task CompareAsync(SyncRound round)
     {
         HashSet<string> leftOut = [.. _notes.Of(MirrorNotes.Foreign).Keys, .. _notes.Of(MirrorNotes.Blocked).Keys];
         Dictionary<string, SourceTopic> topics = (await round.ReadSourceAsync(null))
@@ -96,6 +100,10 @@ internal sealed class LateWrites(KafkaNode node, MirrorDefinition mirror)
             return $"{Unknown}: an older release made the switch";
         }
 
+        Uncopied.AddRange(
+            from end in ends
+            where Switched(end.Key.Partition) is null && end.Value is { IsOk: true, Value: > 0 }
+            select VerifyFinding.Late(topic.Name!, end.Key.Partition, 0, end.Value.Value));
         bool isReplaced = copy is not null && ForeignLog.IsOtherTopic(copy.SourceTopicId, topic.TopicId);
         long added = ends.Where(end => end.Value.IsOk)
             .Sum(end => Math.Max(0, end.Value.Value - (isReplaced ? 0 : Switched(end.Key.Partition) ?? 0)));

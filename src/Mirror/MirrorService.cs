@@ -145,8 +145,9 @@ internal sealed class MirrorService(KafkaNode node, MirrorLogins logins, TimePro
         {
             MirrorAction.Status => await StatusAsync([mirror], command),
             MirrorAction.Alter => await new MirrorAlteration(node, logins, _lead, time).RunAsync(mirror, command),
-            MirrorAction.Promote =>
-                _lead.SyncOf(mirror) is { } sync ? await Switch().PromoteAsync(sync) : NoLead(),
+            MirrorAction.Promote => _lead.SyncOf(mirror) is { } sync
+                ? await Switch().PromoteAsync(sync, _verifications.WatchFor(command))
+                : NoLead(),
             MirrorAction.Verify => await _verifications.ContinueAsync(mirror, command),
             MirrorAction.Failover => await Switch().FailoverAsync(),
             MirrorAction.Delete => await Switch().DeleteAsync(await FindLateWritesAsync(mirror, command)),

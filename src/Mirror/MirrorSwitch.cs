@@ -32,17 +32,22 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
 
     private MirrorNotes Notes => new(node.Image.Mirrors, mirror.Name);
 
-    public async Task<MirrorResult> PromoteAsync(MirrorSync sync)
+    // The watch is no waiting for the source, so a short timeout still allows a promotion.
+    private int PromotionMs => command.TimeoutMs + WriteWatch.QuietMs;
+
+    public async Task<MirrorResult> PromoteAsync(MirrorSync sync, WriteWatch watch)
     {
         CheckPattern();
-        using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(command.TimeoutMs + LastRoundMs), time);
+        using ProgressDeadline limit = new(
+            time, PromotionMs + LastRoundMs, command.TimeoutMs + MirrorCommand.OvertimeMs, () => sync.ProgressAtMs);
+        bool hasPrepared = false;
         CopyPlan plan = Plan();
         IReadOnlyList<string> topics = Closed;
         try
         {
             if (!command.IsDryRun)
             {
-                topics = await node.Mirrors().PromoteAsync(mirror.Name, _pattern.Matches, SyncAsync, command.TimeoutMs);
+                topics = await node.Mirrors().PromoteAsync(mirror.Name, _pattern.Matches, SyncAsync, PromotionMs);
             }
             else if (Topics.FirstOrDefault(topic => topic.State.Phase == CopyPhase.Stopped) is ({ } name, var state))
             {
@@ -50,9 +55,8 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
             }
             else if (topics.Count > 0)
             {
-                _facts = await SurveyAsync(sync, limit.Token);
-                await PlanAsync();
-                await (command.IsPlanOnly ? Task.CompletedTask : RehearseAsync(sync));
+                await RetryAsync(PlanAsync);
+                await (command.IsPlanOnly ? Task.CompletedTask : RehearseAsync(sync, watch, limit.Token));
                 plan = Plan();
             }
 
@@ -70,8 +74,10 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         // The last call comes when the copies have caught up, so it sees each loss on the way there.
         async Task SyncAsync()
         {
-            await sync.CompleteAsync(_pattern.Matches, limit.Token);
+            await WatchAsync(sync, hasPrepared ? watch.RequireQuietAsync : watch.LookAsync, limit.Token);
+            await sync.CompleteAsync(_pattern.Matches, isLast: hasPrepared, limit.Token);
             await PlanAsync();
+            hasPrepared = true;
         }
 
         async Task PlanAsync()
@@ -134,16 +140,17 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
     }
 
     // The tool asks for the plan before each promotion, so it must outlast the same outages.
-    private async Task<(Original, Destination)> SurveyAsync(MirrorSync sync, CancellationToken cancellation)
+    private async Task RetryAsync(Func<Task> step)
     {
         Backoff backoff = new(time, firstMs: 50, maxMs: 500) { TimeoutMs = command.TimeoutMs };
         while (true)
         {
             try
             {
-                return await sync.SurveyAsync(_pattern.Matches, cancellation);
+                await step();
+                return;
             }
-            catch (MirrorException error)
+            catch (MirrorException error) when (error.Error != ErrorCode.PolicyViolation)
             {
                 if (!ErrorCodes.IsRetriable(error.Error) || !await backoff.WaitAsync())
                 {
@@ -153,10 +160,30 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         }
     }
 
+    private async Task WatchAsync(MirrorSync sync, Func<SyncRound, Task> look, CancellationToken cancellation)
+    {
+        try
+        {
+            await sync.ReadAsync(look, _pattern.Matches, cancellation);
+        }
+        catch (MirrorException error)
+        {
+            throw error.ForPromotion();
+        }
+    }
+
     // A promotion needs a complete round, and a dry run must not start one.
-    private Task RehearseAsync(MirrorSync sync) => sync.Obstacle is { } error
-        ? throw new MirrorException(error.Error, $"A promotion would fail now. {error.Message}")
-        : node.Mirrors().RehearseAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
+    private async Task RehearseAsync(MirrorSync sync, WriteWatch watch, CancellationToken cancellation)
+    {
+        if (sync.Obstacle is { } error)
+        {
+            throw new MirrorException(error.Error, $"A promotion would fail now. {error.Message}");
+        }
+
+        await RetryAsync(() => WatchAsync(sync, watch.LookAsync, cancellation));
+        await node.Mirrors().RehearseAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
+        await RetryAsync(() => WatchAsync(sync, watch.RequireQuietAsync, cancellation));
+    }
 
     /// <summary>Keeps the last lags for the status. A repeated failover no longer knows them.</summary>
     private Task RememberAsync(PlanItem[] ends)

@@ -19,7 +19,7 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
     private static readonly TimeSpan ResponseTime = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<long, (ComparisonRun Run, Task Work)> _runs = [];
+    private readonly Dictionary<long, (ComparisonRun Run, Task Work, WriteWatch Watch)> _runs = [];
 
     /// <summary>Begins the run of a command unless it is known, and describes it.</summary>
     /// <exception cref="MirrorException">The comparison has failed as a whole.</exception>
@@ -30,6 +30,17 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
         bool isDone = work.IsCompleted && !work.IsCanceled;
         await (isDone ? work : Task.CompletedTask);
         return new() { Verification = run.Report(isDone) };
+    }
+
+    /// <summary>Returns the watch that the comparison before a promotion has begun, or else a new one.</summary>
+    public WriteWatch WatchFor(MirrorCommand promotion)
+    {
+        lock (_lock)
+        {
+            return _runs.TryGetValue(promotion.RunId, out var known) && known.Work.IsCompleted
+                ? known.Watch
+                : new(time);
+        }
     }
 
     private (ComparisonRun Run, Task Work) Find(MirrorDefinition mirror, MirrorCommand command)
@@ -45,20 +56,29 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
             if (!_runs.TryGetValue(command.RunId, out var known))
             {
                 ComparisonRun run = new(time, command.TimeoutMs);
-                _runs[command.RunId] = known = (run, RunAsync(mirror, new(command.Topics), run));
+                WriteWatch watch = new(time);
+                _runs[command.RunId] = known = (run, RunAsync(mirror, new(command.Topics), run, watch), watch);
             }
 
-            return known;
+            return (known.Run, known.Work);
         }
     }
 
-    private async Task RunAsync(MirrorDefinition mirror, TopicPattern chosen, ComparisonRun run)
+    private async Task RunAsync(MirrorDefinition mirror, TopicPattern chosen, ComparisonRun run, WriteWatch watch)
     {
         await node.Environment.OtherThread;
         await using SourceReader source = new(
             logins.Read(mirror.Servers, node.Image.Mirrors.LoginOf(mirror.Name)),
             TimeSpan.FromMilliseconds(run.PatienceMs));
-        List<VerifyFinding> uncopied = await FindUncopiedAsync(SyncRound.Of(node, mirror, source, default), chosen);
+        SyncRound round = SyncRound.Of(node, mirror, source, default) with { Promoted = chosen.Matches };
+        List<VerifyFinding> uncopied = await FindUncopiedAsync(round, chosen);
+        LateWrites late = new(node, mirror);
+        await late.CompareAsync(round);
+        uncopied.AddRange(late.Uncopied.Where(one => chosen.Matches(one.Topic)));
+
+        // After a failure, a promotion begins the watch itself.
+        await watch.LookAsync(round)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         string[] names =
         [
             .. new MirroredTopics(node.Image, mirror.Name).Own.Select(topic => topic.Name),

@@ -111,8 +111,9 @@ internal static class MirrorCommands
             };
             if (action == MirrorAction.Promote && context.Value(verify))
             {
-                await new MirrorVerifyRun(context, context.Required(name), request.Topics)
-                    .RequireEqualAsync(request.AcceptsLoss, cancellation);
+                MirrorVerifyRun comparison = new(context, context.Required(name), request.Topics);
+                await comparison.RequireEqualAsync(request.AcceptsLoss, cancellation);
+                request = request with { RunId = comparison.RunId };
             }
 
             return await new MirrorChangeRun(context).RunAsync(request, Sentence, cancellation);

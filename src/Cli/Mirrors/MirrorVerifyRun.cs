@@ -8,6 +8,8 @@ namespace KRaftSharp.Cli.Mirrors;
 /// <summary>Has a broker compare a mirror with its source, and shows the progress and the findings.</summary>
 internal sealed class MirrorVerifyRun(ToolContext context, string mirror, string? topics)
 {
+    public long RunId { get; } = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+
     /// <summary>Runs <c>mirror verify</c>.</summary>
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
@@ -54,18 +56,20 @@ internal sealed class MirrorVerifyRun(ToolContext context, string mirror, string
             + Amounts.Of(findings.Where(Differs).DistinctBy(one => one.Topic).Count(), "topic")
         : $"{Amounts.Of(findings.Count, "partition")} could not be compared to the end";
 
-    private string HintFor(List<VerifyFinding> findings) => findings.Exists(one => Differs(one) && one.First >= 0)
-        ? "read these offsets on both sides. If the source is right, delete the topic here; it is copied again"
-        : $"'kraftsharp mirror status {mirror}' shows why a topic does not follow its source";
+    private string HintFor(List<VerifyFinding> findings) => findings switch
+    {
+        _ when findings.Exists(one => one.IsLate) =>
+            "move the clients that still write to the source, and send those records again",
+        _ when findings.Exists(one => Differs(one) && one.First >= 0) =>
+            "read these offsets on both sides. If the source is right and the topic is still read-only, delete the "
+            + "topic here; it is copied again",
+        _ => $"'kraftsharp mirror status {mirror}' shows why a topic does not follow its source",
+    };
 
     private async Task<List<VerifyFinding>> CompareAsync(CancellationToken cancellation)
     {
         await using MirrorCalls calls = new(context);
-        MirrorCommand command = new(MirrorAction.Verify, mirror)
-        {
-            Topics = topics,
-            RunId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
-        };
+        MirrorCommand command = new(MirrorAction.Verify, mirror) { Topics = topics, RunId = RunId };
         VerifyReport report;
         using (ProgressLine line = new(context.Configuration) { PrintLine = context.Warn })
         {

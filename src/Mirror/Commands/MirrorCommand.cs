@@ -13,6 +13,9 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
     /// <summary>The time that a node may need beyond the timeout, to finish a change or to word its error.</summary>
     public const int GraceMs = 30_000;
 
+    /// <summary>The time beyond the timeout for which a promotion continues to read a large source.</summary>
+    public const int OvertimeMs = 120_000;
+
     /// <summary>The bootstrap servers of the source.</summary>
     public string? Source { get; init; }
 
@@ -36,14 +39,15 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
     /// <summary>True if a dry run only makes the plan, and does not wait for the last records.</summary>
     public bool IsPlanOnly { get; init; }
 
-    /// <summary>The number by which the repeated commands of one comparison find it.</summary>
+    /// <summary>The number by which the repeated commands of one comparison, and its promotion, find it.</summary>
     public long RunId { get; init; }
 
     internal OwnMessage<byte[], byte[]> Message =>
         Action == MirrorAction.Status ? OwnMessages.MirrorStatus : OwnMessages.MirrorCommand;
 
     /// <summary>The time after which a sender stops waiting for the result.</summary>
-    internal TimeSpan Limit => TimeSpan.FromMilliseconds(TimeoutMs + GraceMs);
+    internal TimeSpan Limit =>
+        TimeSpan.FromMilliseconds(TimeoutMs + GraceMs + (Action == MirrorAction.Promote ? OvertimeMs : 0));
 }
 
 internal enum MirrorAction

@@ -23,7 +23,10 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
         options.Runtime ?? SocketRuntime.Create(options.Client));
 
     // A group can commit for the first time as it stops, and be missing from the next list.
-    private string[] _lastGroups = [];
+    private readonly HashSet<string> _lastGroups = [];
+
+    /// <summary>Runs after each part of a read that grows with the source's topics or groups.</summary>
+    public Action? OnProgress { get; init; }
 
     /// <summary>The addresses without the schemes, slashes and spaces that the client allows.</summary>
     public string Servers => string.Join(',', options.Client.ParseBootstrap());
@@ -83,24 +86,42 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
                     ? result
                     : Outcome.Failed<IReadOnlyList<ConfigEntry>>(result.Error, options.Hide(result.Text));
             }
+
+            OnProgress?.Invoke();
         }
 
         return configs;
     }
 
-    /// <inheritdoc cref="GroupReads.OffsetsAsync"/>
-    public async Task<SourceGroups> OffsetsAsync(
-        IEnumerable<string> known, Func<string, bool> selects, bool isStable, CancellationToken cancellation)
+    /// <inheritdoc cref="GroupReads.ListAsync"/>
+    public async Task<(List<GroupListing> Groups, string? Error)> ListGroupsAsync(
+        IEnumerable<string> known, CancellationToken cancellation)
     {
-        SourceGroups groups = await CallAsync(
-            "list the source's groups",
-            GroupReads.OffsetsAsync(_admin, known.Concat(_lastGroups), selects, isStable, cancellation));
-        _lastGroups = [.. groups.Offsets.Where(one => !Refusals.Has(one.Value.Error)).Select(one => one.Key.Id)];
-        return new(
-            groups.Offsets.ToDictionary(one => one.Key, one => one.Value.IsOk
-                ? one.Value
-                : Outcome.Failed<GroupOffsets>(one.Value.Error, options.Hide(one.Value.Text))),
-            groups.ListError is { } error ? options.Hide(error) : null);
+        (List<GroupListing> groups, string? error) = await CallAsync(
+            "list the source's groups", GroupReads.ListAsync(_admin, known.Concat(_lastGroups), cancellation));
+        return (groups, error is null ? null : options.Hide(error));
+    }
+
+    /// <inheritdoc cref="GroupReads.OffsetsOfAsync"/>
+    public async Task<Dictionary<GroupListing, Outcome<GroupOffsets>>> OffsetsAsync(
+        IEnumerable<GroupListing> groups, Func<string, bool> selects, bool isStable, CancellationToken cancellation)
+    {
+        Dictionary<GroupListing, Outcome<GroupOffsets>> offsets = [];
+        foreach (GroupListing[] some in groups.Chunk(GroupReads.GroupsPerRequest))
+        {
+            var read = await CallAsync(
+                "read the source's groups", GroupReads.OffsetsOfAsync(_admin, some, selects, isStable, cancellation));
+            _lastGroups.ExceptWith(some.Select(group => group.Id));
+            _lastGroups.UnionWith(read.Where(one => !Refusals.Has(one.Value.Error)).Select(one => one.Key.Id));
+            foreach ((GroupListing group, Outcome<GroupOffsets> one) in read)
+            {
+                offsets[group] = one.IsOk ? one : Outcome.Failed<GroupOffsets>(one.Error, options.Hide(one.Text));
+            }
+
+            OnProgress?.Invoke();
+        }
+
+        return offsets;
     }
 
     /// <summary>Returns the offsets of one group. Unlike a list, it fails if the login may not see one.</summary>
@@ -120,19 +141,31 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
     }
 
     /// <summary>Returns the high watermark, or the error, for each partition.</summary>
+    /// <param name="onlyCommitted">True for the last stable offset.</param>
     public async Task<Dictionary<TopicPartition, Outcome<long>>> EndsAsync(
-        IEnumerable<TopicPartition> partitions, CancellationToken cancellation)
+        IEnumerable<TopicPartition> partitions, CancellationToken cancellation, bool onlyCommitted = false)
     {
         var ends = await CallAsync(
-            "read the source's ends", _admin.Logs.ListOffsetsAsync(partitions, OffsetSpec.Latest, false, cancellation));
+            "read the source's ends",
+            _admin.Logs.ListOffsetsAsync(partitions, OffsetSpec.Latest, onlyCommitted, cancellation));
         return ends.ToDictionary(end => end.Key, end => end.Value.IsOk
             ? Outcome.Of(end.Value.Value.Offset)
             : Outcome.Failed<long>(end.Value.Error, options.Hide(end.Value.Text)));
     }
 
     /// <inheritdoc cref="GroupReads.DescribeAsync"/>
-    public Task<List<OriginalGroup>> GroupsAsync(IEnumerable<GroupListing> groups, CancellationToken cancellation) =>
-        CallAsync("read the settings of the source's groups", GroupReads.DescribeAsync(_admin, groups, cancellation));
+    public async Task<List<OriginalGroup>> GroupsAsync(IEnumerable<GroupListing> groups, CancellationToken cancellation)
+    {
+        List<OriginalGroup> found = [];
+        foreach (GroupListing[] some in groups.Chunk(GroupReads.GroupsPerRequest))
+        {
+            found.AddRange(await CallAsync(
+                "read the settings of the source's groups", GroupReads.DescribeAsync(_admin, some, cancellation)));
+            OnProgress?.Invoke();
+        }
+
+        return found;
+    }
 
     public Task<SchemaIds> SchemasAsync(CancellationToken cancellation) =>
         CallAsync("read the topic _schemas", SchemaReads.ReadAsync(_admin, cancellation));

@@ -85,6 +85,9 @@ internal sealed class Promotion(
 
     private static string? Check(string partition, CopyReportData.Report report) => report switch
     {
+        { Damage: { } damage } =>
+            $"The copy of {partition} is corrupt ({damage}). Keep the source, and promote after the repair; "
+            + "'kraftsharp cluster health' shows its state.",
         { SourceEnd: < 0 } => report.Reason ?? $"Partition {partition} has had no response from the source.",
         _ when report.SourceEnd > report.EndOffset =>
             $"Partition {partition} lags by {report.SourceEnd - report.EndOffset} offsets. {report.Reason}".TrimEnd(),

@@ -31,6 +31,9 @@ internal static class TopicStatusRules
         {
             State = state,
             Reason = reason,
+            Damage = reports.Where(static report => report.Damage is not null)
+                .Select(static report => $"partition {report.PartitionIndex} is corrupt ({report.Damage})")
+                .FirstOrDefault(),
             Lag = reports.Sum(static report => Math.Max(0, report.SourceEnd - report.HighWatermark)),
             IsLagKnown = state == MirrorState.Mirroring
                 && missing == 0 && reports.All(static report => report.SourceEnd >= 0),

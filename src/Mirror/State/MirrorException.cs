@@ -6,4 +6,8 @@ namespace KRaftSharp.Mirror.State;
 internal sealed class MirrorException(ErrorCode error, string message) : Exception(message)
 {
     public ErrorCode Error => error;
+
+    /// <summary>Turns an error that no retry mends into the refusal of a promotion.</summary>
+    public MirrorException ForPromotion() =>
+        ErrorCodes.IsRetriable(error) ? this : new(ErrorCode.PolicyViolation, $"No topic was promoted. {Message}");
 }

@@ -24,6 +24,9 @@ internal sealed record MirroredTopicStatus(string Mirror, string Topic, MirrorSt
     /// <summary>The first entry in the topic's record of lacks that <see cref="Lost"/> does not explain.</summary>
     public string? Lack { get; init; }
 
+    /// <summary>The first partition that is known to be corrupt, with the place.</summary>
+    public string? Damage { get; init; }
+
     /// <summary>The cause of the state, or a warning.</summary>
     public string? Reason { get; init; }
 }

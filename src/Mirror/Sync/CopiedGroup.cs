@@ -18,10 +18,15 @@ internal sealed record CopiedGroup(string Id, int Coordinator, GroupOffsets Offs
     /// <summary>Returns the groups that have such offsets in these topics.</summary>
     /// <exception cref="MirrorException">A coordinator does not respond.</exception>
     public static async Task<List<CopiedGroup>> ReadAsync(
-        LocalCluster local, IReadOnlySet<string> topics, Func<GroupListing, bool> selects)
+        LocalCluster local, IReadOnlySet<string> topics, Func<GroupListing, bool> selects) =>
+        await ReadAsync(local, topics, (topics.Count > 0 ? await local.GroupsAsync() : []).Where(selects));
+
+    /// <summary>Returns those of this cluster's groups that have such offsets in these topics.</summary>
+    /// <exception cref="MirrorException">A coordinator does not respond.</exception>
+    public static async Task<List<CopiedGroup>> ReadAsync(
+        LocalCluster local, IReadOnlySet<string> topics, IEnumerable<GroupListing> listed)
     {
-        List<GroupListing> listed = topics.Count > 0 ? await local.GroupsAsync() : [];
-        ILookup<bool, string> byShare = listed.Where(group => group.State == "Empty" && selects(group))
+        ILookup<bool, string> byShare = listed.Where(group => group.State == "Empty")
             .DistinctBy(group => group.Id).ToLookup(group => group.Type == GroupType.Share, group => group.Id);
         Dictionary<string, int> coordinators = await local.FindCoordinatorsAsync(byShare.SelectMany(ids => ids));
         List<CopiedGroup> groups = [];

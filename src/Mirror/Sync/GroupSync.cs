@@ -11,37 +11,79 @@ namespace KRaftSharp.Mirror.Sync;
 
 /// <summary>Brings the offsets and configs of a source's groups here, once. The coordinator rejects the offsets of a
 /// group that has members here or has committed on the topic here, so no check can come too late.</summary>
-internal sealed class GroupSync(SyncRound round)
+internal sealed class GroupSync(SyncRound round, GroupSchedule schedule)
 {
     private const int ParallelGroups = 32;
     private const int MaxNamedGroups = 50;
 
-    private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _moved = [];
     private readonly Dictionary<string, GroupListing> _listed = [];
     private readonly HashSet<string> _unread = [];
+    private readonly HashSet<string> _unfinished = [];
     private MirrorException? _firstError;
 
     /// <summary>Returns a warning about the groups that are left alone, or null.</summary>
     /// <exception cref="MirrorException">The offsets of a group are not copied. Those of the others are.</exception>
     public async Task<string?> RunAsync()
     {
-        HashSet<string> topics =
-        [
-            .. round.Topics.Own.Where(one => one.State.IsFollowing && round.Promoted?.Invoke(one.Name) != false)
-                .Select(one => one.Name),
-        ];
-        List<CopiedGroup> copied = await CopiedGroup.ReadAsync(round.Local, topics, one => one.Type != GroupType.Share);
-        Dictionary<string, GroupOffsets> source = await ReadSourceAsync(topics, copied);
+        Dictionary<string, Uuid> copies = round.Topics.Own
+            .Where(one => one.State.IsFollowing && round.Promoted?.Invoke(one.Name) != false)
+            .ToDictionary(one => one.Name, one => one.State.TopicId);
+        if (copies.Count == 0)
+        {
+            return null;
+        }
+
+        List<GroupListing> here = await round.Local.GroupsAsync();
+        (List<GroupListing> there, string? refusal) = await round.Source.ListGroupsAsync([], round.Cancellation);
+        if (refusal is not null && round.Promoted is null)
+        {
+            // A promotion has this as a loss in its plan, which the user can accept.
+            _firstError = new(ErrorCode.PolicyViolation, $"Cannot find the source's groups: {refusal}");
+        }
+
+        HashSet<string> topics = [.. copies.Keys];
+        foreach (GroupActivity[] some in
+            schedule.Choose(there, here, [.. copies.Values], round.Rotation).Chunk(GroupReads.GroupsPerRequest))
+        {
+            await CopyAsync(some, topics);
+        }
+
+        return _firstError is null ? DescribeMoved() : throw _firstError;
+    }
+
+    private async Task CopyAsync(GroupActivity[] groups, HashSet<string> topics)
+    {
+        List<CopiedGroup> copied = await CopiedGroup.ReadAsync(
+            round.Local, topics, from one in groups where one.Here is { Type: not GroupType.Share } select one.Here);
+        Dictionary<string, GroupOffsets> source = await ReadSourceAsync(
+            topics,
+            groups.Select(one => one.There).OfType<GroupListing>()
+                .UnionBy(copied.Select(one => GroupRequests.Unlisted(one.Id)), one => one.Id));
+        GroupActivity[] read = Array.FindAll(groups, one => !_unread.Contains(one.Id));
+        Array.ForEach(read, one => one.NoteOffsets(source.GetValueOrDefault(one.Id, []), round.Rotation.Round ?? 0));
+        await CopyOffsetsAsync(source);
+        List<string> rejected = await CopyConfigsAsync(
+            from one in read where !one.HasConfigs && source.ContainsKey(one.Id) select _listed[one.Id]);
+        await RemoveDeletedAsync(copied, source);
+        foreach (GroupActivity one in read)
+        {
+            (one.HasOffsets, one.HasConfigs) = (!_unfinished.Contains(one.Id), !rejected.Contains(one.Id));
+            one.Moved = _moved.GetValueOrDefault(one.Id);
+        }
+    }
+
+    private async Task CopyOffsetsAsync(Dictionary<string, GroupOffsets> source)
+    {
         Dictionary<string, int> coordinators = await round.Local.FindCoordinatorsAsync(source.Keys);
         Dictionary<string, GroupOffsets> here =
             await round.Local.CommittedAsync(coordinators.Where(one => !IsShare(one.Key)).ToDictionary());
-        TopicPartition[] changed =
-        [
-            .. (from one in source
-                from offset in one.Value
-                where !Has(here, one.Key, offset.Key, CopiedOffsets.Of(offset.Value, long.MaxValue))
-                select offset.Key).Distinct(),
-        ];
+        var differing = (
+            from one in source
+            from offset in one.Value
+            where !Has(here, one.Key, offset.Key, CopiedOffsets.Of(offset.Value, long.MaxValue))
+            select (Id: one.Key, Partition: offset.Key, offset.Value.Offset)).ToList();
+        TopicPartition[] changed = [.. differing.Select(one => one.Partition).Distinct()];
         HashSet<string> confirmed = await round.ConfirmAsync([.. changed.Select(one => one.Topic).Distinct()]);
         Dictionary<TopicPartition, long> ends =
             await round.Local.EndsAsync(changed.Where(one => confirmed.Contains(one.Topic)));
@@ -50,7 +92,10 @@ internal sealed class GroupSync(SyncRound round)
             Fail(ErrorCode.LeaderNotAvailable, $"Cannot copy the offsets of {unknown}: it has no leader here yet");
         }
 
-        foreach (KeyValuePair<string, GroupOffsets>[] some in source.Chunk(ParallelGroups))
+        _unfinished.UnionWith(
+            from one in differing where one.Offset > ends.GetValueOrDefault(one.Partition, -1) select one.Id);
+        foreach (KeyValuePair<string, GroupOffsets>[] some in
+            source.IntersectBy(differing.Select(one => one.Id), one => one.Key).Chunk(ParallelGroups))
         {
             round.Cancellation.ThrowIfCancellationRequested();
             ErrorCode[] errors = await Task.WhenAll(some.Select(one => IsShare(one.Key)
@@ -69,10 +114,6 @@ internal sealed class GroupSync(SyncRound round)
                 Count(group.Key, error);
             }
         }
-
-        await CopyConfigsAsync();
-        await RemoveDeletedAsync(copied, source);
-        return _firstError is null ? DescribeMoved() : throw _firstError;
     }
 
     private static bool Has(
@@ -111,15 +152,17 @@ internal sealed class GroupSync(SyncRound round)
             }
             catch (MirrorException error) when (!ErrorCodes.IsRetriable(error.Error))
             {
+                _unfinished.Add(id);
                 _firstError ??= new(error.Error, $"{error.Message}. If the group is gone there, delete it here");
             }
         }
     }
 
-    private async Task CopyConfigsAsync()
+    /// <summary>Returns the groups whose settings this cluster rejects.</summary>
+    private async Task<List<string>> CopyConfigsAsync(IEnumerable<GroupListing> due)
     {
         List<OriginalGroup> groups =
-            await round.Source.GroupsAsync(_listed.Values.Where(SourceGroups.IsListed), round.Cancellation);
+            await round.Source.GroupsAsync(due.Where(SourceGroups.IsListed), round.Cancellation);
         (FollowedConfigs followed, ClusterDefaults defaults) = (round.Configs(), round.Local.Defaults());
         (ConfigResource, List<ConfigChange>)[] changed =
         [
@@ -132,30 +175,21 @@ internal sealed class GroupSync(SyncRound round)
         ];
         await (changed.Length > 0 ? round.ReadSourceAsync([]) : Task.CompletedTask);
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Set, followed.Notes);
-        foreach ((string id, string error) in await round.Local.AlterConfigsAsync(changed))
+        var rejected = await round.Local.AlterConfigsAsync(changed);
+        foreach ((string id, string error) in rejected)
         {
             Fail(ErrorCode.InvalidConfig, $"Cannot apply the settings of group {id} here: {error.TrimEnd('.')}");
         }
+
+        return rejected.ConvertAll(one => one.Name);
     }
 
     private async Task<Dictionary<string, GroupOffsets>> ReadSourceAsync(
-        HashSet<string> topics, List<CopiedGroup> copied)
+        HashSet<string> topics, IEnumerable<GroupListing> asked)
     {
         Dictionary<string, GroupOffsets> groups = [];
-        if (topics.Count == 0)
-        {
-            return groups;
-        }
-
-        SourceGroups source = await round.Source.OffsetsAsync(
-            copied.Select(one => one.Id), topics.Contains, round.Promoted is not null, round.Cancellation);
-        if (source.ListError is { } refusal && round.Promoted is null)
-        {
-            // A promotion has this as a loss in its plan, which the user can accept.
-            _firstError = new(ErrorCode.PolicyViolation, $"Cannot find the source's groups: {refusal}");
-        }
-
-        foreach ((GroupListing group, var result) in source.Offsets)
+        foreach ((GroupListing group, var result) in
+            await round.Source.OffsetsAsync(asked, topics.Contains, round.Promoted is not null, round.Cancellation))
         {
             string id = group.Id;
             _unread.UnionWith(result.IsOk ? [] : [id]);
@@ -187,14 +221,15 @@ internal sealed class GroupSync(SyncRound round)
         if (error is ErrorCode.UnknownMemberId or ErrorCode.PolicyViolation or ErrorCode.GroupIdNotFound
             or ErrorCode.NonEmptyGroup)
         {
-            _moved.Add(id);
+            _moved[id] = id;
         }
         else if (error == ErrorCode.UnsupportedVersion && IsShare(id))
         {
-            _moved.Add($"{id} (share groups are turned off here)");
+            _moved[id] = $"{id} (share groups are turned off here)";
         }
         else if (error != ErrorCode.None)
         {
+            _unfinished.Add(id);
             Fail(error, $"Cannot commit the offsets of group {id} here: {ErrorCodes.Message(error).TrimEnd('.')}");
         }
     }
@@ -202,8 +237,8 @@ internal sealed class GroupSync(SyncRound round)
     private void Fail(ErrorCode error, string message) =>
         _firstError ??= new MirrorException(error, $"{message} ({ErrorCodes.KafkaName(error)})");
 
-    private string? DescribeMoved() => _moved.Count == 0
+    private string? DescribeMoved() => schedule.Moved.Order(StringComparer.Ordinal).ToList() is not [_, ..] moved
         ? null
         : "These groups have members or commits in this cluster, so their offsets are not copied: "
-            + string.Join(", ", _moved.Take(MaxNamedGroups)) + (_moved.Count > MaxNamedGroups ? " and others" : "");
+            + string.Join(", ", moved.Take(MaxNamedGroups)) + (moved.Count > MaxNamedGroups ? " and others" : "");
 }

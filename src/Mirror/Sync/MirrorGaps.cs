@@ -51,12 +51,14 @@ internal static class MirrorGaps
         const string Remedy = "Make a backup of the source when it is back, and check the last transactions: one "
             + "can be committed here with only some of its records";
         string cause = topic.State == MirrorState.Stopped ? $". {topic.Reason}" : "";
+        cause += topic.Damage is null ? "" : $"; {topic.Damage}";
         return topic switch
         {
             { Lag: > 0 } => PlanItem.Lost(
                 PlanKinds.Topic, topic.Topic, $"its lag is at least {Amounts.Of(topic.Lag, "offset")}{cause}", Remedy),
             { IsLagKnown: false } or { Reason: not null } => PlanItem.LeftOut(
                 PlanKinds.Topic, topic.Topic, $"its lag is unknown, so the last records may be missing{cause}", Remedy),
+            { Damage: { } damage } => PlanItem.Lost(PlanKinds.Topic, topic.Topic, damage, Remedy),
             _ => PlanItem.Copied(PlanKinds.Topic, topic.Topic, "the records up to the last contact with the source"),
         };
     }

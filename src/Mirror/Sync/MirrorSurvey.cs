@@ -84,11 +84,14 @@ internal sealed class MirrorSurvey(SyncRound round)
 
     private async Task<List<OriginalGroup>> GroupsAsync(HashSet<string> topics)
     {
-        List<CopiedGroup> copied = await CopiedGroup.ReadAsync(round.Local, topics, one => one.Type != GroupType.Share);
-        SourceGroups groups = await round.Source.OffsetsAsync(
-            copied.Select(one => one.Id), topics.Contains, isStable: false, round.Cancellation);
-        var offsets = groups.Offsets;
-        _gaps.AddRange(groups.Gaps());
+        (List<GroupListing> listed, string? error) = await round.Source.ListGroupsAsync([], round.Cancellation);
+        HashSet<string> ids = [.. listed.Select(one => one.Id)];
+        List<CopiedGroup> unlisted = await CopiedGroup.ReadAsync(
+            round.Local, topics, one => one.Type != GroupType.Share && !ids.Contains(one.Id));
+        var offsets = await round.Source.OffsetsAsync(
+            listed.Concat(unlisted.Select(one => GroupRequests.Unlisted(one.Id))), topics.Contains, isStable: false,
+            round.Cancellation);
+        _gaps.AddRange(new SourceGroups(offsets, error).Gaps());
         _gaps.AddRange(offsets.Where(one => !one.Value.IsOk)
             .Select(one => PlanItem.Unread($"the offsets of group {one.Key.Id}", one.Value.Text)));
         if (round.Promoted is not null)

@@ -7,13 +7,14 @@ using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Copies all that belongs to the records of one mirror, in rounds. It keeps nothing between them but its
-/// connections, so another broker can take over at any moment. Thread-safe.</summary>
+/// <summary>Copies all that belongs to the records of one mirror, in rounds. What it keeps between them only saves
+/// requests, so another broker can take over at any moment. Thread-safe.</summary>
 /// <param name="readLogin">May open files.</param>
 internal sealed partial class MirrorSync(
     KafkaNode node, MirrorDefinition mirror, Func<SourceOptions> readLogin, TimeProvider time, ILogger logger)
@@ -35,6 +36,9 @@ internal sealed partial class MirrorSync(
     private readonly SemaphoreSlim _turn = new(1);
     private readonly LocalCluster _local = new(node);
     private readonly Dictionary<string, MirrorException> _errors = [];
+    private readonly GroupSchedule _groups = new();
+    private long _rounds;
+    private long _progressAtMs = long.MinValue;
     private TopicPattern? _pattern;
     private SourceReader? _source;
     private volatile MirrorException? _lastError;
@@ -47,6 +51,9 @@ internal sealed partial class MirrorSync(
     /// <summary>The error of the last round, unless waiting can mend it.</summary>
     public MirrorException? Obstacle => _lastError is { } error && !ErrorCodes.IsRetriable(error.Error) ? error : null;
 
+    /// <summary>The monotonic time at which the source has last sent a part of its topics or groups.</summary>
+    public long ProgressAtMs => Volatile.Read(ref _progressAtMs);
+
     /// <summary>Runs rounds until this is disposed or the mirror has ended.</summary>
     public async Task RunAsync()
     {
@@ -54,7 +61,7 @@ internal sealed partial class MirrorSync(
         long planned = time.GetTimestamp();
         try
         {
-            while ((await RoundAsync(null, _stopping.Token)).HasRun)
+            while ((await RoundAsync(null, isLast: false, _stopping.Token)).HasRun)
             {
                 _firstRound.TrySetResult();
                 if (time.GetElapsedTime(planned) >= PlanInterval && _lastError is null)
@@ -79,17 +86,16 @@ internal sealed partial class MirrorSync(
     }
 
     /// <summary>Runs a round for a promotion. No earlier round can then overwrite its offsets.</summary>
+    /// <param name="isLast">False while the copies catch up. The groups need not be complete then.</param>
     /// <exception cref="MirrorException">The round is incomplete. Only POLICY_VIOLATION is final.</exception>
-    public async Task CompleteAsync(Func<string, bool> promoted, CancellationToken cancellation)
+    public async Task CompleteAsync(Func<string, bool> promoted, bool isLast, CancellationToken cancellation)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _stopping.Token);
         try
         {
-            if (await RoundAsync(promoted, either.Token) is (true, { } error))
+            if (await RoundAsync(promoted, isLast, either.Token) is (true, { } error))
             {
-                throw ErrorCodes.IsRetriable(error.Error)
-                    ? error
-                    : new MirrorException(ErrorCode.PolicyViolation, $"No topic was promoted. {error.Message}");
+                throw error.ForPromotion();
             }
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested)
@@ -104,11 +110,21 @@ internal sealed partial class MirrorSync(
     public async Task<(Original Original, Destination Here)> SurveyAsync(
         Func<string, bool>? promoted, CancellationToken cancellation)
     {
-        await using SourceReader source = new(readLogin());
+        (Original, Destination) facts = default;
+        await ReadAsync(
+            async round => facts = await new MirrorSurvey(round).ReadAsync(isNew: false), promoted, cancellation);
+        return facts;
+    }
+
+    /// <summary>Runs a step that changes nothing, beside the rounds.</summary>
+    /// <exception cref="MirrorException">The step has failed, or is cancelled.</exception>
+    public async Task ReadAsync(
+        Func<SyncRound, Task> step, Func<string, bool>? promoted, CancellationToken cancellation)
+    {
+        await using SourceReader source = OpenSource();
         try
         {
-            SyncRound round = SyncRound.Of(node, mirror, source, cancellation) with { Promoted = promoted };
-            return await new MirrorSurvey(round).ReadAsync(isNew: false);
+            await step(SyncRound.Of(node, mirror, source, cancellation) with { Promoted = promoted });
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
@@ -124,7 +140,10 @@ internal sealed partial class MirrorSync(
 
     private MirrorException TimedOut() => _lastError ?? new MirrorException(
         ErrorCode.RequestTimedOut,
-        $"The source ({mirror.Servers}) did not respond in time. A distant one can need a longer --timeout-ms");
+        $"The source ({mirror.Servers}) did not respond in time. A distant or large one needs a longer --timeout-ms");
+
+    private SourceReader OpenSource() =>
+        new(readLogin()) { OnProgress = () => Volatile.Write(ref _progressAtMs, time.MonotonicMs()) };
 
     private async Task StorePlanAsync()
     {
@@ -134,7 +153,7 @@ internal sealed partial class MirrorSync(
 
     /// <summary>Runs no round if the mirror has ended.</summary>
     private async Task<(bool HasRun, MirrorException? Error)> RoundAsync(
-        Func<string, bool>? promoted, CancellationToken cancellation)
+        Func<string, bool>? promoted, bool isLast, CancellationToken cancellation)
     {
         // A wait of the semaphore with a token resumes through the thread pool, which a simulation cannot follow.
         while (!await _turn.WaitAsync(0, cancellation))
@@ -151,7 +170,8 @@ internal sealed partial class MirrorSync(
             }
 
             Dictionary<string, string> warnings = [];
-            _lastError = await StepsAsync(notes, promoted, warnings, cancellation);
+            _rounds++;
+            _lastError = await StepsAsync(notes, promoted, isLast, warnings, cancellation);
             await TryAsync("status", () => PublishAsync(notes, warnings));
             if (_lastError?.Error is ErrorCode.SaslAuthenticationFailed)
             {
@@ -168,7 +188,7 @@ internal sealed partial class MirrorSync(
 
     /// <summary>Returns the first error.</summary>
     private async Task<MirrorException?> StepsAsync(
-        MirrorNotes notes, Func<string, bool>? promoted, Dictionary<string, string> warnings,
+        MirrorNotes notes, Func<string, bool>? promoted, bool isLast, Dictionary<string, string> warnings,
         CancellationToken cancellation)
     {
         MirrorException? topics = await StepAsync("topics", round => new TopicSync(round).RunAsync());
@@ -179,14 +199,17 @@ internal sealed partial class MirrorSync(
 
         MirrorException? groups = await StepAsync("groups", async round =>
         {
-            if (await new GroupSync(round).RunAsync() is { } moved)
+            GroupSync sync = isLast
+                ? new(round, new GroupSchedule())
+                : new(round with { Promoted = null, Rotation = new(_rounds) }, _groups);
+            if (await sync.RunAsync() is { } moved)
             {
                 warnings[MirrorNotes.MovedGroups] = moved;
             }
         });
         MirrorException? acls = mirror.CopiesAcls ? await StepAsync("acls", AclSync.RunAsync) : null;
         MirrorException? purges = await StepAsync("purges", PurgeSync.RunAsync);
-        return topics ?? groups ?? acls ?? purges;
+        return topics ?? (promoted is null || isLast ? groups : null) ?? acls ?? purges;
 
         async Task<MirrorException?> StepAsync(string name, Func<SyncRound, Task> step)
         {
@@ -213,10 +236,13 @@ internal sealed partial class MirrorSync(
     }
 
     private SyncRound NewRound(MirrorNotes notes, Func<string, bool>? promoted, CancellationToken cancellation) => new(
-        node, mirror, _pattern ??= new TopicPattern(mirror.TopicPattern), _source ??= new SourceReader(readLogin()),
+        node, mirror, _pattern ??= new TopicPattern(mirror.TopicPattern), _source ??= OpenSource(),
         _local, notes, cancellation)
     {
         Promoted = promoted,
+
+        // After a failure, a topic may have missed its round.
+        Rotation = promoted is null && _rounds > 1 && !_errors.ContainsKey("topics") ? new(_rounds) : default,
     };
 
     private async Task PublishAsync(MirrorNotes notes, Dictionary<string, string> warnings)

@@ -19,6 +19,9 @@ internal sealed record SyncRound(
     /// <summary>The topics of a promotion, whose last round this may be; otherwise null.</summary>
     public Func<string, bool>? Promoted { get; init; }
 
+    /// <summary>Chooses what the round reads again. By default that is everything.</summary>
+    public Rotation Rotation { get; init; }
+
     public MirrorStore Store => Node.Mirrors().Store;
 
     public MirroredTopics Topics => new(Node.Image, Mirror.Name);

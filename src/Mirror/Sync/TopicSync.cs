@@ -88,8 +88,15 @@ internal sealed class TopicSync(SyncRound round)
         Dictionary<string, CopiedConfigs> configs = [];
         MirroredTopics ours = round.Topics;
         ILookup<string?, SourceTopic> byName = topics.ToLookup(topic => topic.Name);
+        ILookup<bool, string> byDue = topics.Select(topic => topic.Name!)
+            .ToLookup(name => ours.Find(name) is null || round.Rotation.IsDue(name, topics.Count));
+        foreach (var kept in round.Notes.Of(MirrorNotes.Configs).IntersectBy(byDue[false], note => note.Key))
+        {
+            _configNotes[kept.Key] = kept.Value;
+        }
+
         foreach ((string name, Outcome<IReadOnlyList<ConfigEntry>> result) in
-            await round.Source.ConfigsAsync(topics.Select(topic => topic.Name!), round.Cancellation))
+            await round.Source.ConfigsAsync(byDue[true], round.Cancellation))
         {
             if ((result.IsOk || ours.Find(name) is null) && MirrorSurvey.StartingConfigs(result) is { } entries)
             {

@@ -51,6 +51,11 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
         StartOffset = partition.Log.LogStartOffset,
         HighWatermark = partition.Log.HighWatermark,
         EndOffset = partition.Log.LogEndOffset,
+
+        // A lost end is lag, because it is copied again.
+        Damage = partition.Log.Damage.FirstOrDefault(static range => range.Kind != DamageKind.LostEnd) is { } first
+            ? $"offsets {first.FirstOffset} to {first.EndOffset - 1}"
+            : partition.Log.RemoteDamage,
     };
 
     /// <summary>Adopts the batches from the log end on, and returns them.</summary>

@@ -11,7 +11,7 @@ namespace KRaftSharp.Operations.Copying;
 /// <remarks>The calls throw <see cref="KafkaException"/>.</remarks>
 internal static class GroupReads
 {
-    private const int GroupsPerRequest = 500;
+    public const int GroupsPerRequest = 500;
 
     /// <summary>Returns the committed offsets, and the start offsets of share groups (KIP-932).</summary>
     /// <param name="known">Groups to read also if they are not listed. Event Hubs lists only running ones.</param>
@@ -20,10 +20,25 @@ internal static class GroupReads
         KafkaAdmin admin, IEnumerable<string> known, Func<string, bool> selects, bool isStable,
         CancellationToken cancellation)
     {
+        (List<GroupListing> groups, string? error) = await ListAsync(admin, known, cancellation);
+        return new(await OffsetsOfAsync(admin, groups, selects, isStable, cancellation), error);
+    }
+
+    /// <summary>Returns the listed and the known groups, and the cause if the source refuses to list them.</summary>
+    public static async Task<(List<GroupListing> Groups, string? Error)> ListAsync(
+        KafkaAdmin admin, IEnumerable<string> known, CancellationToken cancellation)
+    {
         var list = await Refusals.CatchAsync(admin.Groups.ListAsync(cancellation: cancellation));
-        ILookup<bool, GroupListing> byShare = (list.IsOk ? list.Value : [])
-            .UnionBy(known.Select(GroupRequests.Unlisted), group => group.Id)
-            .ToLookup(group => group.Type == GroupType.Share);
+        return ([.. (list.IsOk ? list.Value : []).UnionBy(known.Select(GroupRequests.Unlisted), group => group.Id)],
+            list.IsOk ? null : Refusals.TextOf(ApiKey.ListGroups, list));
+    }
+
+    /// <summary>Returns the offsets, or the error, for each of these groups that exists.</summary>
+    public static async Task<Dictionary<GroupListing, Outcome<GroupOffsets>>> OffsetsOfAsync(
+        KafkaAdmin admin, IEnumerable<GroupListing> groups, Func<string, bool> selects, bool isStable,
+        CancellationToken cancellation)
+    {
+        ILookup<bool, GroupListing> byShare = groups.ToLookup(group => group.Type == GroupType.Share);
         Dictionary<GroupListing, Outcome<GroupOffsets>> offsets = [];
         foreach (GroupListing[] some in byShare[false].Chunk(GroupsPerRequest))
         {
@@ -48,10 +63,8 @@ internal static class GroupReads
             Array.ForEach(some, group => offsets[group] = ChooseStarts(all[group.Id], selects));
         }
 
-        return new(
-            offsets.Where(one => one.Value.Error != ErrorCode.GroupIdNotFound
-                && (SourceGroups.IsListed(one.Key) || one.Value is not { IsOk: true, Value.Count: 0 })).ToDictionary(),
-            list.IsOk ? null : Refusals.TextOf(ApiKey.ListGroups, list));
+        return offsets.Where(one => one.Value.Error != ErrorCode.GroupIdNotFound
+            && (SourceGroups.IsListed(one.Key) || one.Value is not { IsOk: true, Value.Count: 0 })).ToDictionary();
     }
 
     /// <summary>Returns the groups with their configs.</summary>

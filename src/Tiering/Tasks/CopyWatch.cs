@@ -94,6 +94,8 @@ internal sealed class CopyWatch(
         finally
         {
             _found = found;
+            partition.Log.RemoteDamage =
+                Missing.FirstOrDefault(one => one.Segment.StartOffset < partition.Log.LocalStartOffset)?.Cause;
             Report();
         }
     }

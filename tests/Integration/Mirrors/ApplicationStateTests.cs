@@ -68,6 +68,9 @@ public sealed class ApplicationStateTests(BackupClusters clusters) : IClassFixtu
         await FillAsync(added);
 
         await tool.ShowsAsync(verb, busy, "writable", "grown in the source by 1 offset ");
+        ToolRun compared = await tool.RunAsync($"verify {verb} --timeout-ms 60000");
+        Assert.Equal([busy, added], new[] { busy, quiet, added }.Where(compared.Output.Contains));
+        Assert.Contains("send those records again", compared.Error);
         string deleted = (await tool.DoAsync($"delete {verb}")).Error;
         Assert.Equal([busy, added], new[] { busy, quiet, added }.Where(deleted.Contains));
     }

@@ -16,6 +16,7 @@ internal sealed class ChainRun
     private const string Faithful = "a copy shows no record that the original hides";
     private const string Continues = "a group continues in a copy where it was in the original";
     private const string Calm = "a comparison finds a difference only in a topic that has another cause for one";
+    private const string Quiet = "a promotion fails while its source is written to";
     private const string Damaged = "journal";
     private const int MaxSteps = 3;
     private const int ToolId = 100;
@@ -162,6 +163,14 @@ internal sealed class ChainRun
         }
 
         await StopWritersAsync();
+        if (from == _sites[0] && _client.Rng.Below(2) == 0)
+        {
+            Task<bool> early = _tool.PromoteAsync(to);
+            int writer = _client.Rng.Below(_topics.Count(topic => topic.Name != Damaged));
+            await _writers[writer].TrickleAsync(early);
+            _world.Violations.Require(!await early, Quiet, () => $"{Story}: {_topics[writer].Name} has a producer");
+        }
+
         long stoppedAtMs = _world.Scheduler.NowMs;
         return await _tool.PromoteAsync(to) ? stoppedAtMs : null;
     }

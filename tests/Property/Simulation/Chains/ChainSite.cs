@@ -50,6 +50,9 @@ internal sealed class ChainSite
 
     public bool HasStarted => _machine.HasStarted;
 
+    /// <summary>The client with which the rounds of its mirrors read their source.</summary>
+    public SimClient MirrorClient => _client;
+
     public MemoryStore Tier { get; }
 
     public Partition? ReplicaOf(string topic) => _machine.Node?.Replicas?.Get(new TopicPartition(topic, 0));

@@ -46,6 +46,19 @@ internal sealed class ChainWriter(SimClient client, ChainSite site, OriginalTopi
         IsDone = true;
     }
 
+    /// <summary>Continues after its stop as a slow producer that was forgotten, until a command has ended.</summary>
+    public async Task TrickleAsync(Task command)
+    {
+        (int pauseMs, bool isTransactional) = (client.Rng.Between(100, 4000), client.Rng.Below(3) == 0);
+        while (!command.IsCompleted)
+        {
+            await ProduceAsync(isTransactional);
+            await client.WaitAsync(0, 200);
+            await EndAsync();
+            await client.WaitAsync(pauseMs, pauseMs);
+        }
+    }
+
     private async Task CreateAsync()
     {
         CreateTopicsRequest.CreatableTopic creation = PeerMessages.NewTopic(

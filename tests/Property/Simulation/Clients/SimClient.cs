@@ -40,6 +40,9 @@ internal sealed class SimClient
 
     public TimeProvider Time { get; }
 
+    /// <summary>Sees each request before it is sent.</summary>
+    public Action<IApiMessage>? Sending { get; set; }
+
     public void Start(Func<Task> body) =>
         World.Scheduler.Schedule(Context, TimeSpan.Zero, () => _ = Guard(body));
 
@@ -70,6 +73,7 @@ internal sealed class SimClient
     /// <summary>Lets a fault kill the group's coordinator before it receives the offsets of a transaction.</summary>
     public void OnSend(string host, IApiMessage request)
     {
+        Sending?.Invoke(request);
         if (request.Key == ApiKey.TxnOffsetCommit && World.Network.Find(host) is { } coordinator)
         {
             World.Steps.Reached(CommitStep.OffsetsSent, coordinator.Id);

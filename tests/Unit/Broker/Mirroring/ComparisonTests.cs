@@ -62,6 +62,43 @@ public sealed class ComparisonTests
     }
 
     [Fact]
+    public void Compare_ByKeys_NamesOnlyALastRecordThatDiffers()
+    {
+        Source.Batches.RemoveAt(3);
+        Assert.Empty(Compare(Orders.Name));
+
+        Source.Batches.RemoveAt(8);
+        Source.Add(3, valueBytes: 2);
+
+        Assert.Equal([(27L, 30L)], Compare(Orders.Name).Select(one => (one.First, one.End)));
+    }
+
+    [Fact]
+    public void Compare_SourceHasGrownSinceTheSwitch_NamesThoseRecords()
+    {
+        _mirror.Promote();
+        Assert.Empty(Compare());
+
+        Source.Add(4);
+
+        Assert.Equal([VerifyFinding.Late(Orders.Name, 0, 30, 34)], Compare());
+    }
+
+    [Fact]
+    public void Promote_CopyIsCorrupt_RefusesUntilTheRepair()
+    {
+        Source.Hidden = (9, 12);
+        Damage(9);
+
+        Assert.Contains("corrupt (offsets 9 to 11)", Assert.Throws<MirrorException>(() => _mirror.Promote()).Message);
+        Assert.Contains("partition 0 is corrupt", MirrorGaps.AtFailover(_mirror.Status).Detail);
+
+        Source.Hidden = default;
+        AwaitRepair();
+        Assert.Single(_mirror.Promote());
+    }
+
+    [Fact]
     public void Damage_OnAllReplicas_IsRepairedFromTheSource()
     {
         byte[] before = Read(1);
@@ -105,10 +142,10 @@ public sealed class ComparisonTests
 
     private MirrorFindings Findings() => new(Image, MirroredCluster.Name);
 
-    private List<VerifyFinding> Compare()
+    private List<VerifyFinding> Compare(params HashSet<string> compacted)
     {
         ComparisonRun run = new(_mirror.Cluster.Time, patienceMs: 1000);
-        _mirror.Run(mirrors => mirrors.CompareAsync(MirroredCluster.Name, _ => true, compacted: [], run));
+        _mirror.Run(mirrors => mirrors.CompareAsync(MirroredCluster.Name, _ => true, compacted, run));
         return run.Report(isDone: true).Findings;
     }
 

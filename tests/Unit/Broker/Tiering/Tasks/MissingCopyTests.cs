@@ -66,10 +66,12 @@ public sealed class MissingCopyTests : TieredCase
         Cluster.AdvanceUntil(() => Objects.Count == 6);
         Cluster.Advance(10 * RoundMs);
         Assert.Equal((6, 0), (Objects.Count, Cluster.Log(3).LocalStartOffset));
+        Assert.Equal((true, null), (Cluster.Log(1).RemoteDamage?.Contains(key), Cluster.Log(3).RemoteDamage));
         Cluster.Run(response.SetResult);
 
         AwaitTiered();
         Cluster.AdvanceUntil(() => Causes(Code).Length == 0);
+        Assert.Null(Cluster.Log(1).RemoteDamage);
         AssertReadsBack();
     }
 

@@ -1,0 +1,57 @@
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Mirror.Sync;
+
+/// <summary>Chooses the groups that a round reads: the active ones, and a part of the idle ones, of which an old
+/// cluster has thousands. For one round at a time.</summary>
+internal sealed class GroupSchedule
+{
+    // So many of the idle groups, those that have changed last, are read in each round.
+    private const int RecentGroups = 50;
+
+    // Settings are the largest part of a group, and have no effect without members.
+    private const int IdleConfigMinutes = 4;
+
+    private readonly Dictionary<string, GroupActivity> _groups = [];
+    private HashSet<Uuid> _topics = [];
+
+    public IEnumerable<string> Moved => _groups.Values.Select(one => one.Moved).OfType<string>();
+
+    /// <summary>Returns the groups to read. They stay due until a round has finished them.</summary>
+    /// <param name="topics">The ids of the copies whose offsets count.</param>
+    public List<GroupActivity> Choose(
+        List<GroupListing> there, List<GroupListing> here, HashSet<Uuid> topics, Rotation rotation)
+    {
+        var (theirs, ours) = (there.ToDictionary(one => one.Id), here.ToDictionary(one => one.Id));
+        bool hasOtherTopics = !_topics.SetEquals(topics);
+        _topics = topics;
+        foreach (string id in theirs.Keys.Concat(ours.Keys).Where(id => !_groups.ContainsKey(id)))
+        {
+            _groups[id] = new(id) { ChangedIn = rotation.Round ?? 0 };
+        }
+
+        foreach (GroupActivity group in _groups.Values)
+        {
+            group.NoteListings(theirs.GetValueOrDefault(group.Id), ours.GetValueOrDefault(group.Id));
+            group.HasOffsets &= !rotation.IsDue(group.Id, _groups.Count);
+            group.HasConfigs &= !rotation.IsDue(group.Id, _groups.Count, group.HasMembers ? 1 : IdleConfigMinutes);
+            if (group is { There: null, Here: null })
+            {
+                _groups.Remove(group.Id);
+            }
+            else if (hasOtherTopics)
+            {
+                group.NoteOtherTopics();
+            }
+        }
+
+        List<GroupActivity> due =
+        [
+            .. _groups.Values.Where(one => !one.IsIdle),
+            .. _groups.Values.Where(one => one.IsIdle).OrderByDescending(one => one.ChangedIn).Take(RecentGroups),
+        ];
+        due.ForEach(one => one.HasOffsets = false);
+        return due;
+    }
+}

@@ -54,7 +54,7 @@ internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
 
         // A lost end is lag, because it is copied again.
         Damage = partition.Log.Damage.FirstOrDefault(static range => range.Kind != DamageKind.LostEnd) is { } first
-            ? $"offsets {first.FirstOffset} to {first.EndOffset - 1}"
+            ? $"among offsets {first.FirstOffset} to {first.EndOffset - 1}"
             : partition.Log.RemoteDamage,
     };
 

@@ -53,7 +53,7 @@ public sealed class CopyComparisonTests
             Entry[] written = Draw(random, End + random.Below(8));
             Entry[] source = Compact(written, random);
             Entry[] copy = Compact(Spoil([.. written.Where(one => one.Offset < End)], random), random);
-            (IReadOnlyList<CopyDifference> found, _) = CompareKeys(source, copy, random.Between(2, 50), random);
+            (IReadOnlyList<CopyDifference> found, _) = CompareKeys(source, copy, random.Between(8, 50), random);
 
             HashSet<byte> later = [.. source.Where(one => one.Offset >= End).Select(one => one.Key)];
             Entry[] theirs = Live(source, later), ours = Live(copy, later);

@@ -69,7 +69,8 @@ public sealed class TierRuleTests
     {
         TieredLogView log = Generate(new Prng(seed.Item));
 
-        RemoteSegment[] kept = [.. log.Segments.All.Except(ExpiryRule.Unneeded(log))];
+        RemoteSegment[] kept =
+            [.. log.Segments.All.ExceptBy(ExpiryRule.Unneeded(log).Select(one => one.Id), one => one.Id)];
 
         TieredLogView after = log with { Segments = RemoteSegmentList.Of(kept) };
         Assert.Equal(log.TieredEnd, after.History.ReadableEnd(log.StartOffset));
@@ -78,7 +79,7 @@ public sealed class TierRuleTests
         Assert.DoesNotContain(kept, segment => segment.State == RemoteSegmentState.DeleteStarted);
         Assert.All(
             log.Segments.All.Where(static segment => segment.State == RemoteSegmentState.CopyStarted),
-            segment => Assert.Equal(segment.EndOffset >= log.TieredEnd, kept.Contains(segment)));
+            segment => Assert.Equal(segment.EndOffset >= log.TieredEnd, kept.Any(one => one.Id == segment.Id)));
     }
 
     [Property(MaxTest = 100)]

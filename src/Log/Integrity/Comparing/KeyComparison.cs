@@ -10,7 +10,7 @@ namespace KRaftSharp.Log.Integrity.Comparing;
 /// is written again after the range does not count, because a cleaner may have removed its record on one side.
 /// </remarks>
 /// <param name="salt">Is new for each comparison, so that two keys with one hash do not mislead the next one.</param>
-/// <param name="maxKeys">The number of open keys at which a review is due. Each takes 44 bytes.</param>
+/// <param name="maxKeys">The number of open keys at which a review is due, at least 4. Each takes 44 bytes.</param>
 public sealed class KeyComparison(DigestRange range, long salt, int maxKeys = 650_000)
 {
     private readonly Dictionary<ulong, OpenKey> _open = [];

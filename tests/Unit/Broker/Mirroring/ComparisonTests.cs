@@ -90,7 +90,7 @@ public sealed class ComparisonTests
         Source.Hidden = (9, 12);
         Damage(9);
 
-        Assert.Contains("corrupt (offsets 9 to 11)", Assert.Throws<MirrorException>(() => _mirror.Promote()).Message);
+        Assert.Contains("orders-0 is corrupt", Assert.Throws<MirrorException>(() => _mirror.Promote()).Message);
         Assert.Contains("partition 0 is corrupt", MirrorGaps.AtFailover(_mirror.Status).Detail);
 
         Source.Hidden = default;

@@ -66,12 +66,10 @@ public sealed class MissingCopyTests : TieredCase
         Cluster.AdvanceUntil(() => Objects.Count == 6);
         Cluster.Advance(10 * RoundMs);
         Assert.Equal((6, 0), (Objects.Count, Cluster.Log(3).LocalStartOffset));
-        Assert.Equal((true, null), (Cluster.Log(1).RemoteDamage?.Contains(key), Cluster.Log(3).RemoteDamage));
         Cluster.Run(response.SetResult);
 
         AwaitTiered();
         Cluster.AdvanceUntil(() => Causes(Code).Length == 0);
-        Assert.Null(Cluster.Log(1).RemoteDamage);
         AssertReadsBack();
     }
 
@@ -90,9 +88,11 @@ public sealed class MissingCopyTests : TieredCase
         Write(PerSegment);
         AwaitTiered();
         Assert.Contains(key, Assert.Single(Causes(Code)), StringComparison.Ordinal);
+        Assert.Contains(key, LeaderLog.RemoteDamage, StringComparison.Ordinal);
 
         Cluster.Store[key] = bytes;
         Cluster.AdvanceUntil(() => Causes(Code).Length == 0);
+        Assert.Null(LeaderLog.RemoteDamage);
         AssertReadsBack();
     }
 

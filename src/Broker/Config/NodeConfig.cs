@@ -45,6 +45,10 @@ public sealed class NodeConfig
     /// <summary>The keys that list and configure the config providers.</summary>
     internal Dictionary<string, string>? Providers { get; private init; }
 
+    /// <summary>The keys whose values came from other files, each with a function that reads its value again or
+    /// throws a <see cref="NodeConfigException"/>.</summary>
+    internal IReadOnlyDictionary<string, Func<string>>? Readers { get; set; }
+
     public int NodeId { get; }
 
     public bool IsController { get; }

@@ -173,7 +173,13 @@ internal sealed class NodeSecurity : IDisposable
     /// <summary>Returns the principal if PLAIN or SCRAM on a listener would accept the password from a client with
     /// this certificate. Takes milliseconds.</summary>
     public string? CheckPassword(string user, string password, TrustedCertificate? certificate = null) =>
-        PasswordChecks(certificate).Any(accepts => accepts(user, password)) ? $"User:{user}" : null;
+        PasswordChecks(certificate).Any(users => users.Accepts(user, password)) ? $"User:{user}" : null;
+
+    /// <summary>Returns a secret text that changes with each password which <see cref="CheckPassword"/> accepts for a
+    /// user. Empty if there is none.</summary>
+    public string SecretsOf(string user, TrustedCertificate? certificate) => string.Join(
+        ',', PasswordChecks(certificate).Select(users => users.SecretOf(user)).OfType<byte[]>()
+            .Select(secret => Convert.ToHexString(secret)).Distinct().Order(StringComparer.Ordinal));
 
     /// <summary>Returns null if no listener for users trusts a certificate.</summary>
     public TrustedCertificate? CheckCertificate(X509Certificate2 certificate, X509Certificate2Collection intermediates)
@@ -188,11 +194,11 @@ internal sealed class NodeSecurity : IDisposable
 
     public void Dispose() => _renewalTimer?.Dispose();
 
-    private IEnumerable<Func<string, string, bool>> PasswordChecks(TrustedCertificate? certificate) =>
+    private IEnumerable<IPasswords> PasswordChecks(TrustedCertificate? certificate) =>
         _sasl.PasswordChecks.Where(check => ServesUsers(_config, check.Listener)
                 && (_tls.GetValueOrDefault(check.Listener) is not { RequiresCertificates: true }
                     || certificate?.SaslListeners.Contains(check.Listener) == true))
-            .DistinctBy(check => check.Source).Select(check => check.Accepts);
+            .DistinctBy(check => check.Source).Select(check => check.Users);
 
     private ListenerConfig ConfigOf(string name) => new(_config, name) { OnRead = key => _readKeys[key] = true };
 

@@ -61,7 +61,7 @@ internal static class ServerCommand
     {
         NodeConfig config;
         NodeInput input = ServerConfigOptions.NewInput();
-        EarlyOutput output = new(Console.Error, TimeProvider.System);
+        EarlyOutput output = new(Console.Error, TimeProvider.System, Journal.Reads(2));
         try
         {
             bool hasFile = source.HasFile(arguments);

@@ -84,6 +84,7 @@ internal static class CommandTable
         "kraftsharp cluster health",
         "kraftsharp cluster describe -b kafka1:9092",
         "kraftsharp cluster log-dirs --replicas",
+        "kraftsharp cluster safe-to-restart 1 --wait-ms 600000",
         "kraftsharp events --topic orders --kind change",
         "kraftsharp clients --topic orders",
         "kraftsharp perf produce load --records 100000 --record-size 1000",
@@ -145,6 +146,6 @@ internal static class CommandTable
     [
         .., "list" or "describe" or "show" or "status" or "health" or "log-dirs" or "moves" or "offsets" or "producers"
             or "find-hanging" or "check" or "verify" or "wait" or "consume" or "search" or "events" or "clients"
-            or "export" or "apis",
+            or "export" or "apis" or "safe-to-restart",
     ];
 }

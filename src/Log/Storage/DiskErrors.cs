@@ -1,7 +1,9 @@
+using System.Runtime.InteropServices;
+
 namespace KRaftSharp.Log.Storage;
 
 /// <summary>Turns the platform's exceptions into <see cref="StorageException"/>.</summary>
-internal static class DiskErrors
+internal static partial class DiskErrors
 {
     // The codes for a full disk and an exceeded quota.
     private static readonly int[] UnixNoSpace = OperatingSystem.IsLinux() ? [28, 122] : [28, 69];
@@ -15,7 +17,37 @@ internal static class DiskErrors
 
     public static bool IsNoSpace(int code) => NoSpace.Contains(code);
 
-    public static StorageException Translate(Exception error, string path) => new(KindOf(error), path, error);
+    public static StorageException Translate(Exception error, string path) => new(KindOf(error), path, error)
+    {
+        Remedy = FileStatus.IsSupported && KindOf(error) == StorageErrorKind.AccessDenied
+            ? RemedyFor(error, path, EffectiveUser())
+            : null,
+    };
+
+    /// <summary>Words what would give a user access to a path.</summary>
+    internal static string? RemedyFor(Exception error, string path, uint user)
+    {
+        if (error is not UnauthorizedAccessException)
+        {
+            return "Mount a writable volume there. Under systemd, add the directory to ReadWritePaths= with "
+                + "'systemctl edit'. If it was writable before, check the disk.";
+        }
+
+        for (string? near = Path.GetFullPath(path); near is not null; near = Path.GetDirectoryName(near))
+        {
+            if (FileStatus.OwnerOf(near) is not { } owner)
+            {
+                continue;
+            }
+
+            string other = owner == 0 ? "" : $", or run as the owner (user: \"{owner}\" in Compose)";
+            return $"This process runs as user {user}, and {near} belongs to user {owner}. " + (owner == user
+                ? "Check the owner and the mode of the files there, and their SELinux label."
+                : $"Give user {user} the data directory ('chown -R {user} DIR', or fsGroup in Kubernetes){other}.");
+        }
+
+        return null;
+    }
 
     private static StorageErrorKind KindOf(Exception error) => error switch
     {
@@ -25,4 +57,7 @@ internal static class DiskErrors
         _ when IsNoSpace(error.HResult & 0xFFFF) => StorageErrorKind.NoSpace,
         _ => StorageErrorKind.Io,
     };
+
+    [LibraryImport("libc", EntryPoint = "geteuid")]
+    private static partial uint EffectiveUser();
 }

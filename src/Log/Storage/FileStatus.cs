@@ -11,9 +11,12 @@ internal readonly partial record struct FileStatus(long Device, uint Links)
     private const int StatFields = 64;
     private const int KnownAt = 0;
     private const int LinksAt = 4;
+    private const int OwnerAt = 5;
     private const int MajorAt = 34;
     private const int MinorAt = 35;
     private const int WantLinks = 4;
+    private const int WantOwner = 8;
+    private const int WorkingDirectory = -100;
     private const int OfDescriptor = 0x1000;
 
     public static bool IsSupported { get; } = OperatingSystem.IsLinux() && Environment.Is64BitProcess
@@ -25,6 +28,16 @@ internal readonly partial record struct FileStatus(long Device, uint Links)
         Span<uint> fields = stackalloc uint[StatFields];
         return Stat(file, "", OfDescriptor, WantLinks, fields) == 0 && (fields[KnownAt] & WantLinks) != 0
             ? new FileStatus(((long)fields[MajorAt] << 32) | fields[MinorAt], fields[LinksAt])
+            : null;
+    }
+
+    /// <summary>Returns the user id of a path's owner, or null if the system does not say.</summary>
+    public static uint? OwnerOf(string path)
+    {
+        Span<uint> fields = stackalloc uint[StatFields];
+        using SafeFileHandle start = new(WorkingDirectory, ownsHandle: false);
+        return Stat(start, path, 0, WantOwner, fields) == 0 && (fields[KnownAt] & WantOwner) != 0
+            ? fields[OwnerAt]
             : null;
     }
 

@@ -27,4 +27,8 @@ public sealed class StorageException : IOException
     public StorageErrorKind Kind { get; }
 
     public string Path { get; } = "";
+
+    public override string Message => Remedy is null ? base.Message : $"{base.Message.TrimEnd('.')}. {Remedy}";
+
+    internal string? Remedy { get; init; }
 }

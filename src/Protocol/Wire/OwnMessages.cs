@@ -83,6 +83,9 @@ public static class OwnMessages
     public static readonly OwnMessage<byte[], byte[]> NodeSample =
         new(ApiKey.DescribeCluster, 10_000, OwnRight.ClusterAction, Bytes, Bytes) { Prefix = 3 };
 
+    public static readonly OwnMessage<byte[], byte[]> RestartCheck =
+        new(ApiKey.DescribeCluster, 10_000, OwnRight.Describe, Bytes, Bytes) { Prefix = 4 };
+
     public static readonly OwnMessage<byte[], byte[]> MirrorStatus =
         new(ApiKey.DescribeCluster, 10_100, OwnRight.Describe, Bytes, Bytes) { Prefix = 1 };
 
@@ -141,7 +144,7 @@ public static class OwnMessages
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
-        CopyOrigin, CopiesOnly, Compare, ClusterActivity, NodeActivity, RemovedTo, .. Introductions,
+        CopyOrigin, CopiesOnly, Compare, ClusterActivity, NodeActivity, RemovedTo, RestartCheck, .. Introductions,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

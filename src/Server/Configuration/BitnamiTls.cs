@@ -4,7 +4,9 @@ using KRaftSharp.Protocol.Properties;
 namespace KRaftSharp.Server.Configuration;
 
 /// <summary>Makes the TLS keys from the variables and the certificate folders of the bitnami/kafka image.</summary>
-internal sealed class BitnamiTls(GivenKeys given, BitnamiVariables variables, IConfigSources sources)
+/// <param name="readers">Receives the entries for <see cref="NodeConfig.Readers"/>.</param>
+internal sealed class BitnamiTls(
+    GivenKeys given, BitnamiVariables variables, IConfigSources sources, Dictionary<string, Func<string>> readers)
 {
     private const string ClientAuth = "ssl.client.auth";
 
@@ -48,8 +50,8 @@ internal sealed class BitnamiTls(GivenKeys given, BitnamiVariables variables, IC
             if (isPem)
             {
                 Add("ssl.keystore.type", "PEM");
-                Add("ssl.keystore.certificate.chain", Read("kafka.keystore.pem"));
-                Add("ssl.keystore.key", Read("kafka.keystore.key"));
+                AddFile("ssl.keystore.certificate.chain", "kafka.keystore.pem");
+                AddFile("ssl.keystore.key", "kafka.keystore.key");
             }
             else
             {
@@ -90,6 +92,14 @@ internal sealed class BitnamiTls(GivenKeys given, BitnamiVariables variables, IC
         if (value is not null)
         {
             given.Properties.TryAdd(key, value);
+        }
+    }
+
+    private void AddFile(string key, string name)
+    {
+        if (given.Properties.TryAdd(key, Read(name)))
+        {
+            readers[key] = () => Read(name);
         }
     }
 

@@ -47,7 +47,9 @@ internal sealed class NodeInput(IConfigSources sources)
     /// <exception cref="NodeConfigException">The configuration is invalid.</exception>
     public NodeSetup Complete(string? defaultData)
     {
-        GivenKeys given = new(Resolve());
+        GivenKeys given = new(Resolve(_properties, sources));
+        Dictionary<string, Func<string>> readers = _properties.Keys
+            .Where(key => given.Properties[key] != _properties[key]).ToDictionary(key => key, ReaderOf);
         HashSet<string> defaults = [.. given.List(ImageDefaults)];
         given.Properties.Remove(ImageDefaults);
         BitnamiVariables variables = new(given.Properties, sources);
@@ -83,10 +85,12 @@ internal sealed class NodeInput(IConfigSources sources)
         if (isBitnami || variables.SecurityVariable is not null)
         {
             logins.AddKeys(warnings);
-            new BitnamiTls(given, variables, sources).AddKeys();
+            new BitnamiTls(given, variables, sources, readers).AddKeys();
         }
 
-        return new NodeSetup(NodeConfig.Parse(given.Properties, HostAddresses.CanonicalName))
+        NodeConfig config = NodeConfig.Parse(given.Properties, HostAddresses.CanonicalName);
+        config.Readers = readers;
+        return new NodeSetup(config)
         {
             Warnings = warnings,
             FormatsItself = FormatsItself(variables, isBitnami || defaults.Contains("format")),
@@ -106,11 +110,18 @@ internal sealed class NodeInput(IConfigSources sources)
         return isBitnami ? true : null;
     }
 
-    private Dictionary<string, string> Resolve()
+    // The file can be a pipe, whose second read would block.
+    private Func<string> ReaderOf(string key) => () =>
+        Resolve([new(key, _properties[key])], new LimitedSources())[key] is { Length: > 0 } value
+        && value != _properties[key]
+            ? value
+            : throw new NodeConfigException($"{key}: its config provider no longer finds a value");
+
+    private Dictionary<string, string> Resolve(IEnumerable<KeyValuePair<string, string>> values, IConfigSources from)
     {
         try
         {
-            return ConfigVariables.Resolve(_properties, sources, trusted: _properties);
+            return ConfigVariables.Resolve(values, from, trusted: _properties);
         }
         catch (ConfigProviderException error)
         {

@@ -84,6 +84,7 @@ internal sealed class AdminPart(
         OwnHandlers own = node.OwnHandlers;
         own.Serve(ListenerKind.Broker, OwnMessages.Outage, (_, _) => ReportAsync(isFull: false));
         own.Serve(ListenerKind.Broker, OwnMessages.Health, (_, _) => ReportAsync(isFull: true));
+        own.Serve(ListenerKind.Broker, OwnMessages.RestartCheck, (id, _) => Task.Run(() => CheckRestartAsync(id)));
         foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
         {
             own.Serve(kind, OwnMessages.NodeSample, (_, _) => Task.Run<byte[]?>(
@@ -115,6 +116,10 @@ internal sealed class AdminPart(
             : (await new ReachabilityCheck(node).FindOutageAsync())?.Health([], []);
         return health is null ? null : JsonSerializer.SerializeToUtf8Bytes(health, AdminJson.Default.HealthResult);
     }
+
+    private async Task<byte[]?> CheckRestartAsync(byte[] digits) => JsonSerializer.SerializeToUtf8Bytes(
+        int.TryParse(digits, out int id) ? await RestartCheck.RunAsync(_services!.Value, id) : null,
+        AdminJson.Default.HealthResult!);
 
     private void StartAdmin()
     {

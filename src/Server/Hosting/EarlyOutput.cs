@@ -6,7 +6,7 @@ namespace KRaftSharp.Server.Hosting;
 
 /// <summary>The warnings and the error of a server that has no logger yet. They wait until the format is known.
 /// </summary>
-internal sealed class EarlyOutput(TextWriter output, TimeProvider time)
+internal sealed class EarlyOutput(TextWriter output, TimeProvider time, bool isForJournal = false)
 {
     private const string Prefix = "kraftsharp server: ";
 
@@ -25,12 +25,13 @@ internal sealed class EarlyOutput(TextWriter output, TimeProvider time)
     {
         if (!LineLoggerFactory.MeansJson(Format))
         {
-            _warnings.ForEach(warning => output.WriteLine(warning.Prefix + warning.Text));
-            output.Write(failure is null ? "" : Prefix + failure + output.NewLine);
+            _warnings.ForEach(warning => output.WriteLine(Mark(LogLevel.Warning, warning.Prefix + warning.Text)));
+            output.Write(failure is null ? "" : Mark(LogLevel.Critical, Prefix + failure) + output.NewLine);
             return;
         }
 
-        using LineLoggerFactory loggers = new(output, new LogLevels(), time) { IsJson = true };
+        using LineLoggerFactory loggers =
+            new(output, new LogLevels(), time) { IsJson = true, IsForJournal = isForJournal };
         ILogger logger = loggers.CreateLogger(ServerRun.LoggerName);
         _warnings.ForEach(warning => HostingLogMessages.ConfigWarning(logger, warning.Text));
         if (failure is not null)
@@ -38,4 +39,6 @@ internal sealed class EarlyOutput(TextWriter output, TimeProvider time)
             BrokerLogMessages.StartFailed(logger, failure);
         }
     }
+
+    private string Mark(LogLevel level, string text) => isForJournal ? Journal.Mark(level, text) : text;
 }

@@ -102,7 +102,7 @@ public sealed class KafkaServer : IAsyncDisposable
             throw;
         }
 
-        Logins = new UserLogins(Node, Security, time, _logger);
+        Logins = new UserLogins(Node, Security, admin, time, _logger);
         _admin = new AdminPart(admin, Node, loggers, _listeners, Logins)
         {
             Store = _store?.MonitorFor(Node),

@@ -15,6 +15,8 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
     /// <summary>True to write each message as one JSON object, with its values as properties.</summary>
     public bool IsJson { get; init; }
 
+    internal bool IsForJournal { get; init; }
+
     public ILogger CreateLogger(string categoryName) => new LineLogger(this, categoryName, levels.For(categoryName));
 
     public void AddProvider(ILoggerProvider provider) =>
@@ -35,7 +37,11 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
     private LineBurst BurstOf(EventId id, string category) => _bursts.GetOrAdd(
         id.Id, _ => new LineBurst(time, summary => Write(LogLevel.Information, category, id, summary)));
 
-    private string Format(LogLine line) => IsJson ? line.ToJson() : line.ToText();
+    private string Format(LogLine line)
+    {
+        string text = IsJson ? line.ToJson() : line.ToText();
+        return IsForJournal ? Journal.Mark(line.Level, text) : text;
+    }
 
     private void Write(
         LogLevel level, string category, EventId id, string message, Exception? error = null,

@@ -34,11 +34,11 @@ internal sealed class NodeLogins(
         }
 
         SocketConnection[] connections = [.. listeners.SelectMany(listener => listener.ConnectionsOf(principal))];
-        (found.Connections, found.Sessions) = (connections.Length, sessions.CountOf(principal));
+        (found.Connections, found.Sessions) = (connections.Length, sessions.CountOf(user));
         if (ends)
         {
             Array.ForEach(connections, connection => connection.CloseConnection());
-            sessions.EndAllOf(principal);
+            sessions.EndAllOf(user);
             HostingLogMessages.LoginsEnded(logger, principal, caller, found.Connections);
         }
 

@@ -16,12 +16,12 @@ internal sealed record NodeMark(int NodeId, bool IsBroker, bool IsController)
     public string ThreadName => string.Create(
         CultureInfo.InvariantCulture, $"{Prefix}{(IsBroker ? "B" : "")}{(IsController ? "C" : "")}#{NodeId}");
 
-    /// <summary>Starts the thread, which only waits.</summary>
-    public static void Show(NodeConfig config) => new Thread(static () => Thread.Sleep(Timeout.Infinite), StackBytes)
-    {
-        Name = new NodeMark(config.NodeId, config.IsBroker, config.IsController).ThreadName,
-        IsBackground = true,
-    }.Start();
+    public static void Show(NodeConfig config) =>
+        StartThread(new NodeMark(config.NodeId, config.IsBroker, config.IsController).ThreadName);
+
+    /// <summary>Shows the end of the start to the image's health check, which has no address and no credentials.
+    /// </summary>
+    public static void ShowStarted() => StartThread("ks-started");
 
     /// <summary>Returns null for the name of any other thread.</summary>
     public static NodeMark? Parse(string threadName) =>
@@ -29,4 +29,8 @@ internal sealed record NodeMark(int NodeId, bool IsBroker, bool IsController)
         && int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int nodeId)
             ? new NodeMark(nodeId, roles.Contains('B'), roles.Contains('C'))
             : null;
+
+    private static void StartThread(string name) =>
+        new Thread(static () => Thread.Sleep(Timeout.Infinite), StackBytes) { Name = name, IsBackground = true }
+            .Start();
 }

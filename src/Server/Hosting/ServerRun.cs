@@ -39,6 +39,7 @@ public static class ServerRun
         using LineLoggerFactory loggers = new(output, levels, TimeProvider.System)
         {
             IsJson = LineLoggerFactory.MeansJson(config.GetString(OwnConfigs.LoggingFormat)),
+            IsForJournal = Journal.Reads(1),
         };
         ILogger logger = loggers.CreateLogger(LoggerName);
         if (!OperatingSystem.IsWindows() && threads.WhyNotInline is { } reason)
@@ -72,6 +73,7 @@ public static class ServerRun
                 await start;
                 LogStarted(logger, server);
                 service.Ready();
+                NodeMark.ShowStarted();
             }
 
             BrokerLogMessages.ServerStopping(logger, config.NodeId, await stop.Received);

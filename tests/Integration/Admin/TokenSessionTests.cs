@@ -1,7 +1,5 @@
 using System.Net;
-using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Testing;
-using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Tests.Integration.Admin;
 
@@ -39,43 +37,45 @@ public sealed class TokenSessionTests
     [Fact]
     public async Task Login_AtTwoConsolesWithTheSameIds_KeepsBoth()
     {
-        await using TestServer first = await StartAsync(), second = await StartAsync();
+        await using TestServer first = await StartAsync(), second = await StartAsync("admin:other");
         using HttpClient browser = new(new SocketsHttpHandler { UseProxy = false });
 
         Assert.Equal(200, await SendAsync(browser, $"POST {first.AdminAddress}v1/session {{'token':'s3cret'}}"));
         Assert.Equal(401, await SendAsync(browser, $"GET {second.AdminAddress}v1/node"));
-        Assert.Equal(200, await SendAsync(browser, $"POST {second.AdminAddress}v1/session {{'token':'s3cret'}}"));
+        Assert.Equal(200, await SendAsync(browser, $"POST {second.AdminAddress}v1/session {{'token':'other'}}"));
         Assert.Equal(200, await SendAsync(browser, $"GET {first.AdminAddress}v1/node"));
     }
 
-    [Fact]
-    public void Session_AfterItsLifetimeOrManyOfItsRole_Ends()
+    [Theory]
+    [InlineData("")]
+    [InlineData("admin:s3cret")]
+    [Trait("Category", "Slow")]
+    public async Task Login_OfAUser_HoldsOnAllNodesUntilThePasswordChanges(string tokens)
     {
-        ManualTime time = new();
-        TokenSessions sessions = new(new SessionCookie("cluster", 1), time);
-        (HttpContext admin, HttpContext reader) = (LogIn(AdminRole.Admin), LogIn(AdminRole.Reader));
-        time.Advance((long)SessionCookie.Lifetime.TotalMilliseconds - 1);
-        for (int i = 0; i < TokenSessions.MaxPerRole; i++)
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
-            LogIn(AdminRole.Reader);
-        }
+            Nodes = 3,
+            Secure = true,
+            Properties = new Dictionary<string, string>
+            {
+                ["kraftsharp.admin.listeners"] = "http://127.0.0.1:0",
+                ["kraftsharp.admin.tokens"] = tokens,
+            },
+        });
+        string[] nodes = [.. cluster.Nodes.Select(node => node.Server!.AdminAddresses[0].TrimEnd('/'))];
+        string login = $"{{'username':'eve','password':'{(await cluster.Security.CreateUserAsync("eve")).Password}'}}";
+        using HttpClient browser = new(new SocketsHttpHandler { UseProxy = false });
 
-        Assert.Equal((AdminRole.Admin, AdminRole.None), (sessions.RoleOf(admin), sessions.RoleOf(reader)));
-        time.Advance(1);
-        Assert.Equal(AdminRole.None, sessions.RoleOf(admin));
+        Assert.Equal(200, await SendAsync(browser, $"POST {nodes[0]}/v1/session {login}"));
 
-        HttpContext LogIn(AdminRole role)
-        {
-            DefaultHttpContext login = new(), next = new();
-            sessions.Start(login, role);
-            next.Request.Headers.Cookie = login.Response.Headers.SetCookie.ToString().Split(';')[0];
-            return next;
-        }
+        Assert.Equal(200, await SendAsync(browser, $"GET {nodes[1]}/v1/topics"));
+        Assert.Equal(403, await SendAsync(browser, $"POST {nodes[2]}/v1/elections {{}}"));
+        await cluster.Security.CreateUserAsync("eve");
+        await Wait.UntilAsync(async () => await SendAsync(browser, $"GET {nodes[1]}/v1/topics") == 401);
     }
 
-    private static Task<TestServer> StartAsync() => TestServer.StartAsync(
-        ("kraftsharp.admin.listeners", "http://127.0.0.1:0"),
-        ("kraftsharp.admin.tokens", "admin:s3cret,reader:looker"));
+    private static Task<TestServer> StartAsync(string tokens = "admin:s3cret,reader:looker") => TestServer.StartAsync(
+        ("kraftsharp.admin.listeners", "http://127.0.0.1:0"), ("kraftsharp.admin.tokens", tokens));
 
     private static async Task<int> SendAsync(HttpClient http, string line)
     {

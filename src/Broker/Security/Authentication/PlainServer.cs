@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Security;
 namespace KRaftSharp.Broker.Security.Authentication;
 
 /// <summary>SASL/PLAIN (RFC 4616) for the user_NAME options of a JAAS entry. Thread-safe.</summary>
-internal sealed class PlainServer(JaasEntry entry) : ISaslServer
+internal sealed class PlainServer(JaasEntry entry) : ISaslServer, IPasswords
 {
     private const string Prefix = "user_";
 
@@ -16,6 +16,9 @@ internal sealed class PlainServer(JaasEntry entry) : ISaslServer
     public bool Accepts(string user, string password) =>
         entry.Options.TryGetValue(Prefix + user, out string? expected) & password.Length > 0
         & CryptographicOperations.FixedTimeEquals(Hash(expected ?? ""), Hash(password));
+
+    public byte[]? SecretOf(string user) =>
+        entry.Options.TryGetValue(Prefix + user, out string? password) ? Hash(password) : null;
 
     public ValueTask<SaslResult> EvaluateAsync(ReadOnlyMemory<byte> token) =>
         new(Encoding.UTF8.GetString(token.Span).Split('\0', 4) switch

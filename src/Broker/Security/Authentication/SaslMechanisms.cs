@@ -23,7 +23,7 @@ internal sealed partial class SaslMechanisms(
 
     /// <summary>The checks of user and password, for each enabled mechanism that has passwords. Checks with
     /// the same source have the same users.</summary>
-    public List<(string Listener, string Source, Func<string, string, bool> Accepts)> PasswordChecks { get; } = [];
+    public List<(string Listener, string Source, IPasswords Users)> PasswordChecks { get; } = [];
 
     /// <summary>The users of PLAIN, for each listener that enables it.</summary>
     public List<PlainServer> PlainServers { get; } = [];
@@ -69,7 +69,7 @@ internal sealed partial class SaslMechanisms(
             case MechanismNames.Plain:
                 PlainServer plain = new(entry);
                 PlainServers.Add(plain);
-                PasswordChecks.Add((config.Name, config.MechanismPrefix, plain.Accepts));
+                PasswordChecks.Add((config.Name, config.MechanismPrefix, plain));
                 return () => plain;
             case MechanismNames.OAuthBearer:
                 JwtValidator validator = new(config, entry, KeySetOf(config, entry), time);
@@ -82,7 +82,7 @@ internal sealed partial class SaslMechanisms(
             default:
                 string? secret = config.Node.Properties.GetValueOrDefault("delegation.token.secret.key");
                 ScramUsers users = new(ScramAlgorithm.Find(config.Mechanism!)!, image, secret);
-                PasswordChecks.Add((config.Name, users.Algorithm.Name, users.Accepts));
+                PasswordChecks.Add((config.Name, users.Algorithm.Name, users));
                 return () => new ScramServer(users, ScramAlgorithm.NewNonce());
         }
     }

@@ -7,7 +7,7 @@ namespace KRaftSharp.Broker.Security.Authentication;
 
 /// <summary>The credentials of one SCRAM mechanism in the current metadata: users and delegation tokens.
 /// Thread-safe.</summary>
-internal sealed class ScramUsers(ScramAlgorithm algorithm, Func<MetadataImage> image, string? tokenSecret)
+internal sealed class ScramUsers(ScramAlgorithm algorithm, Func<MetadataImage> image, string? tokenSecret) : IPasswords
 {
     private static readonly ScramCredential Unknown = new(new byte[16], [], [], ScramAlgorithm.MinIterations);
 
@@ -39,6 +39,8 @@ internal sealed class ScramUsers(ScramAlgorithm algorithm, Func<MetadataImage> i
         byte[] salted = algorithm.SaltPassword(password, credential.Salt, credential.Iterations);
         return CryptographicOperations.FixedTimeEquals(algorithm.StoredKey(salted), credential.StoredKey);
     }
+
+    public byte[]? SecretOf(string user) => Find(user, isToken: false)?.Credential.StoredKey;
 
     private static SaslResult LoginOf(DelegationToken token) =>
         new([], token.Owner, token.ExpirationTimestampMs, IsToken: true) { TokenRequester = token.Requester };

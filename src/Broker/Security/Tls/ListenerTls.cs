@@ -71,7 +71,7 @@ internal sealed class ListenerTls : IRenewedTls
 
     public TlsStores Prepare(IReadOnlyDictionary<string, string> dynamic)
     {
-        (ListenerConfig config, TlsStores current) = (Config with { Dynamic = dynamic }, Stores);
+        (ListenerConfig config, TlsStores current) = (TlsStores.Reread(Config with { Dynamic = dynamic }), Stores);
         return TlsStores.FingerprintOf(config) == current.Fingerprint ? current : Load(config, current);
     }
 

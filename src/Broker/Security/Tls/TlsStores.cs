@@ -91,6 +91,29 @@ internal sealed class TlsStores
         }
     }
 
+    /// <summary>Returns the config with the values that the files behind the stores' static keys have now.</summary>
+    /// <exception cref="NodeConfigException">The file of a key or a certificate cannot be read.</exception>
+    public static ListenerConfig Reread(ListenerConfig config)
+    {
+        Dictionary<string, string> values = config.Dynamic?.ToDictionary() ?? [];
+        foreach (string name in Keys.Select(config.NameOf).Where(name => !values.ContainsKey(name)))
+        {
+            try
+            {
+                if (config.Node.Readers?.GetValueOrDefault(name) is { } read)
+                {
+                    values[name] = read();
+                }
+            }
+            catch (NodeConfigException) when (name.EndsWith(".password", StringComparison.Ordinal))
+            {
+                // Some operators remove the file of a password after the start.
+            }
+        }
+
+        return config with { Dynamic = values };
+    }
+
     /// <summary>Hashes the keys and the files. File times are unreliable behind links and after copies.</summary>
     public static string FingerprintOf(ListenerConfig config) => Hash(Keys.SelectMany(key =>
     {

@@ -56,15 +56,9 @@ internal static class ClusterHealth
     /// <summary>Lists the partitions that would fail without a broker. Empty if the broker may be stopped.</summary>
     public static IReadOnlyList<HealthReason> CheckRestart(MetadataImage image, EffectiveConfigs configs, int broker)
     {
-        var served =
-            from topic in image.Topics.InNameOrder
-            let minIsr = configs.MinInsyncReplicas(image.Configs, topic.Name)
-            from partition in topic.Partitions
-            where partition.Value.HasLeader && partition.Value.Isr.Contains(broker)
-            select ($"{topic.Name}-{partition.Key}", partition.Value, minIsr);
         List<string> leaderless = [], underMinIsr = [];
         int unreplicated = 0;
-        foreach ((string name, PartitionRegistration partition, int minIsr) in served)
+        foreach ((string name, PartitionRegistration partition, int minIsr) in ServedBy(image, configs, broker))
         {
             int remaining = partition.Isr.Count(id => id != broker && image.Cluster.IsActive(id));
             if (remaining < partition.EffectiveMinIsr(minIsr))
@@ -85,10 +79,37 @@ internal static class ClusterHealth
         return reasons;
     }
 
+    /// <summary>Lists the partitions that would fail without a broker, and that other replicas can still help.
+    /// </summary>
+    /// <param name="isUnreachable">True for a node that is lost, although the metadata may not show that yet.</param>
+    public static IReadOnlyList<HealthReason> AwaitedReplicas(
+        MetadataImage image, EffectiveConfigs configs, int broker, Func<int, bool> isUnreachable)
+    {
+        List<string> waiting = [];
+        SortedSet<int> awaited = [];
+        foreach ((string name, PartitionRegistration partition, int minIsr) in ServedBy(image, configs, broker))
+        {
+            // An unregistered broker has left for good.
+            int[] others = [.. partition.Replicas.Where(id => id != broker && image.Cluster.Broker(id) is not null)];
+            int[] missing = [.. others.Where(
+                id => !partition.Isr.Contains(id) || !image.Cluster.IsActive(id) || isUnreachable(id))];
+            if (missing.Length > 0 && others.Length - missing.Length < minIsr)
+            {
+                waiting.Add(name);
+                awaited.UnionWith(missing);
+            }
+        }
+
+        List<HealthReason> reasons = [];
+        Add(reasons, HealthCodes.UnderMinIsr, waiting, "partition needs", "partitions need",
+            $"node {string.Join(" and ", awaited)} to be up and in sync");
+        return reasons;
+    }
+
     /// <summary>Checks that the quorum keeps its majority without a voter.</summary>
     /// <param name="quorum">Null if the quorum has no leader.</param>
     public static IReadOnlyList<HealthReason> CheckVoterRestart(
-        QuorumData? quorum, ClusterImage cluster, int node, int fetchTimeoutMs)
+        QuorumData? quorum, ClusterImage cluster, int node, int fetchTimeoutMs, Func<int, bool>? isUnreachable = null)
     {
         if (quorum is null)
         {
@@ -98,11 +119,19 @@ internal static class ClusterHealth
         // A dedicated controller is never fenced: only its fetches show that it is alive.
         long? nowMs = quorum.Voters.Max(voter => voter.LastCaughtUpMs);
         int alive = quorum.Voters.Count(voter => voter.Id != node && cluster.Broker(voter.Id) is not { IsFenced: true }
-            && nowMs - voter.LastCaughtUpMs <= fetchTimeoutMs);
+            && nowMs - voter.LastCaughtUpMs <= fetchTimeoutMs && isUnreachable?.Invoke(voter.Id) != true);
         return alive > quorum.Voters.Count / 2
             ? []
             : [HealthCodes.Quorum.Finding($"The quorum would have {alive} of {quorum.Voters.Count} voters", [])];
     }
+
+    private static IEnumerable<(string Name, PartitionRegistration Partition, int MinIsr)> ServedBy(
+        MetadataImage image, EffectiveConfigs configs, int broker) =>
+        from topic in image.Topics.InNameOrder
+        let minIsr = configs.MinInsyncReplicas(image.Configs, topic.Name)
+        from partition in topic.Partitions
+        where partition.Value.HasLeader && partition.Value.Isr.Contains(broker)
+        select ($"{topic.Name}-{partition.Key}", partition.Value, minIsr);
 
     /// <summary>Words the remedy. A node that runs with an offline directory needs no start, and no election.</summary>
     private static string Advise(MetadataImage image, OfflinePartitionsData offline)

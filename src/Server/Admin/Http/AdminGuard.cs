@@ -18,8 +18,6 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
     private readonly KnownToken[] _tokens =
         [.. options.Tokens.Select(token => new KnownToken(Hash(token.Key), token.Value))];
 
-    private readonly TokenSessions _sessions = new(logins.Cookie, time);
-
     public AdminOptions Options => options;
 
     public PeerSignatures Signatures { get; } = new(options.Tokens, time);
@@ -67,15 +65,8 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
                 $"The token is wrong. Enter a secret from {OwnConfigs.AdminTokens}, without the role before it.");
         }
 
-        _sessions.Start(http, role);
+        logins.Sessions.Start(http, new SessionOwner(null, role), token.Trim());
         return new AdminCaller(role, "token");
-    }
-
-    /// <summary>Ends the session of a user or of a token.</summary>
-    public void LogOut(HttpContext http)
-    {
-        _sessions.End(http);
-        logins.LogOut(http);
     }
 
     /// <summary>True if the credentials of a running stream still belong to its caller.</summary>
@@ -83,7 +74,7 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
     {
         if (call.Caller.HasTokenSession)
         {
-            return _sessions.RoleOf(call.Http) != AdminRole.None;
+            return RoleOfSession(call.Http) != AdminRole.None;
         }
 
         try
@@ -124,9 +115,11 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
         bool isBearer = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase);
         AdminRole role = isBearer ? RoleOfToken(header[Bearer.Length..].Trim()) : Signatures.RoleOf(http);
         bool usesSession = !isBearer && role == AdminRole.None;
-        role = usesSession ? _sessions.RoleOf(http) : role;
+        role = usesSession ? RoleOfSession(http) : role;
         return role == AdminRole.None ? AdminCaller.Unknown : new(role, "token") { HasTokenSession = usesSession };
     }
+
+    private AdminRole RoleOfSession(HttpContext http) => logins.Sessions.Find(http)?.Role ?? AdminRole.None;
 
     /// <summary>Compares with every token in constant time, to prevent timing attacks.</summary>
     private AdminRole RoleOfToken(string token)

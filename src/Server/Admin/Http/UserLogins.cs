@@ -6,7 +6,6 @@ using System.Text;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Security;
 using KRaftSharp.Protocol.Security;
-using KRaftSharp.Quorum.Metadata;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -15,7 +14,8 @@ namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>Authenticates HTTP requests as users of the cluster: by Basic credentials, session cookie or client
 /// certificate. Thread-safe.</summary>
-internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProvider time, ILogger logger)
+internal sealed class UserLogins(
+    KafkaNode node, NodeSecurity security, AdminOptions options, TimeProvider time, ILogger logger)
 {
     private const string Basic = "Basic ";
     private const string CertificateItem = "kraftsharp.certificate";
@@ -30,11 +30,12 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
     private readonly ConcurrentDictionary<IPAddress, int> _pending = new();
 
     /// <summary>True when the cluster's listeners authenticate their clients.</summary>
-    public bool IsRequired { get; } = AdminOptions.HasLogins(node.Config);
+    public bool IsRequired { get; } = options.HasUsers;
 
     public NodeSecurity Security => security;
 
-    public SessionCookie Cookie { get; } = new(node.ClusterId, node.Config.NodeId);
+    public ConsoleSessions Sessions =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(node.ClusterId, options.Tokens, SessionKeysOf, time));
 
     public static IPAddress AddressOf(HttpContext http) => http.Connection.RemoteIpAddress switch
     {
@@ -56,9 +57,7 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
         string header = http.Request.Headers.Authorization.ToString();
         if (!IsRequired || !header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase))
         {
-            return IsPrivate(http) && Cookie.Read(http) is { } session
-                ? Find(KeyOf(http, $"session {session}"))
-                : null;
+            return IsPrivate(http) && Sessions.Find(http)?.User is { } user ? $"User:{user}" : null;
         }
 
         RequirePrivate(http);
@@ -84,24 +83,22 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
     public async Task<string> LogInAsync(HttpContext http, string user, string password)
     {
         RequirePrivate(http);
-        string session = SessionCookie.NewId();
-        string principal = await VerifyAsync(http, user, password, KeyOf(http, $"session {session}"));
-        Cookie.Write(http, session);
+
+        // Read before the check, so that a concurrent change of the password ends this session.
+        string key = SessionKeysOf(http, user).FirstOrDefault("");
+        string principal = await VerifyAsync(http, user, password, key: null);
+        Sessions.Start(http, new SessionOwner(user), key);
         return principal;
     }
 
-    public void LogOut(HttpContext http)
-    {
-        _logins.TryRemove(KeyOf(http, $"session {Cookie.Read(http)}"), out _);
-        Cookie.Delete(http);
-    }
+    public int CountOf(string user) =>
+        Sessions.CountOf(user) + _logins.Values.Count(one => one.User == user && IsValid(one));
 
-    public int CountOf(string principal) => _logins.Values.Count(one => one.Principal == principal && IsValid(one));
-
-    /// <summary>Ends the sessions of a principal. Those of a PLAIN user would outlast its SCRAM credentials.</summary>
-    public void EndAllOf(string principal)
+    /// <summary>Ends the sessions of a user. Those of a PLAIN user would outlast its SCRAM credentials.</summary>
+    public void EndAllOf(string user)
     {
-        foreach (KeyValuePair<string, Login> login in _logins.Where(one => one.Value.Principal == principal))
+        Sessions.EndAllOf(user);
+        foreach (KeyValuePair<string, Login> login in _logins.Where(one => one.Value.User == user))
         {
             _logins.TryRemove(login);
         }
@@ -115,8 +112,17 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
         }
     }
 
-    /// <summary>Checks a password, and remembers the login under a key.</summary>
-    private async Task<string> VerifyAsync(HttpContext http, string user, string password, string key)
+    // A secret of the nodes is part of each key. Without it, a cookie would allow guessing the password, and a copy of
+    // the metadata would allow making a cookie.
+    private IEnumerable<string> SessionKeysOf(HttpContext http, string user) =>
+        security.SecretsOf(user, CertificateOf(http)) is { Length: > 0 } secrets
+            ? options.Tokens.Where(static token => token.Value == AdminRole.Admin).Select(static token => token.Key)
+                .DefaultIfEmpty(security.BrokerLogin?.Password ?? Convert.ToHexString(_key.Value))
+                .Select(shared => $"{shared}\n{secrets}")
+            : [];
+
+    /// <summary>Checks a password, and remembers the login if it has a key.</summary>
+    private async Task<string> VerifyAsync(HttpContext http, string user, string password, string? key)
     {
         (TrustedCertificate? certificate, bool isCurrent) = (CertificateOf(http), node.Authorizer.IsCurrent);
         IPAddress address = AddressOf(http);
@@ -147,13 +153,14 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
         }
     }
 
-    private string? Verify(string user, string password, TrustedCertificate? certificate, string key)
+    private string? Verify(string user, string password, TrustedCertificate? certificate, string? key)
     {
         // Read before the check, so that a concurrent change of the password ends this login.
-        var credentials = CredentialsOf(user);
-        if (security.CheckPassword(user, password, certificate) is not { } principal)
+        string secrets = security.SecretsOf(user, certificate);
+        string? principal = security.CheckPassword(user, password, certificate);
+        if (principal is null || key is null)
         {
-            return null;
+            return principal;
         }
 
         foreach (KeyValuePair<string, Login> old in _logins.Where(one => !IsValid(one.Value)).Concat(_logins
@@ -162,23 +169,16 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
             _logins.TryRemove(old);
         }
 
-        _logins[key] = new Login(user, principal, credentials, time.GetTimestamp());
+        _logins[key] = new Login(user, principal, certificate, secrets, time.GetTimestamp());
         return principal;
     }
 
-    private string? Find(string key) =>
-        _logins.TryGetValue(key, out Login? login) && IsValid(login) ? login.Principal : null;
+    private string? Find(string? key) =>
+        key is not null && _logins.TryGetValue(key, out Login? login) && IsValid(login) ? login.Principal : null;
 
     private bool IsValid(Login login) =>
-        time.GetElapsedTime(login.Start) < SessionCookie.Lifetime && login.Credentials == CredentialsOf(login.User);
-
-    private (ScramCredential?, ScramCredential?) CredentialsOf(string user)
-    {
-        var all = node.Image.Scram.Credentials;
-        all.TryGetValue((ScramAlgorithm.Sha256.Number, user), out ScramCredential? sha256);
-        all.TryGetValue((ScramAlgorithm.Sha512.Number, user), out ScramCredential? sha512);
-        return (sha256, sha512);
-    }
+        time.GetElapsedTime(login.Start).TotalMilliseconds < ConsoleSessions.LifetimeMs
+        && login.Secrets == security.SecretsOf(login.User, login.Certificate);
 
     // With a keyed hash, neither the table nor the time of a lookup reveals a secret. A login that needed a
     // certificate is not found without one.
@@ -186,5 +186,5 @@ internal sealed class UserLogins(KafkaNode node, NodeSecurity security, TimeProv
         _key.Value, Encoding.UTF8.GetBytes($"{string.Join(',', CertificateOf(http)?.SaslListeners ?? [])} {secret}")));
 
     private sealed record Login(
-        string User, string Principal, (ScramCredential?, ScramCredential?) Credentials, long Start);
+        string User, string Principal, TrustedCertificate? Certificate, string Secrets, long Start);
 }

@@ -60,6 +60,10 @@ public sealed record HealthResult(HealthStatus Status, IReadOnlyList<HealthReaso
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<NodeScan>? Scans { get; init; }
 
+    /// <summary>In a restart check: the findings that end when other nodes are back and in sync.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<HealthReason>? WaitFor { get; init; }
+
     internal static HealthResult Of(IReadOnlyList<HealthReason> reasons) => new(
         reasons.Count == 0 ? HealthStatus.Green : reasons.Max(reason => reason.Status), reasons);
 }

@@ -141,6 +141,24 @@ public sealed class ClusterHealthTests
     }
 
     [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    [InlineData(3, true)]
+    public void SafeToRestart_ByReplicationFactor_WaitsOnlyForAMissingReplica(int replicas, bool waits)
+    {
+        _cluster.WithOrders(replicas: replicas);
+        string? expected = waits ? "1 partition needs node 2 to be up and in sync" : null;
+
+        Assert.Null(Awaited(unreachable: -1));
+        Assert.Equal(expected, Awaited(unreachable: 2));
+        _cluster.Fence(2);
+        Assert.Equal(expected, Awaited(unreachable: -1));
+
+        string? Awaited(int unreachable) =>
+            ClusterHealth.AwaitedReplicas(Image, Configs, 1, id => id == unreachable).SingleOrDefault()?.Message;
+    }
+
+    [Theory]
     [InlineData(true, 0, 100, 100)]
     [InlineData(true, 5000, 0, 100)]
     [InlineData(false, 0, 100, 5000)]

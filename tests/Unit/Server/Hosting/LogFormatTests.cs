@@ -69,6 +69,20 @@ public sealed class LogFormatTests
             Lines(text.ToString()).Select(line => JsonElement.Parse(line).GetProperty("message").GetString()));
     }
 
+    [Theory]
+    [InlineData("text")]
+    [InlineData("json")]
+    public void Output_ForTheJournal_HasPriorities(string format)
+    {
+        using StringWriter text = new();
+        EarlyOutput output = new(text, TimeProvider.System, isForJournal: true) { Format = format };
+        output.Warn("odd");
+
+        output.Write("two\nlines");
+
+        Assert.Equal(["<4>", "<2>"], Lines(text.ToString()).Select(line => line[..3]).Distinct());
+    }
+
     private static string[] Lines(string output) => output.TrimEnd().Split('\n');
 
     private static string Log(bool isJson, Action<ILogger> write)

@@ -2,7 +2,6 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Live;
 using KRaftSharp.Server.Admin.Services;
 
@@ -40,8 +39,8 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
             InvariantChecks.Of(services.Node), AdminJson.Default.NodeInvariants)))
         { Response = AdminJson.Default.NodeInvariants },
         new("GET", "/v1/brokers/{broker_id}/safe-to-restart", Right.DescribeCluster,
-            "Checks that the cluster stays available without this broker. Red lists what would fail.",
-            SafeAsync)
+            "Checks that the cluster stays available without this broker. Red lists what would fail, and wait_for"
+            + " what waiting can mend.", SafeAsync)
         { Response = AdminJson.Default.HealthResult },
     ];
 
@@ -76,28 +75,9 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
     private async ValueTask<AdminResponse> SafeAsync(AdminCall call)
     {
         int id = call.RouteInt("broker_id");
-        if ((await services.Watch.FindOutageAsync())?.Outage is { } outage)
-        {
-            // Nothing would move the node's partitions, and the metadata cannot tell what else would fail.
-            return AdminResponse.Ok(
-                HealthResult.Of([new HealthReason(HealthStatus.Red, "quorum", outage.Message, [])]),
-                AdminJson.Default.HealthResult);
-        }
-
-        IReadOnlyList<HealthReason> quorum = [];
-        if (services.Node.Quorum.Voters.Contains(id))
-        {
-            quorum = ClusterHealth.CheckVoterRestart(
-                await QuorumCalls.TryDescribeAsync(services.Kafka), services.Image.Cluster, id,
-                services.Node.Config.GetInt("controller.quorum.fetch.timeout.ms"));
-        }
-        else if (services.Image.Cluster.Broker(id) is null)
-        {
-            throw AdminHttpException.NotFound($"Broker {id} is not registered");
-        }
-
         return AdminResponse.Ok(
-            HealthResult.Of([.. ClusterHealth.CheckRestart(services.Image, services.Effective, id), .. quorum]),
+            await RestartCheck.RunAsync(services, id)
+                ?? throw AdminHttpException.NotFound($"Broker {id} is not registered"),
             AdminJson.Default.HealthResult);
     }
 }

@@ -60,7 +60,7 @@ internal sealed class SessionRoutes(AdminServices services)
 
     private ValueTask<AdminResponse> LogOut(AdminCall call)
     {
-        services.Guard.LogOut(call.Http);
+        services.Logins.Sessions.End(call.Http);
         return new(AdminResponse.NoContent);
     }
 

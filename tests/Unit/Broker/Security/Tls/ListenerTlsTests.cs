@@ -10,9 +10,11 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Client.Security;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Configuration;
 using KRaftSharp.Tests.Unit.Broker.Config;
 using KRaftSharp.Tests.Unit.Protocol.Security;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -160,6 +162,38 @@ public sealed class ListenerTlsTests : IDisposable
         time.Advance((long)StoreRenewal.Interval.TotalMilliseconds);
         Assert.Equal("CN=second", security.HttpsStores()!.Context!.TargetCertificate.Subject);
         Assert.Equal("CN=New", Assert.Single(security.HttpsStores()!.Trusted!).Subject);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("listener.name.s.")]
+    public void ProviderFiles_Replaced_AreUsedOnceTheyAgree(string prefix)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "a variable cannot have the colon of a drive");
+        (X509Certificate2 first, X509Certificate2 second) = (Leaf("CN=kafka"), Leaf("CN=kafka"));
+        (string chain, string key) = (Write(Pem(first)), Write(KeyPem(first)));
+        NodeInput input = new(ProcessSources.Instance);
+        input.Add(new(TestConfigs.Parse(Listener + Keys(first)).Properties)
+        {
+            ["ssl.keystore.location"] = "",
+            ["config.providers"] = "dir",
+            ["config.providers.dir.class"] = "org.apache.kafka.common.config.provider.DirectoryConfigProvider",
+            [$"{prefix}ssl.keystore.certificate.chain"] = Variable(chain),
+            [$"{prefix}ssl.keystore.key"] = Variable(key),
+        });
+        ListenerTls listener = new(new(input.Complete(null).Config, "S"));
+        Assert.Same(listener.Stores, Prepare());
+
+        File.Delete(key);
+        Assert.Contains("no longer finds a value", Assert.Throws<NodeConfigException>(Prepare).Message);
+        File.WriteAllText(key, KeyPem(second));
+        Assert.Throws<NodeConfigException>(Prepare);
+        File.WriteAllText(chain, Pem(second));
+        Assert.Equal(second.Thumbprint, Prepare().Identity!.Certificate.Thumbprint);
+
+        TlsStores Prepare() => listener.Prepare(new Dictionary<string, string>());
+
+        string Variable(string file) => $"${{dir:{_files.FullName}:{Path.GetFileName(file)}}}";
     }
 
     [Theory]

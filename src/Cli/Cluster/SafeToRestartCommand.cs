@@ -1,0 +1,104 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Cli.Cluster;
+
+/// <summary><c>cluster safe-to-restart</c>: returns when no wait can make the stop of a node any safer.</summary>
+internal static class SafeToRestartCommand
+{
+    private const int MaxExamples = 3;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    public static Command Create(ClusterOptions options)
+    {
+        Argument<int> node = new("node") { Description = "Node id" };
+        Option<int> limit = WaitOption.Create();
+        Command command = new("safe-to-restart", "Wait until the other nodes can take over from a node")
+        {
+            node, limit,
+        };
+        return command.Run(options, async (context, cancellation) =>
+        {
+            (int id, int limitMs) = (context.Required(node), context.Value(limit));
+            return await WaitOption.RunAsync(limitMs, token => WaitAsync(context, id, token), cancellation)
+                ? context.Done($"node {id} can be restarted", ("node", id))
+                : throw new ToolException(
+                    $"node {id} is not safe to restart after {limitMs} ms",
+                    "start the nodes that are down, or give those that catch up a longer --wait-ms");
+        });
+    }
+
+    private static async Task WaitAsync(ToolContext context, int id, CancellationToken cancellation)
+    {
+        HealthResult check;
+        while ((check = await CheckAsync(context, id, cancellation)).WaitFor is [_, ..] awaited)
+        {
+            SayWhy(context, string.Join("; ", awaited.Select(Describe)));
+            await Task.Delay(Interval, cancellation);
+        }
+
+        foreach (HealthReason reason in check.Reasons)
+        {
+            context.Warn($"warning: waiting cannot mend this: {Describe(reason)}");
+        }
+    }
+
+    /// <summary>Outlasts an election, but not a cluster that is down: that may need this very restart.</summary>
+    private static async Task<HealthResult> CheckAsync(ToolContext context, int id, CancellationToken cancellation)
+    {
+        TimeSpan patience = HttpLogin.TimeoutOf(context.Config(warns: false));
+        for (Stopwatch waited = Stopwatch.StartNew(); ; await Task.Delay(Interval, cancellation))
+        {
+            try
+            {
+                HealthResult check = await AskAsync(context, id, patience, cancellation);
+                if (check.Outage is not { } outage)
+                {
+                    return check;
+                }
+
+                SayWhy(context, waited.Elapsed < patience ? outage.Message : throw new ToolException(
+                    outage.Message, "without an active controller, no node can take over from another"));
+            }
+            catch (KafkaException error) when (error.IsRetriable && waited.Elapsed < patience)
+            {
+                SayWhy(context, error.Message);
+            }
+        }
+    }
+
+    // Each check has a new client. So it notices when the cluster's names are gone, as after a 'helm uninstall'.
+    private static async Task<HealthResult> AskAsync(
+        ToolContext context, int id, TimeSpan timeout, CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.SideAdmin(timeout);
+        byte[] question = Encoding.ASCII.GetBytes($"{id}");
+        byte[] json = await admin.Cluster.AskAsync(OwnMessages.RestartCheck, question, cancellation)
+            ?? throw new ToolException(
+                "no broker has this check",
+                "it needs one current KRaftSharp broker; 'kraftsharp topics list --under-replicated' works with any");
+        return JsonSerializer.Deserialize(json, AdminJson.Default.HealthResult) ?? throw new ToolException(
+            $"node {id} is no voter and no registered broker", "'kraftsharp cluster describe' lists the brokers");
+    }
+
+    private static void SayWhy(ToolContext context, string cause)
+    {
+        if (context.IsNewCause(cause))
+        {
+            context.Warn($"waiting: {cause}");
+        }
+    }
+
+    private static string Describe(HealthReason reason) => reason.Examples.Count switch
+    {
+        0 => reason.Message,
+        <= MaxExamples => $"{reason.Message} ({string.Join(", ", reason.Examples)})",
+        _ => $"{reason.Message} ({string.Join(", ", reason.Examples.Take(MaxExamples))}, ...)",
+    };
+}

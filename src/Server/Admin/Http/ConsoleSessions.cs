@@ -1,0 +1,161 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using KRaftSharp.Protocol.Security;
+using Microsoft.AspNetCore.Http;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>The sessions of browsers. A cookie is signed with the secret of its login, so it holds on every node that
+/// has this secret, and ends when the secret changes. Thread-safe.</summary>
+/// <param name="keysOfUser">Returns the keys that a user's cookie can be signed with.</param>
+internal sealed class ConsoleSessions(
+    string clusterId, IReadOnlyDictionary<string, AdminRole> tokens,
+    Func<HttpContext, string, IEnumerable<string>> keysOfUser, TimeProvider time)
+{
+    public const long LifetimeMs = 8 * 3_600_000;
+    public const int MaxPerOwner = 1024;
+    private const long MaxSkewMs = 300_000;
+
+    private readonly SessionCookie _cookie = new(clusterId);
+    private readonly Lock _lock = new();
+    private readonly Dictionary<SessionOwner, Seen> _seen = [];
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Replaces the browser's session.</summary>
+    /// <param name="key">The token, or a key of the user.</param>
+    public void Start(HttpContext http, SessionOwner owner, string key)
+    {
+        EndSent(http);
+        Session session;
+        lock (_lock)
+        {
+            Seen seen = SeenOf(owner);
+            session = new(owner, Math.Max(NowMs, seen.EndedUntilMs + 1), RandomNumberGenerator.GetHexString(32));
+            seen.Note(session, isOpen: true);
+        }
+
+        string user = Convert.ToBase64String(Encoding.UTF8.GetBytes(owner.User ?? ""));
+        _cookie.Write(http, $"{session.StartMs}.{session.Id}.{user}.{Convert.ToBase64String(Sign(session, key))}");
+    }
+
+    /// <summary>Returns the owner of a request's session, or null.</summary>
+    public SessionOwner? Find(HttpContext http) =>
+        _cookie.Read(http).Select(one => Verify(http, one.Value)).OfType<Session>().FirstOrDefault(IsOpen)?.Owner;
+
+    /// <summary>Takes the session from the browser. This node also rejects a copy of it from now on.</summary>
+    public void End(HttpContext http)
+    {
+        EndSent(http);
+        http.Response.Cookies.Delete(_cookie.NameOf(http));
+    }
+
+    /// <summary>Counts the sessions of a user that this node has seen, and that have not expired or ended here.
+    /// </summary>
+    public int CountOf(string user)
+    {
+        lock (_lock)
+        {
+            return _seen.GetValueOrDefault(new(user))?.IsOpen.Count(one => one.Value && IsRecent(one.Key.StartMs)) ?? 0;
+        }
+    }
+
+    public void EndAllOf(string user)
+    {
+        lock (_lock)
+        {
+            Seen seen = SeenOf(new(user));
+            seen.EndedUntilMs = seen.IsOpen.Keys.Select(one => one.StartMs).Concat([NowMs, seen.EndedUntilMs]).Max();
+            seen.IsOpen.Clear();
+        }
+    }
+
+    private void EndSent(HttpContext http)
+    {
+        foreach ((string name, string value) in _cookie.Read(http))
+        {
+            if (Verify(http, value) is not { } session)
+            {
+                continue;
+            }
+
+            lock (_lock)
+            {
+                SeenOf(session.Owner).Note(session, isOpen: false);
+            }
+
+            if (name != _cookie.NameOf(http))
+            {
+                http.Response.Cookies.Delete(name);
+            }
+        }
+    }
+
+    private bool IsOpen(Session session)
+    {
+        lock (_lock)
+        {
+            Seen seen = SeenOf(session.Owner);
+            bool isOpen = session.StartMs > seen.EndedUntilMs && seen.IsOpen.GetValueOrDefault(session, true);
+            seen.Note(session, isOpen);
+            return isOpen;
+        }
+    }
+
+    private Session? Verify(HttpContext http, string cookie)
+    {
+        if (cookie.Split('.') is not [var start, var id, var name, var proof]
+            || !long.TryParse(start, NumberStyles.None, CultureInfo.InvariantCulture, out long startMs)
+            || !IsRecent(startMs) || ScramAlgorithm.Decode(proof) is not { } signature)
+        {
+            return null;
+        }
+
+        // The cookie names no role. It has that of the token which signed it.
+        string user = Encoding.UTF8.GetString(ScramAlgorithm.Decode(name) ?? []);
+        IEnumerable<(SessionOwner Owner, string Key)> signers = name.Length == 0
+            ? tokens.Select(token => (new SessionOwner(null, token.Value), token.Key))
+            : keysOfUser(http, user).Select(key => (new SessionOwner(user), key));
+        return (
+            from signer in signers
+            let session = new Session(signer.Owner, startMs, id)
+            where CryptographicOperations.FixedTimeEquals(signature, Sign(session, signer.Key))
+            select session).FirstOrDefault();
+    }
+
+    private byte[] Sign(Session session, string key) => HMACSHA256.HashData(
+        Encoding.UTF8.GetBytes(key),
+        Encoding.UTF8.GetBytes(
+            $"session.{clusterId}.{session.StartMs}.{session.Id}.{session.Owner.Role}.{session.Owner.User}"));
+
+    private bool IsRecent(long startMs) => NowMs - startMs is >= -MaxSkewMs and < LifetimeMs;
+
+    private Seen SeenOf(SessionOwner owner) => _seen.GetValueOrDefault(owner) ?? (_seen[owner] = new Seen());
+
+    private sealed record Session(SessionOwner Owner, long StartMs, string Id);
+
+    /// <summary>The newest sessions of one owner.</summary>
+    private sealed class Seen
+    {
+        public Dictionary<Session, bool> IsOpen { get; } = [];
+
+        /// <summary>The start time up to which all sessions have ended.</summary>
+        public long EndedUntilMs { get; set; } = -1;
+
+        public void Note(Session session, bool isOpen)
+        {
+            IsOpen[session] = isOpen;
+            if (IsOpen.Count > MaxPerOwner)
+            {
+                // Forgetting a logout must not undo it.
+                (Session oldest, bool wasOpen) = IsOpen.MinBy(static one => one.Key.StartMs);
+                IsOpen.Remove(oldest);
+                EndedUntilMs = wasOpen ? EndedUntilMs : Math.Max(EndedUntilMs, oldest.StartMs);
+            }
+        }
+    }
+}
+
+/// <summary>A user of the cluster, or else the holder of a token with this role.</summary>
+internal sealed record SessionOwner(string? User, AdminRole Role = AdminRole.None);

@@ -3,6 +3,7 @@
 # publish.sh COMMAND works on that binary. Each command has a --help.
 #   image   a container image that replaces apache/kafka, in artifacts/image
 #   deb     a Debian package with a systemd unit, in artifacts/deb
+# publish.sh manifests renders the files in packaging/kubernetes from the Helm chart.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"

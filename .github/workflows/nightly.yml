@@ -9,6 +9,21 @@ permissions:
   contents: read
 
 jobs:
+  engines:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # the chart takes over the manifest of an earlier release
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: sudo apt-get -q update && sudo apt-get -q -y install kcat
+      - run: scripts/check.sh install --docker default image
+      - run: kind create cluster && kind load docker-image kraftsharp:latest
+      - run: scripts/check.sh install --kubernetes kind-kind kubernetes
+
   check:
     name: ${{ matrix.name }}
     strategy:
@@ -40,7 +55,7 @@ jobs:
             packages: openjdk-17-jdk-headless maven postgresql prometheus
           - name: install
             command: scripts/check.sh install
-            packages: gcc libc6-dev zlib1g-dev iproute2 jq skopeo kubernetes-client lintian systemd xz-utils
+            packages: gcc libc6-dev zlib1g-dev iproute2 jq lintian systemd xz-utils
           - name: platforms
             command: scripts/check.sh platforms
           - name: pages

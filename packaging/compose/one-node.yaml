@@ -24,6 +24,7 @@ services:
       KAFKA_KRAFTSHARP_ADMIN_TOKENS: admin:${KRAFTSHARP_ADMIN_TOKEN:-local}
       KAFKA_SCHEMA_REGISTRY_LISTENERS: http://0.0.0.0:8081
     volumes: ["data:/var/lib/kafka/data"]
+    stop_grace_period: 2m
     healthcheck:
       test: [CMD, kafka-broker-api-versions, --bootstrap-server, "kafka:9094"]
       interval: 2s

@@ -23,6 +23,7 @@ services:
       KAFKA_KRAFTSHARP_ADMIN_LISTENERS: http://0.0.0.0:18080
       KAFKA_SCHEMA_REGISTRY_LISTENERS: http://0.0.0.0:18081
     volumes: ["data-1:/var/lib/kafka/data"]
+    stop_grace_period: 2m
     healthcheck:
       test: [CMD, kafka-broker-api-versions, --bootstrap-server, "kafka-1:9094"]
       interval: 2s
@@ -38,6 +39,7 @@ services:
       KAFKA_KRAFTSHARP_ADMIN_LISTENERS: http://0.0.0.0:28080
       KAFKA_SCHEMA_REGISTRY_LISTENERS: http://0.0.0.0:28081
     volumes: ["data-2:/var/lib/kafka/data"]
+    stop_grace_period: 2m
     healthcheck:
       test: [CMD, kafka-broker-api-versions, --bootstrap-server, "kafka-2:9094"]
       interval: 2s
@@ -53,6 +55,7 @@ services:
       KAFKA_KRAFTSHARP_ADMIN_LISTENERS: http://0.0.0.0:38080
       KAFKA_SCHEMA_REGISTRY_LISTENERS: http://0.0.0.0:38081
     volumes: ["data-3:/var/lib/kafka/data"]
+    stop_grace_period: 2m
     healthcheck:
       test: [CMD, kafka-broker-api-versions, --bootstrap-server, "kafka-3:9094"]
       interval: 2s

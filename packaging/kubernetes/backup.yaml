@@ -1,7 +1,4 @@
-# Backups of the cluster in kraftsharp.yaml; docs/recover/backup.md describes the commands. They need this Secret:
-#   kubectl create secret generic kraftsharp-backup --from-literal=BACKUP_URL=s3://backups/prod \
-#     --from-literal=AWS_REGION=... --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
-# If these keys may not delete, put keys that may into the Secret kraftsharp-backup-prune.
+# Rendered from packaging/helm by 'scripts/publish.sh manifests'. docs/operate/kubernetes.md names the Secrets.
 # A job has no place for --metrics-file. With kube-state-metrics, the rule KafkaBackupOld watches the CronJob instead.
 apiVersion: batch/v1
 kind: CronJob
@@ -18,15 +15,39 @@ spec:
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
-          securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+          enableServiceLinks: false # a Service named kafka would add KAFKA_* variables
+          securityContext:
+            fsGroup: 1000
+            fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 1000
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile:
+              type: RuntimeDefault
+          volumes:
+            - {name: tmp, emptyDir: {}}
           containers:
             - name: create
               image: kraftsharp:latest
               imagePullPolicy: IfNotPresent
-              command: [kraftsharp, backup, create, $(BACKUP_URL), --bootstrap-server, "kraftsharp:9092"]
-              envFrom: [{secretRef: {name: kraftsharp-backup}}]
-              resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 512Mi}}
+              terminationMessagePolicy: FallbackToLogsOnError
               securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+              resources:
+                limits:
+                  memory: 512Mi
+                requests:
+                  cpu: 100m
+                  memory: 256Mi
+              volumeMounts:
+                - {name: tmp, mountPath: /tmp}
+              args:
+                - bash
+                - -euc
+                - |
+                  exec kraftsharp backup create "$BACKUP_URL"
+              env:
+                - {name: KRAFTSHARP_BOOTSTRAP, value: "kraftsharp:9092"}
+              envFrom: [{secretRef: {name: "kraftsharp-backup"}}]
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -43,12 +64,32 @@ spec:
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
-          securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+          enableServiceLinks: false # a Service named kafka would add KAFKA_* variables
+          securityContext:
+            fsGroup: 1000
+            fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 1000
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile:
+              type: RuntimeDefault
+          volumes:
+            - {name: tmp, emptyDir: {}}
           containers:
             - name: prune
               image: kraftsharp:latest
               imagePullPolicy: IfNotPresent
-              command: [kraftsharp, backup, prune, $(BACKUP_URL), --older-than, 14d, --execute]
-              envFrom: [{secretRef: {name: kraftsharp-backup}}, {secretRef: {name: kraftsharp-backup-prune, optional: true}}]
-              resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 512Mi}}
+              terminationMessagePolicy: FallbackToLogsOnError
               securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+              resources:
+                limits:
+                  memory: 512Mi
+                requests:
+                  cpu: 100m
+                  memory: 256Mi
+              volumeMounts:
+                - {name: tmp, mountPath: /tmp}
+              args: [kraftsharp, backup, prune, $(BACKUP_URL), --older-than, 14d, --execute]
+              envFrom:
+                - secretRef: {name: "kraftsharp-backup"}
+                - secretRef: {name: kraftsharp-backup-prune, optional: true}

@@ -1,4 +1,13 @@
-# Three combined nodes, for Kubernetes 1.28 or later. docs/start/install.md describes the image and the Secret.
+# Rendered from packaging/helm by 'scripts/publish.sh manifests'. docs/operate/kubernetes.md names the Secrets.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: kraftsharp
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: kraftsharp}
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -8,6 +17,7 @@ spec:
   ports:
     - {name: kafka, port: 9092}
     - {name: admin, port: 8080}
+    - {name: registry, port: 8081}
 ---
 apiVersion: v1
 kind: Service
@@ -23,46 +33,40 @@ spec:
     - {name: controller, port: 9093}
     - {name: admin, port: 8080}
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: kraftsharp
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app.kubernetes.io/name: kraftsharp}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: kraftsharp
 spec:
   serviceName: kraftsharp-nodes
-  replicas: 3 # must match the voters below
+  replicas: 3
   podManagementPolicy: Parallel
   minReadySeconds: 10
-  # With Parallel, a rolling update would stop a pod while another is down. docs/start/install.md has the steps of an update.
-  updateStrategy: {type: OnDelete}
+  # With the partition, a pod that is deleted during an update returns with the new revision.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   selector:
     matchLabels: {app.kubernetes.io/name: kraftsharp}
   template:
     metadata:
+      # Strimzi's dashboards need its two labels, and the container name kafka.
       labels:
         app.kubernetes.io/name: kraftsharp
-        # Strimzi's dashboards need these two, and the container name kafka. See podmonitor.yaml.
         strimzi.io/cluster: kraftsharp
         strimzi.io/name: kraftsharp-kafka
+      annotations:
+        kraftsharp/protocols: PLAINTEXT
     spec:
       automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 3600
       enableServiceLinks: false # a Service named kafka would add KAFKA_* variables
-      terminationGracePeriodSeconds: 300
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -74,66 +78,99 @@ spec:
         - name: kafka
           image: kraftsharp:latest
           imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          args:
+            - bash
+            - -euc
+            - |
+              # Completes the variables that depend on the pod.
+              : "${CLUSTER_ID:=$(echo "$DOMAIN" | sha256sum | cut -c-21)A}"
+              export CLUSTER_ID KAFKA_KRAFTSHARP_ADMIN_TOKENS=${KAFKA_KRAFTSHARP_ADMIN_TOKENS//$'\n'/} # a token from a file ends its line
+              if [ "$KAFKA_NODE_ID" -ge "$VOTERS" ]; then
+                export KAFKA_PROCESS_ROLES=broker KAFKA_LISTENERS=${KAFKA_LISTENERS%%,CONTROLLER*}
+                export KAFKA_ADVERTISED_LISTENERS=${KAFKA_ADVERTISED_LISTENERS%%,CONTROLLER*}
+              fi
+              exec /etc/kafka/docker/run
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: controller, containerPort: 9093}
             - {name: admin, containerPort: 8080}
+            - {name: registry, containerPort: 8081}
           env:
-            - name: NAMESPACE
-              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: KAFKA_NODE_ID
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: CLUSTER_ID
-              valueFrom: {secretKeyRef: {name: kraftsharp, key: cluster-id}}
+              valueFrom: {secretKeyRef: {name: "kraftsharp", key: cluster-id, optional: true}}
             - name: ADMIN_TOKEN
-              valueFrom: {secretKeyRef: {name: kraftsharp, key: admin-token}}
+              valueFrom: {secretKeyRef: {name: "kraftsharp", key: admin-token}}
             - name: READER_TOKEN
-              valueFrom: {secretKeyRef: {name: kraftsharp, key: reader-token}}
+              valueFrom: {secretKeyRef: {name: "kraftsharp", key: reader-token}}
+            - {name: KRAFTSHARP_ADMIN_TOKEN, value: $(ADMIN_TOKEN)}
             - {name: DOMAIN, value: "kraftsharp-nodes.$(NAMESPACE).svc"}
             - {name: ADDRESS, value: "kraftsharp-$(KAFKA_NODE_ID).$(DOMAIN)"}
-            - {name: KAFKA_PROCESS_ROLES, value: "broker,controller"}
+            - {name: VOTERS, value: "3"}
+            - {name: KRAFTSHARP_BOOTSTRAP, value: "$(ADDRESS):9092"}
+            - name: KAFKA_ADVERTISED_LISTENERS
+              value: "PLAINTEXT://$(ADDRESS):9092,CONTROLLER://$(ADDRESS):9093"
+            - name: KAFKA_CONTROLLER_LISTENER_NAMES
+              value: "CONTROLLER"
             - name: KAFKA_CONTROLLER_QUORUM_VOTERS
-              value: 0@kraftsharp-0.$(DOMAIN):9093,1@kraftsharp-1.$(DOMAIN):9093,2@kraftsharp-2.$(DOMAIN):9093
-            - {name: KAFKA_CONTROLLER_LISTENER_NAMES, value: CONTROLLER}
-            - {name: KAFKA_LISTENERS, value: "PLAINTEXT://0.0.0.0:9092,CONTROLLER://0.0.0.0:9093"}
-            - {name: KAFKA_ADVERTISED_LISTENERS, value: "PLAINTEXT://$(ADDRESS):9092,CONTROLLER://$(ADDRESS):9093"}
-            - {name: KAFKA_LOG_DIRS, value: /var/lib/kafka/data/log}
-            - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
-            - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
-            - {name: KAFKA_INITIAL_BROKER_REGISTRATION_TIMEOUT_MS, value: "600000"}
-            - {name: KAFKA_KRAFTSHARP_ADMIN_LISTENERS, value: "http://0.0.0.0:8080"}
-            - {name: KAFKA_KRAFTSHARP_ADMIN_TOKENS, value: "admin:$(ADMIN_TOKEN),reader:$(READER_TOKEN)"}
+              value: "0@kraftsharp-0.$(DOMAIN):9093,1@kraftsharp-1.$(DOMAIN):9093,2@kraftsharp-2.$(DOMAIN):9093"
+            - name: KAFKA_DEFAULT_REPLICATION_FACTOR
+              value: "3"
+            - name: KAFKA_INITIAL_BROKER_REGISTRATION_TIMEOUT_MS
+              value: "600000"
+            - name: KAFKA_INTER_BROKER_LISTENER_NAME
+              value: "PLAINTEXT"
+            - name: KAFKA_KRAFTSHARP_ADMIN_LISTENERS
+              value: "http://0.0.0.0:8080"
+            - name: KAFKA_KRAFTSHARP_ADMIN_TOKENS
+              value: "admin:$(ADMIN_TOKEN),reader:$(READER_TOKEN)"
+            - name: KAFKA_LISTENER_SECURITY_PROTOCOL_MAP
+              value: "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"
+            - name: KAFKA_LISTENERS
+              value: "PLAINTEXT://0.0.0.0:9092,CONTROLLER://0.0.0.0:9093"
+            - name: KAFKA_LOG_DIRS
+              value: "/var/lib/kafka/data/log"
+            - name: KAFKA_MIN_INSYNC_REPLICAS
+              value: "2"
+            - name: KAFKA_PROCESS_ROLES
+              value: "broker,controller"
+            - name: KAFKA_SCHEMA_REGISTRY_LISTENERS
+              value: "http://0.0.0.0:8081"
           startupProbe: # allows an hour for log recovery
-            httpGet: {path: /healthz, port: admin}
+            httpGet: {path: /healthz, port: admin, scheme: HTTP}
             periodSeconds: 2
             failureThreshold: 1800
           livenessProbe:
-            httpGet: {path: /healthz, port: admin}
+            httpGet: {path: /healthz, port: admin, scheme: HTTP}
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60 # a node that hangs cannot hand anything over
           readinessProbe: # without a quorum, a node still serves readers and the console
-            httpGet: {path: "/readyz?without_quorum=true", port: admin}
+            httpGet: {path: "/readyz?without_quorum=true", port: admin, scheme: HTTP}
             periodSeconds: 5
             timeoutSeconds: 3
           lifecycle:
-            # A ready pod can still be catching up, so wait until the cluster can do without this one.
-            # SIGTERM then moves its leadership to the other nodes.
+            # An update stops a pod even while another is down or catches up, so the pod itself waits, and logs why.
+            # In the pause, Services drop the pod, and pods that all stop together finish their checks.
             preStop:
               exec:
                 command:
                   - /bin/bash
                   - -c
                   - >-
-                    while [ $SECONDS -lt 180 ] && timeout 20 wget -qO- -Y off --header "Authorization: Bearer $ADMIN_TOKEN"
-                    "http://$ADDRESS:8080/v1/brokers/$KAFKA_NODE_ID/safe-to-restart" | grep -qi '"red"';
-                    do sleep 2; done
+                    kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --timeout-ms 45s
+                    --wait-ms 3480s &>/proc/1/fd/1 && sleep 3
           resources:
-            requests: {cpu: 500m, memory: 2Gi}
-            limits: {memory: 2Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 2Gi
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: tmp, mountPath: /tmp}

@@ -1,9 +1,10 @@
+# Rendered from packaging/helm by 'scripts/publish.sh manifests'. docs/operate/kubernetes.md names the Secrets.
 # For the Prometheus Operator: scrapes the nodes, and adds the labels that Strimzi's dashboards select by.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: kraftsharp
-  labels: {app: strimzi} # must match the podMonitorSelector of your Prometheus
+  labels: {"app":"strimzi"} # must match the podMonitorSelector of your Prometheus
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: kraftsharp}
@@ -11,6 +12,6 @@ spec:
   podMetricsEndpoints:
     - port: admin
       authorization:
-        credentials: {name: kraftsharp, key: reader-token}
+        credentials: {name: "kraftsharp", key: reader-token}
       relabelings:
         - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: kubernetes_pod_name}

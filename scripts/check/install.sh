@@ -1,32 +1,54 @@
 #!/usr/bin/env bash
-# Installs and uses what we ship, outside the checkout: check.sh install [--no-build] [PART...]. The default is all parts.
+# Installs and uses what we ship, outside the checkout: check.sh install [OPTIONS] [PART...]. The default is all parts.
 #   tool         dotnet tool install, and dnx
 #   guides       the commands of the guides that test.sh does not run, with the packages
 #   sample       samples/Shop and its tests, with the packages
 #   aspire       an AppHost with a Confluent.Kafka worker, run by Aspire.Hosting.Testing
-#   image        the unpacked image, started as Docker, Testcontainers and Aspire start it (needs skopeo)
-#   kubernetes   the manifests against their schemas, and their three pods in the unpacked image (needs npm, kubectl)
+#   image        the image, started as users, Compose, Testcontainers and Aspire start it (needs --docker)
+#   kubernetes   the chart's procedures, under a client on the node ports from 30090 (needs --kubernetes, and helm)
 #   deb          lintian, dpkg -i, systemd-analyze verify, an upgrade and a purge
-# --no-build uses the files in artifacts/. It needs root and kcat. Servers run in a private network namespace, and dpkg
-# on a temporary overlay.
+# Options:
+#   --docker CONTEXT       the context of a Docker engine on this machine; the current one is never used
+#   --kubernetes CONTEXT   the context of a cluster that has the image; the check makes a namespace of its own
+#   --image NAME:TAG       an image that the engine has (default: kraftsharp:latest, which --docker builds)
+#   --old-image NAME:TAG   the image of the previous release, for the upgrades (default: the same image)
+#   --no-build             uses the files in artifacts/, and the image as it is
+# It needs kcat. The parts without an engine need root: their servers run in a private network namespace, and dpkg on
+# a temporary overlay.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-here=$root/scripts/check/install parts=() no_build=''
-for argument in "$@"; do
-  case $argument in
-    tool | guides | sample | aspire | image | kubernetes | deb) parts+=("$argument") ;;
+here=$root/scripts/check/install parts=() no_build='' image='' old_image=''
+declare -A contexts=()
+while [ $# -gt 0 ]; do
+  case $1 in
+    tool | guides | sample | aspire | image | kubernetes | deb) parts+=("$1") ;;
+    --docker | --kubernetes) need_value "$@"; contexts[$1]=$2; shift ;;
+    --image) need_value "$@"; image=$2; shift ;;
+    --old-image) need_value "$@"; old_image=$2; shift ;;
     --no-build) no_build=1 ;;
     -h | --help) usage; exit 0 ;;
-    *) fail "unknown part $argument (see --help)" ;;
+    *) fail "unknown part $1 (see --help)" ;;
   esac
+  shift
 done
-[ ${#parts[@]} -gt 0 ] || parts=(tool guides sample aspire image kubernetes deb)
-[ "$(id -u)" = 0 ] || fail "needs root, for namespaces and chroot"
+asked=${parts[*]}
+[ -n "$asked" ] || parts=(tool guides sample aspire deb)
+for part in image kubernetes; do
+  option=--${part/image/docker}
+  if [ -n "$asked" ]; then
+    [[ $asked != *$part* || -n ${contexts[$option]:-} ]] || fail "$part has no context: name one with $option CONTEXT"
+  elif [ -n "${contexts[$option]:-}" ]; then
+    parts+=("$part")
+  else
+    echo "left out: $part has no context; name one with $option CONTEXT"
+  fi
+done
+[[ $(id -u) = 0 || ! ${parts[*]} =~ tool|guides|sample|aspire|deb ]] || fail "needs root, for namespaces"
 if [ -z "$no_build" ]; then
   [[ ! ${parts[*]} =~ tool|guides|sample|aspire ]] || "$root/scripts/pack.sh"
-  [[ ! ${parts[*]} =~ image|kubernetes ]] || "$root/scripts/publish.sh" image
+  [[ ! ${parts[*]} =~ image || -n $image ]] || docker --context "${contexts[--docker]}" build -t kraftsharp "$root"
   [[ ! ${parts[*]} =~ deb ]] || "$root/scripts/publish.sh" deb
 fi
 
@@ -68,9 +90,10 @@ for part in "${parts[@]}"; do
     aspire)
       cp -R "$here"/{AppHost,Driver,Worker} .
       retrying "build" dotnet build Driver "-p:RestoreAdditionalProjectSources=$artifacts/packages" ;;
-    kubernetes)
-      npm install --silent --no-audit --no-fund --prefix . kubernetes-models@5.1.0 yaml@2.9.1 \
-        @kubernetes-models/prometheus-operator@6.0.0 ;;
+    image | kubernetes)
+      image=${image:-kraftsharp:latest} PATH=$PATH:$artifacts/helm/bin
+      (run_tests Interop "$part" "${contexts[--${part/image/docker}]}" "$image" "${old_image:-$image}") || fail "$part failed"
+      continue ;;
   esac
   # All processes and mounts of a part end with its namespaces.
   unshare --net --mount-proc --pid --kill-child bash "$here/$part.sh" ||

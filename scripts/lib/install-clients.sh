@@ -5,7 +5,7 @@
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-PATH=$PATH:/usr/sbin:$artifacts/shellcheck/bin:$artifacts/seaweedfs/bin
+PATH=$PATH:/usr/sbin:$artifacts/shellcheck/bin:$artifacts/seaweedfs/bin:$artifacts/helm/bin
 
 # PACKAGE:PROGRAM, or PACKAGE:FOLDER for a library.
 debian_packages=(
@@ -56,6 +56,9 @@ install_missing() {
   if ! has_program shellcheck && has_program micromamba; then
     micromamba create -q -y -p "$artifacts/shellcheck" --override-channels -c conda-forge shellcheck || true
   fi
+  if ! has_program helm && has_program micromamba; then
+    micromamba create -q -y -p "$artifacts/helm" --override-channels -c conda-forge kubernetes-helm || true
+  fi
   if ! has_program weed && has_program micromamba; then
     micromamba create -q -y -p "$artifacts/seaweedfs" --override-channels -c conda-forge seaweedfs=4.18 || true
   fi
@@ -64,6 +67,7 @@ install_missing() {
 list_missing() {
   missing_of_debian | sed "s/$/ is not installed (a package of Debian)/"
   missing_of_npm | sed 's/^[^:]*://; s/$/ is not installed (a package of npm)/'
+  has_program helm || echo "helm is not installed (a package of conda-forge, for which micromamba is needed)"
   has_program weed || echo "seaweedfs is not installed (a package of conda-forge, for which micromamba is needed)"
 }
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # publish.sh image [--from DIR]: writes artifacts/image/kraftsharp.tar for 'docker load', and its files to rootfs/.
 # It needs no container engine and no root. Shells and libraries come from this machine's apt sources.
+# The Dockerfile runs this script too. The image's tags are latest and the version.
 #   --from DIR      packages a built CLI instead of the native binary; a managed one gets a copy of the .NET runtime
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -12,7 +13,7 @@ prepare_package "$@"
 tree=$work/image/rootfs layout=$work/layout
 # The old tree is deleted, which would also empty a /dev or a volume that is mounted for a chroot.
 ! grep -qF " $(realpath "$artifacts")/image/" /proc/self/mounts || fail "unmount everything below $artifacts/image first"
-packages=(bash mawk busybox netcat-openbsd libssl3 libstdc++6 libzstd1 liblz4-1 libgssapi-krb5-2)
+packages=(bash mawk busybox netcat-openbsd openssl tini libssl3 libstdc++6 libzstd1 liblz4-1 libgssapi-krb5-2)
 writable=(bitnami etc/confluent etc/kafka home/appuser mnt/shared opt/bitnami opt/kafka var/lib/kafka)
 apt=(apt-get -qq -y -o "Dir::State::status=$work/status" -o "Dir::Cache=$work/apt" -o Debug::NoLocking=true
   -o Dir::Cache::pkgcache=pkgcache.bin -o Acquire::Retries=3)
@@ -39,7 +40,7 @@ install_system() {
   cat "$tree"/usr/share/ca-certificates/*/*.crt >"$tree/etc/ssl/certs/ca-certificates.crt"
   mkdir -p "$tree/usr/lib/ssl"
   ln -sf ../../../etc/ssl/certs/ca-certificates.crt "$tree/usr/lib/ssl/cert.pem"
-  rm -rf "$tree"/usr/share/{ca-certificates,info,lintian,locale,man} "$tree"/usr/lib/*/gconv
+  rm -rf "$tree"/usr/share/{ca-certificates,info,lintian,locale,man} "$tree"/usr/lib/*/gconv "$tree/usr/bin/tini-static"
   find "$tree/usr/share/doc" -type f ! -name copyright -delete
   ln -sf bash "$tree/usr/bin/sh"
   ln -sf nc.openbsd "$tree/usr/bin/nc" # Debian's BusyBox has no nc -z
@@ -47,6 +48,7 @@ install_system() {
   for name in $("$tree/usr/bin/busybox" --list) which; do
     [ -e "$tree/usr/bin/$name" ] || ln -sf busybox "$tree/usr/bin/$name"
   done
+  rm -f "$tree/usr/bin/groups" # the entrypoint would prefer it to the CLI's command
   printf '%s\n' root:x:0:0::/root:/bin/bash appuser:x:1000:1000::/home/appuser:/bin/bash >"$tree/etc/passwd"
   printf '%s\n' root:x:0: appuser:x:1000: >"$tree/etc/group"
   echo '127.0.0.1 localhost' >"$tree/etc/hosts"
@@ -60,10 +62,11 @@ install_kafka() {
   install_kafka_commands "$tree/opt/kafka/bin" .sh
   install_kafka_commands "$tree/usr/bin" ''
   mkdir -p "$tree"/{etc/kafka/secrets,home/appuser,mnt/shared/config,opt/kafka/config,var/lib/kafka/data}
-  install -D -t "$tree/etc/kafka/docker" "$files/run"
-  install -D -m 644 -t "$tree/etc/kafka/docker" "$files"/{bitnami,configure,server.properties}
+  install -D -t "$tree/etc/kafka/docker" "$files"/{entrypoint,healthy,run}
+  install -D -m 644 -t "$tree/etc/kafka/docker" "$files"/{bitnami,configure,server.properties,volumes}
   # As in Kafka's distribution, this copy is for 'kafka-storage.sh format --standalone'.
-  sed 's/voters=1@/bootstrap.servers=/' "$files/server.properties" >"$tree/opt/kafka/config/server.properties"
+  sed 's/voters=1@/bootstrap.servers=/; $a log.dirs=/tmp/kraft-combined-logs' "$files/server.properties" \
+    >"$tree/opt/kafka/config/server.properties"
   install -D "$files/confluent-run" "$tree/etc/confluent/docker/run"
   # Files for bitnami/kafka name these paths in their volumes, commands and health checks.
   mkdir -p "$tree"/{bitnami/kafka,opt/bitnami/kafka/config/certs,opt/bitnami/scripts/kafka}
@@ -74,6 +77,8 @@ install_kafka() {
   ln -s cub "$tree/usr/bin/ub"
   # Group 0 may write too, because OpenShift runs a container with a random user in that group.
   chmod -R g=u "${writable[@]/#/$tree/}"
+  # A new volume gets the mode of its folder, and the container can have any user.
+  install -d -m 777 "$tree"/{bitnami/kafka,tmp/kafka-logs,tmp/kraft-combined-logs,var/lib/kafka{,/data}}
   if [ "$(id -u)" = 0 ]; then chown -R 1000:0 "${writable[@]/#/$tree/}"; fi
 }
 
@@ -86,8 +91,18 @@ add_blob() {
   echo "\"mediaType\": \"application/vnd.oci.image.$2\", \"digest\": \"sha256:$(digest "$1")\", \"size\": $(wc -c <"$1")"
 }
 
+# instruction PATTERN: prints the rest of that line in the Dockerfile's last stage.
+instruction() { sed -n "/^FROM scratch/,\$s/^$1//p" "$root/Dockerfile"; }
+health_nanoseconds() { instruction "HEALTHCHECK.* --$1=" | sed 's/s .*/000000000/'; }
+
+# tagged DESCRIPTOR TAG: prints an entry of the index.
+tagged() {
+  echo "{$1, \"annotations\": {
+    \"io.containerd.image.name\": \"docker.io/library/kraftsharp:$2\", \"org.opencontainers.image.ref.name\": \"$2\"}}"
+}
+
 write_layout() {
-  local created
+  local created manifest
   created=$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)
   mkdir -p "$layout/blobs/sha256"
   (cd "$tree" && archive -cf "$work/layer" --owner=0 --anchored "${writable[@]/#/--exclude=}" -- *)
@@ -97,9 +112,13 @@ write_layout() {
 {
   "created": "$created", "architecture": "$architecture", "os": "linux",
   "config": {
-    "User": "appuser", "WorkingDir": "/", "Cmd": ["/etc/kafka/docker/run"],
-    "Env": ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/kafka/bin"],
-    "ExposedPorts": {"9092/tcp": {}}, "Volumes": {"/var/lib/kafka/data": {}},
+    "User": "$(instruction 'USER ')", "WorkingDir": "/", "Env": ["$(instruction 'ENV ')"],
+    "Entrypoint": $(instruction 'ENTRYPOINT '), "Cmd": $(instruction 'CMD '),
+    "ExposedPorts": {"$(instruction 'EXPOSE ')": {}}, "Volumes": {"$(instruction 'VOLUME ')": {}},
+    "Healthcheck": {
+      "Test": ["CMD", $(instruction 'HEALTHCHECK.* CMD \['),
+      "Interval": $(health_nanoseconds interval), "StartPeriod": $(health_nanoseconds start-period)
+    },
     "Labels": {"org.opencontainers.image.title": "kraftsharp", "org.opencontainers.image.version": "$package_version"}
   },
   "rootfs": {"type": "layers", "diff_ids": ["sha256:$(digest "$work/layer")"]},
@@ -113,21 +132,17 @@ JSON
   "layers": [{$(add_blob "$work/layer.gz" layer.v1.tar+gzip)}]
 }
 JSON
+  manifest=$(add_blob "$work/manifest" manifest.v1+json)
   cat >"$layout/index.json" <<JSON
 {
   "schemaVersion": 2, "mediaType": "application/vnd.oci.image.index.v1+json",
-  "manifests": [{
-    $(add_blob "$work/manifest" manifest.v1+json),
-    "annotations": {
-      "io.containerd.image.name": "docker.io/library/kraftsharp:latest", "org.opencontainers.image.ref.name": "latest"
-    }
-  }]
+  "manifests": [$(tagged "$manifest" latest), $(tagged "$manifest" "$package_version")]
 }
 JSON
   cat >"$layout/manifest.json" <<JSON
 [{
   "Config": "blobs/sha256/$(digest "$work/config")", "Layers": ["blobs/sha256/$(digest "$work/layer.gz")"],
-  "RepoTags": ["kraftsharp:latest"]
+  "RepoTags": ["kraftsharp:latest", "kraftsharp:$package_version"]
 }]
 JSON
   echo '{"imageLayoutVersion": "1.0.0"}' >"$layout/oci-layout"

@@ -1,6 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
+using KRaftSharp.Tests.Interop.Engines;
 using KRaftSharp.Tests.Interop.Groups;
 using KRaftSharp.Tests.Interop.Migration;
 using KRaftSharp.Tests.Interop.Native;
@@ -35,6 +36,13 @@ internal static class Program
         if (arguments is ["migrate", .. var ways])
         {
             return await ReportAsync(MigrationRun.RunAsync(ways));
+        }
+
+        if (arguments is [("image" or "kubernetes") and var part, var context, var image, var old])
+        {
+            return await ReportAsync(part == "image"
+                ? DockerRun.RunAsync(context, image, old)
+                : KubernetesRun.RunAsync(context, image, old));
         }
 
         if (arguments is ["service"])

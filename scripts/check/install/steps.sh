@@ -36,27 +36,10 @@ write_record() { echo "$2" | timeout 90 kcat -q -m 60 -b "$1" -P -t check -X ack
 expect_records() { [ "$(timeout 90 kcat -q -m 60 -b "$1" -C -t check -e | xargs)" = "$2" ]; }
 round_trip() { write_record "$1" hello && expect_records "$1" hello; }
 
-unpack_image() {
-  mkdir layout image
-  tar -xf "$artifacts/image/kraftsharp.tar" -C layout
-  tar -xf "layout/$(sed -n 's/.*"Layers": \["\([^"]*\)".*/\1/p' layout/manifest.json)" --numeric-owner -C image
-}
-
 # overlay LOWER NAME TARGET: mounts a writable view of a folder.
 overlay() {
   mkdir -p "$2.changes" "$3"
   mount -t tmpfs none "$2.changes"
   mkdir "$2.changes"/{upper,work}
   mount -t overlay none -o "lowerdir=$1,upperdir=$2.changes/upper,workdir=$2.changes/work" "$3"
-}
-
-# container NAME: creates a file tree from the image, and sets inside to the prefix of commands that run in it.
-container() {
-  local device
-  if [ ! -d "$1" ]; then
-    overlay image "$1" "$1"
-    mount -t proc none "$1/proc"
-    for device in null urandom; do touch "$1/dev/$device"; mount --bind "/dev/$device" "$1/dev/$device"; done
-  fi
-  inside=(chroot --userspec=1000:1000 "$1" /usr/bin/env -i PATH=/usr/bin:/opt/kafka/bin)
 }

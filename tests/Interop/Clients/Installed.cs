@@ -29,6 +29,10 @@ internal static class Installed
         Shell.Exists("shellcheck") || Directory.Exists(Repository.ArtifactOf("shellcheck")),
         "shellcheck is not installed (Debian's package shellcheck)");
 
+    public static string? Helm => Reason(
+        Shell.Exists("helm") || Directory.Exists(Repository.ArtifactOf("helm")),
+        "helm is not installed (scripts/lib/install-clients.sh does it, with micromamba)");
+
     public static string? Java => JavaClassPath is null || !Shell.Exists("javac")
         ? "Kafka's Java client is not there (KRAFTSHARP_KAFKA_HOME names Kafka's folder, a JDK runs it)"
         : null;

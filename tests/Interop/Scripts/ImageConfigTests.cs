@@ -9,6 +9,7 @@ namespace KRaftSharp.Tests.Interop.Scripts;
 public sealed class ImageConfigTests : IDisposable
 {
     private const string Bitnami = "KAFKA_CFG_PROCESS_ROLES=broker";
+    private const string Own = "/var/lib/kafka/data";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-image-").FullName;
 
@@ -33,8 +34,11 @@ public sealed class ImageConfigTests : IDisposable
         string text = await ConfigureAsync(
             [.. recorded.GetProperty("variables").EnumerateObject().Select(one => $"{one.Name}={one.Value}")]);
 
-        Assert.Equal(
-            recorded.GetProperty("properties").Deserialize<Dictionary<string, string>>(), PropertyText.Parse(text));
+        // That image has no default for the data, and takes the port of JMX for a setting.
+        var expected = recorded.GetProperty("properties").Deserialize<Dictionary<string, string>>()!;
+        expected.TryAdd("log.dirs", _folder + Own);
+        expected.Remove("jmx.port");
+        Assert.Equal(expected, PropertyText.Parse(text));
     }
 
     [Theory]
@@ -73,7 +77,6 @@ public sealed class ImageConfigTests : IDisposable
 
     [Theory]
     [InlineData(Bitnami, "", "process.roles=broker")]
-    [InlineData(Bitnami, "", "log.dirs=ROOT/bitnami/kafka/data")]
     [InlineData(Bitnami, "", "kraftsharp.image.defaults=bitnami")]
     [InlineData(Bitnami, "var/lib/kafka/data/meta.properties", "log.dirs=ROOT/var/lib/kafka/data")]
     [InlineData(Bitnami, "bitnami/kafka/config/server.properties", "mounted=yes")]
@@ -81,7 +84,7 @@ public sealed class ImageConfigTests : IDisposable
     [InlineData($"{Bitnami} KAFKA_PROCESS_ROLES=controller", "", "cfg.process.roles=broker")]
     [InlineData($@"{Bitnami} KAFKA_CLIENT_PASSWORDS=a\b", "", @"client.passwords=a\b")]
     [InlineData("KAFKA_PROCESS_ROLES=broker", "bitnami/kafka/data/meta.properties", "log.dirs=ROOT/bitnami/kafka/data")]
-    [InlineData("KAFKA_CFG_NUM_PARTITIONS=3", "", "log.dirs=/var/lib/kafka/data")]
+    [InlineData("KAFKA_CFG_NUM_PARTITIONS=3", "", "log.dirs=ROOT/var/lib/kafka/data")]
     [InlineData("KAFKA_CLIENT_USERS=app", "", "kraftsharp.image.defaults=voters,listeners")]
     public async Task Configure_ContainerForBitnami_GivesTheKey(string variables, string file, string expected)
     {
@@ -94,6 +97,35 @@ public sealed class ImageConfigTests : IDisposable
         Assert.Contains(
             expected.Replace("ROOT", _folder),
             PropertyText.Parse(await ConfigureAsync(variables.Split(' '))).Select(one => $"{one.Key}={one.Value}"));
+    }
+
+    [Theory]
+    [InlineData("", null, Own)]
+    [InlineData($"/tmp:ext4 {Own}:ext4", null, Own)]
+    [InlineData("/tmp:tmpfs", null, Own)]
+    [InlineData("/tmp:ext4", "/tmp/kafka-logs", "/tmp/kafka-logs")]
+    [InlineData("/tmp/kafka-logs:ext4", null, "/tmp/kafka-logs")]
+    [InlineData("/tmp/kraft-combined-logs:tmpfs", null, "/tmp/kraft-combined-logs")]
+    [InlineData("/bitnami:ext4", null, "/bitnami/kafka/data")]
+    [InlineData("/bitnami:ext4", Own, Own)]
+    [InlineData("/var/lib/kafka:ext4", null, "/var/lib/kafka/log")]
+    [InlineData("/var/lib/kafka:ext4", Own, Own, true)]
+    public async Task Configure_NoLogDirs_TakesTheDataOrTheMount(
+        string mounts, string? data, string expected, bool warns = false)
+    {
+        Directory.CreateDirectory($"{_folder}/proc/self");
+        File.WriteAllLines($"{_folder}/proc/self/mountinfo",
+        [
+            "1 0 0:1 / / rw - overlay overlay rw",
+            $"2 1 8:1 /var/lib/docker/volumes/{new string('a', 64)}/_data {Own} rw - ext4 /dev/sda rw",
+            .. mounts.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(one => $"3 1 8:1 /mine {one.Replace(":", " rw - ")} /dev/sda rw"),
+        ]);
+        File.WriteAllText($"{Directory.CreateDirectory(_folder + data).FullName}/meta.properties", "");
+
+        string text = await ConfigureAsync("KAFKA_PROCESS_ROLES=broker");
+
+        Assert.Equal((_folder + expected, warns), (PropertyText.Parse(text)["log.dirs"], text.Contains("anonymous")));
     }
 
     [Theory]

@@ -1,0 +1,134 @@
+# A tag such as v0.5 builds everything, and keeps it with the run. CONTRIBUTING.md says how to turn on publishing.
+name: Release
+
+on:
+  push:
+    tags: ['v[0-9]*']
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+env:
+  IMAGE: ${{ vars.RELEASE_IMAGE }}
+
+jobs:
+  packages:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    outputs:
+      version: ${{ steps.version.outputs.version }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # the version counts the commits
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - name: Compare the tag with the version
+        id: version
+        run: |
+          version=$(bash -c 'source scripts/lib/common.sh; find_version; echo "$version"')
+          if [[ $GITHUB_REF_NAME != "v$version" && $GITHUB_REF_NAME != "v${version%.*}" ]]; then
+            echo "The tag of this commit must be v${version%.*} or v$version."; exit 1
+          fi
+          echo "version=$version" >>"$GITHUB_OUTPUT"
+      - run: scripts/pack.sh artifacts/release
+      - name: Package the chart and the manifests
+        env:
+          VERSION: ${{ steps.version.outputs.version }}
+        run: |
+          chart=packaging/helm/kraftsharp
+          sed -i "s|^  repository: .*|  repository: ${IMAGE:-kraftsharp}|; s|^  tag: .*|  tag: $VERSION|" $chart/values.yaml
+          helm lint --strict $chart
+          helm package $chart --version "$VERSION" --app-version "$VERSION" --destination artifacts/release
+          scripts/publish.sh manifests artifacts/release
+      - uses: actions/upload-artifact@v6
+        with:
+          name: packages
+          path: artifacts/release
+
+  native:
+    needs: packages
+    strategy:
+      matrix:
+        include:
+          - {architecture: amd64, runner: ubuntu-24.04}
+          - {architecture: arm64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    env:
+      VERSION: ${{ needs.packages.outputs.version }}
+      ARCHITECTURE: ${{ matrix.architecture }}
+    steps:
+      - uses: actions/checkout@v6
+      - name: Build the image
+        run: |
+          docker build --build-arg VERSION --target build -t kraftsharp-build .
+          docker build --build-arg VERSION -t "kraftsharp:$VERSION" .
+      - name: Write and read a record
+        run: |
+          docker run -d --name trial "kraftsharp:$VERSION"
+          docker exec trial cub kafka-ready -b localhost:9092 1 60
+          echo hello | docker exec -i trial kraftsharp produce trial -b localhost:9092
+          docker exec trial kraftsharp consume trial --from-beginning --until-end -b localhost:9092 | grep hello
+          docker rm -fv trial
+      - name: Package the image, its binary and the .deb
+        run: |
+          mkdir -p artifacts/release && cd artifacts/release
+          docker save "kraftsharp:$VERSION" | gzip >"kraftsharp-$VERSION-image-$ARCHITECTURE.tar.gz"
+          docker run --rm kraftsharp-build tar -cz -C artifacts/native kraftsharp -C /source/packaging copyright \
+            >"kraftsharp-$VERSION-linux-$ARCHITECTURE.tar.gz"
+          docker run --rm kraftsharp-build bash -ec 'scripts/publish.sh deb --from artifacts/native >&2; tar -cC artifacts/deb .' | tar -x
+      - uses: actions/upload-artifact@v6
+        with:
+          name: ${{ matrix.architecture }}
+          path: artifacts/release
+
+  publish:
+    needs: [packages, native]
+    if: vars.RELEASE_IMAGE || vars.RELEASE_NUGET || vars.RELEASE_GITHUB == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    permissions:
+      contents: write
+      packages: write
+    env:
+      VERSION: ${{ needs.packages.outputs.version }}
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          merge-multiple: true
+      - name: Push the image and the chart
+        if: vars.RELEASE_IMAGE
+        env:
+          CHARTS: ${{ vars.RELEASE_CHARTS }}
+          LOGIN: ${{ vars.REGISTRY_USER || github.actor }}
+          # The token of the run goes only to GitHub's own registry.
+          PASSWORD: ${{ startsWith(vars.RELEASE_IMAGE, 'ghcr.io/') && github.token || secrets.REGISTRY_PASSWORD }}
+        run: |
+          docker login "${IMAGE%%/*}" --username "$LOGIN" --password-stdin <<<"$PASSWORD"
+          for architecture in amd64 arm64; do
+            docker load -i "kraftsharp-$VERSION-image-$architecture.tar.gz"
+            docker tag "kraftsharp:$VERSION" "$IMAGE:$VERSION-$architecture"
+            docker push "$IMAGE:$VERSION-$architecture"
+          done
+          docker buildx imagetools create --tag="$IMAGE":{"$VERSION","${VERSION%.*}",latest} "$IMAGE:$VERSION"-{amd64,arm64}
+          [ -z "$CHARTS" ] || helm push "kraftsharp-$VERSION.tgz" "$CHARTS"
+      - name: Push the NuGet packages
+        if: vars.RELEASE_NUGET
+        env:
+          SOURCE: ${{ vars.RELEASE_NUGET }}
+          KEY: ${{ secrets.NUGET_API_KEY }}
+        run: dotnet nuget push '*.nupkg' --source "$SOURCE" --api-key "$KEY" --skip-duplicate
+      - name: Create the release
+        if: vars.RELEASE_GITHUB == 'true'
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          sha256sum ./*.* >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" ./* --repo "$GITHUB_REPOSITORY" --verify-tag --title "KRaftSharp $VERSION" \
+            --notes "See $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md"

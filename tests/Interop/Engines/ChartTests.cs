@@ -1,0 +1,72 @@
+using System.Text.RegularExpressions;
+using KRaftSharp.Tests.Interop.Clients;
+using KRaftSharp.Tests.Interop.Cluster;
+
+namespace KRaftSharp.Tests.Interop.Engines;
+
+/// <summary>The chart without a cluster. <see cref="KubernetesRun"/> installs it.</summary>
+[Trait("Category", "Slow")]
+public sealed class ChartTests
+{
+    private const string Everything = "tls.secret=t,auth.secret=a,backup.secret=b,podMonitor.enabled=true,"
+        + "external.type=NodePort,external.hosts={a}";
+
+    [Fact]
+    public Task PlainManifests_RenderedAgain_AreUnchanged() => RunAsync(
+        "d=$(mktemp -d); trap 'rm -r $d' EXIT; scripts/publish.sh manifests $d; diff -r $d packaging/kubernetes");
+
+    [Fact]
+    public async Task Template_TwiceOrWithOneMorePod_ChangesNoPod()
+    {
+        Assert.Equal(await RenderAsync(Everything), await RenderAsync(Everything));
+        string three = await RenderAsync(Everything, "-s templates/nodes.yaml");
+
+        Assert.Contains("replicas: 3", three);
+        Assert.Equal(
+            three.Replace("replicas: 3", "replicas: 4"),
+            await RenderAsync($"{Everything},replicas=4", "-s templates/nodes.yaml"));
+    }
+
+    [Theory]
+    [InlineData("replicas=2", "replicas")]
+    [InlineData("tls.enabled=true", "enabled")]
+    [InlineData("storage.size=20GB", "size")]
+    [InlineData("external.type=NodePort", "external.hosts needs one host")]
+    [InlineData("external.type=LoadBalancer,external.hosts={a,a,b}", "a different host")]
+    [InlineData("config.listeners=A://:1", "sets listeners itself")]
+    [InlineData(@"config.min\.insync\.replicas=4", "replicas is only 3")]
+    [InlineData("transition.step=1", "cannot lead from PLAINTEXT to PLAINTEXT")]
+    public async Task Template_WrongValue_NamesIt(string values, string text) =>
+        Assert.Matches($"(?s)^Error: .*{text}", await RenderAsync(values));
+
+    [Fact]
+    public async Task Config_LargeNumbersAndEscapes_StayAsWritten()
+    {
+        string text = await RenderAsync(
+            "replicas=3", """--set-json 'config={"a_b-c.d": 604800000, "e": "$(X)\\", "f": false}'""");
+
+        Assert.Contains("KAFKA_A__B___C_D value: \"604800000\"", text);
+        Assert.Contains("""KAFKA_E value: "$$(X)\\\\" - name: KAFKA_F value: "false" """, text);
+    }
+
+    [Fact]
+    public void Versions_OfChartAndDockerfile_AreThatOfTheSources()
+    {
+        string version = Regex.Match(Read("Directory.Build.props"), "<Version>(.*)<").Groups[1].Value;
+
+        Assert.Contains($"ARG VERSION={version}\n", Read("Dockerfile"));
+        Assert.Contains($"version: {version}\nappVersion: {version}\n", Read("packaging/helm/kraftsharp/Chart.yaml"));
+
+        static string Read(string file) => File.ReadAllText(Repository.PathOf(file));
+    }
+
+    private static Task<string> RenderAsync(string values, string options = "") => RunAsync(
+        $"helm template k packaging/helm/kraftsharp --set '{values}' {options} 2>&1 | tr -s '[:space:]' ' '");
+
+    private static Task<string> RunAsync(string commands)
+    {
+        Require.All(Installed.Helm);
+        return Shell.RunAsync(
+            "bash", ["-ec", $"PATH=$PATH:$0/bin; {commands}", Repository.ArtifactOf("helm")]);
+    }
+}

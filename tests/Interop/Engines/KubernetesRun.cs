@@ -1,0 +1,122 @@
+using Confluent.Kafka;
+
+namespace KRaftSharp.Tests.Interop.Engines;
+
+/// <summary>The procedures of docs/operate/kubernetes.md, in a namespace of their own, with a client outside.</summary>
+internal static class KubernetesRun
+{
+    private const string Password = "a \"b\" \\c ${d:e} $(ADDRESS)";
+
+    private const string Functions = """
+        k() { kubectl --context "$context" -n "$name" "$@"; }
+        h() { helm --kube-context "$context" -n "$name" "$@"; }
+        ks() { k exec -i kraftsharp-1 -- kraftsharp "$@" --timeout-ms 60s; }
+        chart=(packaging/helm/kraftsharp --set-string "image.repository=${image%:*},image.tag=${image##*:}")
+        change() { h upgrade kraftsharp "${chart[@]}" --reuse-values --set "$@"; }
+        rolled() { k rollout status statefulset/kraftsharp --timeout 15m; soon 'ks cluster health >&2'; }
+        host() { k get pod kraftsharp-1 -o 'jsonpath={.status.hostIP}'; }
+        issue() {
+          openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=kafka -set_serial "$1" -CA "$work/ca.crt" \
+            -CAkey "$work/ca.key" -keyout "$work/tls.key" -out "$work/tls.crt" -addext basicConstraints=CA:false \
+            -addext "subjectAltName=DNS:kraftsharp,DNS:*.kraftsharp-nodes.$name.svc,IP:$(host)"
+          k create secret generic tls --from-file="$work"/{ca.crt,tls.crt,tls.key} --dry-run=client -o yaml |
+            k apply -f -
+        }
+        """;
+
+    public static async Task RunAsync(string context, string image, string oldImage)
+    {
+        using EngineShell shell = new(context, image, oldImage, Functions);
+        Console.WriteLine($"The namespace is {shell.Name}. It stays after a failure.");
+        await shell.RunAsync(
+            "k create namespace $name; k label namespace $name pod-security.kubernetes.io/enforce=restricted");
+        await TakeOverAsync(shell);
+        await using (CountedWrites writes = new(new ClientConfig
+        {
+            BootstrapServers = await shell.RunAsync("printf %s $(host):30090"),
+            SecurityProtocol = SecurityProtocol.SaslSsl,
+            SslCaLocation = $"{shell.Work}/ca.crt",
+            SaslMechanism = SaslMechanism.Plain,
+            SaslUsername = "admin",
+            SaslPassword = Password,
+        }))
+        {
+            await OperateAsync(shell, writes);
+        }
+
+        await shell.StepAsync("an uninstallation waits for nothing", """
+            [ $(ks consume old --from-beginning --until-end | wc -l) = 100 ]
+            h uninstall kraftsharp; k wait pod -l app.kubernetes.io/name=kraftsharp --for delete --timeout 3m
+            """);
+        await shell.StepAsync("no values; an upgrade keeps the tokens and the pods", """
+            state() { k get secret/plain pod/plain-2 -o 'jsonpath={..uid}{..data}'; }
+            h install plain "${chart[@]}" --wait --timeout 10m; h test plain --logs
+            before=$(state); h upgrade plain "${chart[@]}" --wait; [ "$(state)" = "$before" ]
+            k delete namespace $name --timeout 5m
+            """);
+    }
+
+    private static async Task TakeOverAsync(EngineShell shell)
+    {
+        await File.WriteAllTextAsync($"{shell.Work}/password", $"{Password}\n");
+        await shell.StepAsync("the manifest of the previous release", $$"""
+            k create secret generic kraftsharp --from-literal=cluster-id=MkU3OEVBNTcwNTJENDM2Qk \
+              --from-literal={admin,reader}-token=$(openssl rand -hex 24)
+            git show {{EngineShell.Release}}:packaging/kubernetes/kraftsharp.yaml |
+              sed "s|kraftsharp:latest|$old_image|" | k apply -f -
+            k wait statefulset/kraftsharp '--for=jsonpath={.status.availableReplicas}=3' --timeout 10m
+            ks topics create {{CountedWrites.Topic}} --partitions {{CountedWrites.Partitions}}
+            ks topics create old; seq 100 | ks produce old
+            """);
+        await shell.StepAsync("the chart takes it over, and adds TLS, SASL and node ports", """
+            openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=CA -keyout "$work/ca.key" -out "$work/ca.crt"; issue 1
+            k create secret generic auth --from-file={node,admin}-password="$work/password"
+            k delete statefulset kraftsharp --cascade=orphan
+            h install kraftsharp "${chart[@]}" --take-ownership --set tls.secret=tls,auth.secret=auth \
+              --set "transition.step=1,external.type=NodePort,external.hosts={$(host)},resources.requests.cpu=100m"
+            rolled
+            """);
+    }
+
+    private static async Task OperateAsync(EngineShell shell, CountedWrites writes)
+    {
+        await shell.StepAsync("wrong values change nothing", """
+            change transition.step=0 2>&1 | has 'could not talk'
+            change replicas=1 2>&1 | has 'cannot change'
+            change 'config.num\.partitions=many' 2>&1 | has 'Invalid value many'
+            k get statefulset kraftsharp -o 'jsonpath=({.metadata.generation})' | has '(1)'
+            """);
+        await shell.StepAsync("the nodes move to TLS and SASL", "change transition.step=2; rolled", writes);
+        await shell.StepAsync("the open ports close, with a changed config and a topic of one replica", """
+            ks topics create single --partitions 3 --replication-factor 1
+            change 'transition.step=0,config.log\.retention\.ms=864000000'; rolled
+            ks configs describe broker 0 --all | has 864000000
+            ks topics delete single --yes; h test kraftsharp --logs
+            """, writes);
+        await shell.StepAsync("a restart waits while a pod is down", """
+            k exec kraftsharp-0 -- bash -c 'chmod 0 $KAFKA_LOG_DIRS/meta.properties; kill 1'
+            soon 'k logs kraftsharp-0 | has "runs as user 1000"'
+            k rollout restart statefulset/kraftsharp
+            soon 'k logs kraftsharp-2 | has "need node 0 to be up"'
+            """, writes);
+        await shell.StepAsync("that pod loses its claim, and the restart goes on", """
+            k delete pvc/data-kraftsharp-0 pod/kraftsharp-0; rolled
+            """, writes);
+        await shell.StepAsync("a renewed certificate", """
+            serial() { openssl s_client -connect "$(host):$1" | openssl x509 -noout -serial; }
+            issue 2; for port in 3009{0,1,2}; do soon "serial $port | has serial=02"; done
+            """, writes);
+        await shell.StepAsync("four pods, and an eviction", """
+            change replicas=4; rolled; ks balance --execute
+            ks cluster log-dirs --broker 3 --replicas | has counted
+            echo '{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "kraftsharp-3"}}' |
+              k create --raw /api/v1/namespaces/$name/pods/kraftsharp-3/eviction -f -
+            k wait pod/kraftsharp-3 --for delete --timeout 5m; rolled
+            """, writes);
+        await shell.StepAsync("back to three", """
+            ks balance --drain 3 --execute; change replicas=3
+            k wait pod/kraftsharp-3 --for delete --timeout 5m
+            ks cluster unregister 3; k delete pvc data-kraftsharp-3; rolled
+            """, writes);
+    }
+}

@@ -21,7 +21,7 @@ securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true,
 {{- end }}
 
 {{- define "kraftsharp.smallResources" -}}
-resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 256Mi}}
+resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 256Mi}}
 {{- end }}
 
 {{/* Takes the root and names in files/. Runs those that the values need in one shell; more lines may follow. */}}

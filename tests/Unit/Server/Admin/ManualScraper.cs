@@ -23,7 +23,8 @@ internal sealed class ManualScraper : IDisposable
         (KafkaNode node, TimeProvider time) = (cluster.Nodes[id], cluster.Time);
         _cluster = cluster;
         _security = new(node.Config, () => node.Image, null, time, NullLogger.Instance, node.Conditions);
-        _services = new(node, time, AdminOptions.From(node.Config), [], new(node, _security, time, NullLogger.Instance))
+        AdminOptions options = AdminOptions.From(node.Config);
+        _services = new(node, time, options, [], new(node, _security, options, time, NullLogger.Instance))
         {
             Budget = null!,
             Registry = null!,

@@ -85,7 +85,8 @@ internal sealed class LogWorld
             LogStartOffset = logStart,
             HighWatermark = highWatermark,
             CleanedTo = cleanedTo,
-            Damaged = Damaged,
+            Warn = Damaged,
+            IsReplica = Damaged is not null,
             Random = _random.Fork(),
         }));
     }

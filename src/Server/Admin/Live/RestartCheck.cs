@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Json;

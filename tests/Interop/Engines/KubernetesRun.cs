@@ -33,7 +33,7 @@ internal static class KubernetesRun
         await TakeOverAsync(shell);
         await using (CountedWrites writes = new(new ClientConfig
         {
-            BootstrapServers = await shell.RunAsync("printf %s $(host):30090"),
+            BootstrapServers = await shell.RunAsync("h=$(host); printf %s $h:30090,$h:30091,$h:30092"),
             SecurityProtocol = SecurityProtocol.SaslSsl,
             SslCaLocation = $"{shell.Work}/ca.crt",
             SaslMechanism = SaslMechanism.Plain,

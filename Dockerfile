@@ -1,5 +1,5 @@
 # Builds the image for the engine's architecture, amd64 or arm64: docker build -t kraftsharp .
-ARG BASE_IMAGE=docker.io/library/debian:12-slim
+ARG BASE_IMAGE=debian:12-slim
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
 ARG VERSION=0.5.0
 

@@ -59,7 +59,9 @@ internal sealed class CloudFigures(string data, string[] tool, Turns turns)
         {
             FetchResponse response = connection.Call<FetchResponse>(new FetchRequest
             {
-                ReplicaId = -1, MaxBytes = 50 << 20, Topics = [new() { Topic = Old, Partitions = wanted }],
+                ReplicaId = -1,
+                MaxBytes = 50 << 20,
+                Topics = [new() { Topic = Old, Partitions = wanted }],
             });
             foreach (FetchResponse.PartitionData part in response.Responses[0].Partitions)
             {

@@ -200,6 +200,8 @@ internal sealed class BrokerRole
             await part.StopAsync();
         }
 
+        // The rest flushes, and the last step may have ended in the callback of a strand.
+        await _core.Environment.Storage.RunFlushesAsync(static () => { });
         await _replicas.ShutdownAsync();
         _heartbeats.Dispose();
         _forwarding.Dispose();

@@ -7,7 +7,7 @@
 #   native            three nodes of the native binary under kills, with TLS, registry, tier, mirror and backup
 #   chaos             real processes under kills, network partitions, disk faults and corrupt files
 #   rolling-restart   restarts each node under load; no client may see an error
-#   upgrade           rolls three nodes from the previous release to this one and back, under load
+#   upgrade           rolls three nodes from the previous release to this one and back; runs its samples and guides
 #   migrate           mirrors and replaces Apache Kafka 2.1, 3.4 and 3.9, with ZooKeeper and with KRaft, under load
 #   stack             Connect, Debezium, MirrorMaker 2, Streams and Flink under kills, and their move to a new cluster
 #   install           installs and uses the packages, the image, the manifests and the .deb; runs the guides

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace KRaftSharp.Benchmarks.Report;
 
-/// <summary>The measurements of the brokers. The first side is KRaftSharp, the second Apache Kafka.</summary>
+/// <summary>The measurements of the brokers. The first side is KRaftSharp, the second its rival.</summary>
 internal sealed class BrokerFigures(Side[] sides, Turns turns)
 {
     private const int MaxMegabytes = 1500;
@@ -12,7 +12,7 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
 
     private readonly Dictionary<(Side, string), double> _megabytesPerSecond = [];
 
-    public Figures Throughput { get; } = new(
+    public Figures Throughput { get; private init; } = new(
         "throughput", "load", "KRaftSharp, MB/s", "Kafka, MB/s", "KRaftSharp, CPU-s/GB", "Kafka, CPU-s/GB");
 
     public Figures Latency { get; } = new("latency", "cluster", "records a second", "p50, ms", "p99, ms");
@@ -20,6 +20,23 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
     public Figures Idle { get; } = new("idle", "% of a core", "KRaftSharp", "Kafka");
 
     public static string Row(int nodes, string load) => $"{(nodes == 1 ? "One node" : "Three nodes")}, {load}";
+
+    /// <summary>Measures the writes to three nodes of our two builds.</summary>
+    public static async Task<Figures> CompareBuildsAsync(Side runtime, Side native, Turns turns)
+    {
+        BrokerFigures builds = new([runtime, native], turns)
+        {
+            Throughput = new(
+                "native", "load", ".NET runtime, MB/s", "native, MB/s", ".NET runtime, CPU-s/GB", "native, CPU-s/GB"),
+        };
+        await Task.WhenAll(runtime.UpAsync(3), native.UpAsync(3));
+        await builds.MeasureThroughputAsync(
+            Row(3, "write 64 KB batches"), side => builds.ProduceForAWhileAsync(side, 65536), 120);
+        await builds.MeasureThroughputAsync(
+            Row(3, "write single records"), side => builds.ProduceForAWhileAsync(side, 1), 90);
+        await Task.WhenAll(runtime.DownAsync(), native.DownAsync());
+        return builds.Throughput;
+    }
 
     /// <summary>Measures new clusters of the given size, and stops them.</summary>
     public async Task MeasureClustersAsync(int nodes)

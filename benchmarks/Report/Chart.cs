@@ -27,9 +27,8 @@ internal static class Chart
         foreach ((int index, Headline headline) in headlines.Index())
         {
             int top = 28 + (index * PairHeight);
-            string better = headline.IsMoreBetter ? "more" : "less";
             svg.Append(CultureInfo.InvariantCulture, $"""
-                <text x="16" y="{top}"><tspan font-weight="600">{headline.Name}</tspan> ({better} is better)</text>
+                <text x="16" y="{top}"><tspan font-weight="600">{headline.Name}</tspan> (less is better)</text>
 
                 """);
             foreach ((int side, double value) in headline.Medians.Index())
@@ -52,7 +51,5 @@ internal static class Chart
 /// <summary>A quantity that the README and the chart repeat: KRaftSharp's value, then Kafka's.</summary>
 internal sealed record Headline(string Name, string Unit, double[] Medians)
 {
-    public bool IsMoreBetter { get; init; }
-
     public string Cell(int side) => $"{Figure.Format(Medians[side])} {Unit}";
 }

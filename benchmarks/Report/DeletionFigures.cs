@@ -31,7 +31,7 @@ internal sealed class DeletionFigures(Side[] sides, Turns turns, int megabytes)
         foreach ((int index, Side side) in sides.Index())
         {
             string[] keys = ["plain_p99", "plain_max", "flushed_p99", "change_max"];
-            table.Add($"{side.Name}, calm", keys.Select(key => Turns.FigureOf(calm[index], key)));
+            table.Add($"{side.Name}, idle", keys.Select(key => Turns.FigureOf(calm[index], key)));
             table.Add($"{side.Name}, deleting", keys.Select(key => Turns.FigureOf(runs[index], key)));
         }
 

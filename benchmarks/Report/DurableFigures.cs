@@ -11,7 +11,7 @@ internal sealed class DurableFigures(Side[] sides, Turns turns, ReplicatedFloor 
     private const int LatencyRate = 200;
 
     private readonly Figures _throughput = new(
-        "durable", ["MB/s with `flush.messages=1`", .. sides.Select(side => side.Name), "floor"]);
+        "durable", ["MB/s with `flush.messages=1`", .. sides.Select(side => side.Name), "lower bound"]);
 
     private readonly Figures _latency = new("durable-latency", $"{LatencyRate} records a second", "p50, ms", "p99, ms");
 
@@ -70,7 +70,7 @@ internal sealed class DurableFigures(Side[] sides, Turns turns, ReplicatedFloor 
 
             return await side.LoadAsync("latency", [.. load, "--seconds", $"{2 * turns.Seconds}", "--warmup", "1"]);
         });
-        foreach ((string name, List<JsonObject> own) in sides.Select(side => side.Name).Append("The floor").Zip(
+        foreach ((string name, List<JsonObject> own) in sides.Select(side => side.Name).Append("Lower bound").Zip(
             [.. runs, floors]))
         {
             _latency.Add(name, [Turns.FigureOf(own, "ack_p50_ms"), Turns.FigureOf(own, "ack_p99_ms")]);

@@ -45,14 +45,13 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     {
         string traffic = TrafficShape.All[0].Name;
         double[][] start = [Row("start", "KRaftSharp"), Row("start", "Apache Kafka")];
-        double[] durable = Row("durable", DurableFigures.SingleRecords);
         return
         [
             new("Start until the first record", "ms", [start[0][0], start[1][0]]),
+            new("Start with 10 TB of logs (native binary, sparse files)", "s", Row("large", "Clean start, s")),
             new("Resident memory after use", "MB", [start[0][1], start[1][1]]),
             new("CPU time for each record, with TLS, zstd and two groups", "µs", Sides("traffic", 1)),
             new("The same on three nodes, with three replicas", "µs", Sides("traffic", 3)),
-            new("Single records, each flushed by three replicas", "MB/s", durable[..2]) { IsMoreBetter = true },
             new("A killed leader, until the next write", "ms", Row("failover", FailoverFigures.LeaderKilled)),
             new("An unresponsive leader, until the next write", "ms", Row("failover", FailoverFigures.LeaderSilent)),
         ];
@@ -108,6 +107,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 "start" => [await StartFigures.MeasureAsync([sides[0], .. native, sides[1]], turns)],
                 "failover" => [await FailoverFigures.MeasureAsync(sides, turns)],
                 "brokers" => await MeasureBrokersAsync(sides, turns),
+                "native" => [await BrokerFigures.CompareBuildsAsync(sides[0], native.Single(), turns)],
                 "durable" =>
                     await new DurableFigures(withOther, turns, new ReplicatedFloor(_root, Data)).MeasureAsync(),
                 "deletion" => [await new DeletionFigures(withOther, turns, isQuick ? 50 : 1000).MeasureAsync()],
@@ -143,12 +143,11 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     {
         const string Page = "docs/reference/benchmarks.md";
         await ReplaceAsync(Page, [.. tables.Select(one => (one.Key, $"{one.Value}"))]);
-        if (tables.Keys.All(name => name is "large" or "cloud"))
+        if (tables.Keys.Any(name => name is not ("large" or "cloud" or "native")))
         {
-            return; // No headline comes from these tables.
+            await ReplaceAsync(Page, [("machine", Machine)]);
         }
 
-        await ReplaceAsync(Page, [("machine", Machine)]);
         Headline[] headlines = Headlines(await File.ReadAllTextAsync(Path.Combine(_root, Page)));
         await ReplaceAsync("README.md", [("headlines", Table(headlines))]);
         await File.WriteAllTextAsync(Path.Combine(_root, "docs/reference/speed.svg"), Chart.Of(headlines));
@@ -165,7 +164,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
             .. await MirrorBench.RatesAsync(ClusterScript, Data, Port, rounds, isQuick),
             .. await BackupBench.RatesAsync(tool, rounds, isQuick),
         ];
-        Figures copies = new("copies", "MB/s", "KRaftSharp", "the plain tool");
+        Figures copies = new("copies", "MB/s", "KRaftSharp", "baseline");
         Array.ForEach(rates, rate => copies.Add(rate.Row, [rate.Ours, rate.Plain]));
         return copies;
     }

@@ -14,7 +14,7 @@ internal sealed class TrafficFigures(Side[] sides, Turns turns, Process load)
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly Figures _table =
-        new("traffic", "CPU microseconds for each record", "KRaftSharp", "Kafka", "floor");
+        new("traffic", "CPU microseconds for each record", "KRaftSharp", "Kafka", "lower bound");
 
     /// <param name="java">The arguments of java that run Traffic.java.</param>
     public static async Task<Figures> MeasureAsync(Side[] sides, Turns turns, IEnumerable<string> java)

@@ -2,12 +2,14 @@
 # Rolls three nodes from the previous release to the working tree and back, under the load of rolling-restart.
 # Usage: check.sh upgrade [--from COMMIT | --from DIR] [OPTIONS of check.sh chaos]. A directory holds kraftsharp.dll.
 # It fails if a record or a committed offset is lost, or if a client sees an error.
+# For a commit, it then runs that commit's samples and console blocks against the working tree, in network namespaces.
+# It fails if an exit code or a piped row has changed.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
 from=2bfc4172 # release 0.4
-rest=()
+rest=() commit=''
 while [ $# -gt 0 ]; do
   case $1 in
     --from) need_value "$@"; from=$2; shift 2 ;;
@@ -31,5 +33,16 @@ if [ ! -f "$from/kraftsharp.dll" ]; then
   from=$artifacts/releases/$commit
   [ -f "$from/kraftsharp.dll" ] || build_release
 fi
-exec "$root/scripts/check/chaos.sh" --rolling --minutes 0.01 --rate 1000 --report "$artifacts/upgrade" \
+"$root/scripts/check/chaos.sh" --rolling --minutes 0.01 --rate 1000 --report "$artifacts/upgrade" \
   --old-tool "dotnet $(realpath "$from")/kraftsharp.dll" "${rest[@]}"
+[ -n "$commit" ] || exit 0
+
+sources=$(mktemp -d)
+trap 'rm -rf "$sources"' EXIT
+git -C "$root" archive "$commit" README.md docs samples 'Directory.*' global.json | tar -x -C "$sources"
+sed -i "s|\.\./\.\./src|$root/src|g" "$sources"/samples/*/*.csproj
+(cd "$sources" && printf '<Solution>%s</Solution>' "$(printf '<Project Path="%s" />' samples/*/*.csproj)" >samples.slnx)
+retrying "build" dotnet build "$sources/samples.slnx" -c Release -p:RunAnalyzers=false \
+  -p:ShouldUnsetParentConfigurationAndPlatform=false || fail "the samples of the release do not compile"
+build_tool
+(run_tests Interop released "$sources" "$from/kraftsharp.dll" "${tool_command[1]}")

@@ -8,6 +8,7 @@ using KRaftSharp.Tests.Interop.Native;
 using KRaftSharp.Tests.Interop.Service;
 using KRaftSharp.Tests.Interop.Stack;
 using KRaftSharp.Tests.Interop.Tiering;
+using KRaftSharp.Tests.Interop.Upgrade;
 using KRaftSharp.Tests.Running;
 using Xunit.Sdk;
 
@@ -45,6 +46,11 @@ internal static class Program
                 : KubernetesRun.RunAsync(context, image, old));
         }
 
+        if (arguments is ["released", var sources, var oldTool, var newTool])
+        {
+            return await ReportAsync(ReleasedUseRun.RunAsync(sources, oldTool, newTool));
+        }
+
         if (arguments is ["service"])
         {
             return await ReportAsync(ShopRun.RunAsync());
@@ -62,6 +68,11 @@ internal static class Program
                 .RunAsync());
         }
 
+        return await RunGroupsAsync(arguments);
+    }
+
+    private static async Task<int> RunGroupsAsync(string[] arguments)
+    {
         if (arguments is not ["groups", var bootstrap, var topic, var input, var client, var protocol, var change])
         {
             Console.Error.WriteLine("usage: groups BOOTSTRAP TOPIC INPUT CLIENT PROTOCOL kill|upgrade");

@@ -83,8 +83,8 @@ public static class HealthCodes
     public static readonly ConditionKind InternalTopics = new(
         "internal-topics",
         "The settings of an internal topic can lose records. The finding has the commands that correct them.",
-        "Before you restart a node, read 'Repair an internal topic' in docs/concepts/groups.md. Do not delete such "
-        + "a topic, and do not add partitions.");
+        "Before you restart a node, read 'Repair an internal topic' in docs/troubleshoot/symptoms.md. Do not delete "
+        + "such a topic, and do not add partitions.");
 
     public static readonly ConditionKind UnsignedTokens = new(
         "unsigned-tokens",

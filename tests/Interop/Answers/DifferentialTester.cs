@@ -55,6 +55,11 @@ internal static class DifferentialTester
         .SelectMany(file => ("\n" + File.ReadAllText(file)).Split("\ncase: ").Skip(1))
         .ToLookup(NeedOf, text => text[..text.IndexOf('\n')].Trim());
 
+    /// <summary>True for the one answer that compatibility.md lists as a fixed bug: a late commit is fenced.</summary>
+    private static bool DiffersOnPurpose(JsonNode run) =>
+        (string)run["case"]! == "transaction-times-out" && run["differences"] is JsonArray and [{ } only]
+        && only.ToJsonString().Contains("PRODUCER_FENCED", StringComparison.Ordinal);
+
     private static Need NeedOf(string text) => text switch
     {
         _ when text.Contains("\nexclusive: true", StringComparison.Ordinal) => Need.WholeNode,
@@ -83,7 +88,7 @@ internal static class DifferentialTester
         Assert.NotEmpty(runs);
         return
         [
-            .. runs.Where(run => (string)run!["verdict"]! != "agree").Select(run =>
+            .. runs.Where(run => (string)run!["verdict"]! != "agree" && !DiffersOnPurpose(run)).Select(run =>
                 $"{run!["case"]} v{run["version"]}: {run["differences"] ?? run["verdict"]}"),
         ];
     }

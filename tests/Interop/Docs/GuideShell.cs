@@ -32,14 +32,17 @@ internal sealed partial class GuideShell(LocalNodes cluster)
 
     public static MarkdownPage Page(string name) => MarkdownPage.Read(Repository.Root, name);
 
+    /// <summary>Returns each command of the console blocks, followed by its output if the page shows any.</summary>
+    public static string[][] StepsOf(MarkdownPage page) =>
+    [
+        .. string.Concat(page.Lines("console").Select(line => "\n" + line)).Split("\n$ ").Skip(1)
+            .Select(step => step.Split('\n', 2)),
+    ];
+
     /// <summary>Runs the console blocks of a page in order, and looks for the output that they show.</summary>
     public async Task FollowAsync(string name)
     {
-        string[][] steps =
-        [
-            .. string.Concat(Page(name).Lines("console").Select(line => "\n" + line)).Split("\n$ ").Skip(1)
-                .Select(step => step.Split('\n', 2)),
-        ];
+        string[][] steps = StepsOf(Page(name));
         Assert.NotEmpty(steps);
 
         string script = string.Concat(steps.Select(step => $"{step[0]}\nprintf {Separator}\n"));
@@ -79,7 +82,7 @@ internal sealed partial class GuideShell(LocalNodes cluster)
         });
 
     /// <summary>Turns shown output into regular expressions. Three dots stand for any text.</summary>
-    private static IEnumerable<string> PatternsOf(string shown) => TableFrame().Replace(shown, "")
+    public static IEnumerable<string> PatternsOf(string shown) => TableFrame().Replace(shown, "")
         .Split(["\n", "..."], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
         .Select(text => text.StartsWith('│') ? PipedRow(text) : Regex.Escape(text));
 

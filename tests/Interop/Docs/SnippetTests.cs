@@ -9,6 +9,7 @@ namespace KRaftSharp.Tests.Interop.Docs;
 public sealed class SnippetTests
 {
     private const string Continuation = "// With the first example";
+    private const string Quickstart = "127.0.0.1:19092";
 
     // The implicit usings of dotnet new console, and the further ones of dotnet new web.
     private const string Usings = """
@@ -71,15 +72,15 @@ public sealed class SnippetTests
     }
 
     [Theory]
-    [InlineData("docs/start/first-program.md")]
-    [InlineData("src/Client/README.md")]
-    public async Task Program_AgainstANewNode_PrintsTheShownOutput(string name)
+    [InlineData("docs/start/first-program.md", Quickstart)]
+    [InlineData("src/Client/README.md", "127.0.0.1:9092")]
+    public async Task Program_AgainstANewNode_PrintsTheShownOutput(string name, string address)
     {
         MarkdownPage page = MarkdownPage.Read(Repository.Root, name);
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
         string code = page.Blocks("csharp")[0];
-        Assert.Contains("127.0.0.1:9092", code, StringComparison.Ordinal);
-        Assembly program = Compile(code.Replace("127.0.0.1:9092", cluster.BootstrapServers));
+        Assert.Contains(address, code, StringComparison.Ordinal);
+        Assembly program = Compile(code.Replace(address, cluster.BootstrapServers));
 
         Assert.Equal(page.Blocks("text")[0], await RunAsync(program));
     }
@@ -109,9 +110,9 @@ public sealed class SnippetTests
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
         string code = MarkdownPage.Read(Repository.Root, "docs/develop/client.md").Blocks("csharp")
-            .First(it => it.Contains("KafkaAdmin") && it.Contains("127.0.0.1:9092"));
+            .First(it => it.Contains("KafkaAdmin") && it.Contains(Quickstart));
 
-        await RunAsync(Compile(code.Replace("127.0.0.1:9092", cluster.BootstrapServers)));
+        await RunAsync(Compile(code.Replace(Quickstart, cluster.BootstrapServers)));
     }
 
     internal static Assembly Compile(string code)

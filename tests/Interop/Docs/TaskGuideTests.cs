@@ -11,6 +11,7 @@ public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<T
     [Theory]
     [InlineData("docs/start/quickstart.md")]
     [InlineData("docs/troubleshoot/symptoms.md")]
+    [InlineData("docs/operate/topics-and-groups.md")]
     [InlineData("docs/operate/sizing.md")]
     [InlineData("docs/operate/quotas.md")]
     [InlineData("docs/recover/backup.md")]

@@ -67,13 +67,13 @@ public sealed partial class DocsTests
         select $"{page.Name}: {command}");
 
     [Fact]
-    public void Readme_EveryUserPage_IsTwoLinksAway()
+    public void Readme_EveryPage_IsTwoLinksAway()
     {
         MarkdownPage readme = Pages.Single(page => page.Name == "README.md");
         string[] pages =
         [
             .. Pages.Select(page => page.Name)
-                .Where(name => name.Split('/') is ["docs", not ("internals" or "decisions"), _]),
+                .Where(name => name.Split('/') is ["docs", not "decisions", _]),
         ];
 
         Assert.NotEmpty(pages);

@@ -45,7 +45,7 @@ internal static class HealthCodesPage
         ConditionKind[] judged = [.. Members.StaticFields<ConditionKind>(typeof(HealthCodes))];
         page.Section("State of the cluster");
         Write(page, judged.Where(one => !one.IsOfCheck));
-        page.Section("Work that keeps failing", """
+        page.Section("Failing background tasks", """
             A node repeats work that fails, so most failures count only after some seconds. The finding names the node
             and the cause, and can have a more exact remedy. It ends when the work succeeds.
             """);

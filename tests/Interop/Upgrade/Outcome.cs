@@ -1,0 +1,36 @@
+using System.Text.RegularExpressions;
+using KRaftSharp.Tests.Interop.Docs;
+
+namespace KRaftSharp.Tests.Interop.Upgrade;
+
+/// <summary>What a script sees of one command.</summary>
+internal sealed partial record Outcome(string Output, string ExitCode)
+{
+    /// <summary>The kinds of piped rows. Numbers, ids and paths differ between any two clusters.</summary>
+    private string[] Rows =>
+    [
+        .. Output.Split('\n').Where(line => line.Contains('\t')).Select(row => Varying().Replace(row, "#") + '\t')
+            .Distinct(),
+    ];
+
+    /// <summary>Names what a script of the release would miss. A row may gain columns at its end.</summary>
+    /// <param name="shown">The output that the release's manual shows.</param>
+    public IEnumerable<string> BreaksOf(Outcome released, string shown)
+    {
+        (string[] now, string[] before) = (Rows, released.Rows);
+        return
+        [
+            .. ExitCode == released.ExitCode ? [] : new[] { $"exits with {ExitCode}, not {released.ExitCode}" },
+            .. before.Where(old => !now.Any(row => Extends(row, old))).Select(old => $"lacks the row {old}"),
+            .. now.Where(row => !before.Any(old => Extends(row, old))).Select(row => $"has the new row {row}"),
+            .. GuideShell.PatternsOf(shown)
+                .Where(pattern => Regex.IsMatch(released.Output, pattern) && !Regex.IsMatch(Output, pattern))
+                .Select(pattern => $"does not print {pattern}"),
+        ];
+
+        static bool Extends(string row, string old) => row.StartsWith(old, StringComparison.Ordinal);
+    }
+
+    [GeneratedRegex(@"(?<!\S)/\S+|(?<![\w-])(?=[\w-]*[A-Z])[\w-]{22}(?![\w-])|-?\d[\d.,]*( [kKMG]?i?B)?")]
+    private static partial Regex Varying();
+}

@@ -167,7 +167,9 @@ internal sealed class LogDamage(LogOpenOptions openOptions)
 
     private void Report(DamagedRange range)
     {
-        if (!range.IsNote)
+        // A removed start has one warning for all its segments, and is no fault of the disk.
+        bool isTold = range.Kind == DamageKind.Hole && range.EndOffset <= NoteOf(DamageKind.RemovedStart)?.EndOffset;
+        if (!range.IsNote && !isTold)
         {
             openOptions.Warn?.Invoke($"{range.Describe(openOptions.Directory)} {DamagedRange.Advice}");
         }

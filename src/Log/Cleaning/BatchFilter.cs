@@ -7,13 +7,14 @@ namespace KRaftSharp.Log.Cleaning;
 /// <remarks>
 /// Follows Kafka's cleaner. A record is kept if it is the latest for its key and not an expired tombstone. A batch with
 /// tombstones or an obsolete marker gets a delete horizon at its first cleaning (KIP-534). An empty batch is kept if it
-/// carries a producer's sequence or is the last of the round.
+/// carries a producer's sequence, begins a leader epoch, or is the last of the round.
 /// </remarks>
 internal sealed class BatchFilter(CleaningRound round) : IDisposable
 {
     private readonly RecordBatchBuilder _builder = new();
     private bool[] _retained = new bool[64];
     private bool _hasKeptObsoleteRecords;
+    private int _epoch;
 
     /// <summary>The limit for the remaining records of a compressed batch. Above it, the batch is kept whole.</summary>
     public long MaxHeldBytes { get; init; } = RecordReader.MaxHeldBytes;
@@ -31,16 +32,17 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
         bool isDispensable = round.Transactions.IsDispensable(batch);
         bool isObsoleteMarker = isDispensable && batch.IsControl;
         bool discards = isDispensable && (!batch.IsControl || TryExpire(batch));
-        bool retainsEmpty = IsLastOfProducer(batch) || batch.NextOffset == round.EndOffset;
+        bool beginsEpoch = batch.PartitionLeaderEpoch > _epoch && batch.BaseOffset > 0;
+        _epoch = batch.PartitionLeaderEpoch;
         if (discards)
         {
-            return retainsEmpty ? WithoutRecords(batch) : default;
+            return RestOf(batch, beginsEpoch);
         }
 
         int kept = Mark(batch, out int count, out bool hasTombstones, out long keptBytes);
         if (kept == 0)
         {
-            return retainsEmpty ? WithoutRecords(batch) : default;
+            return RestOf(batch, beginsEpoch);
         }
 
         if (keptBytes > MaxHeldBytes && batch.Compression != Protocol.Compression.CompressionCodec.None)
@@ -126,9 +128,32 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
         || (record.HasKey && record.Offset >= round.Map.Get(record.Key)
             && (record.HasValue || _hasKeptObsoleteRecords || !TryExpire(batch)));
 
-    private ReadOnlySpan<byte> WithoutRecords(RecordBatchView batch)
+    /// <summary>Returns what stays of a batch that loses all its records.</summary>
+    private ReadOnlySpan<byte> RestOf(RecordBatchView batch, bool beginsEpoch)
     {
-        _builder.Reset(OptionsOf(batch) with
+        if (IsLastOfProducer(batch) || batch.NextOffset == round.EndOffset)
+        {
+            return WithoutRecords(batch, OptionsOf(batch));
+        }
+
+        if (!beginsEpoch)
+        {
+            return default;
+        }
+
+        // A new replica learns the epochs from the batches. Without one, it would later make a follower truncate
+        // committed records. This batch stays for good, so it must keep neither a producer nor a marker alive.
+        return batch is { RecordCount: 0, HasProducerId: false } ? batch.Bytes : WithoutRecords(batch, new()
+        {
+            BaseOffset = batch.BaseOffset,
+            LastOffset = batch.LastOffset,
+            PartitionLeaderEpoch = batch.PartitionLeaderEpoch,
+        });
+    }
+
+    private ReadOnlySpan<byte> WithoutRecords(RecordBatchView batch, RecordBatchOptions options)
+    {
+        _builder.Reset(options with
         {
             Compression = Protocol.Compression.CompressionCodec.None,
             MaxTimestampMs = batch.MaxTimestamp,

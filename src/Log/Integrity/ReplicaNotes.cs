@@ -10,6 +10,9 @@ public static class ReplicaNotes
     public static void NoteCompaction(this PartitionLog log, long leaderStableOffset, long leaderHighWatermark) =>
         log.State.NoteCompaction(leaderStableOffset, leaderHighWatermark);
 
+    /// <summary>Returns the offset from which no record has replaced an older one. On the owner's strand.</summary>
+    public static long CompactedEnd(this PartitionLog log) => log.State.Compaction.End;
+
     /// <summary>On the owner's strand.</summary>
     public static bool AwaitsMarker(this PartitionLog log) => log.State.Producers.Unstable.FirstOpenOffset is not null;
 

@@ -8,16 +8,19 @@ namespace KRaftSharp.Log.Segments;
 
 /// <summary>Walks the batches of a segment file by their headers, through one pooled buffer.</summary>
 /// <remarks>Stops at the end of the file or at an invalid batch. <see cref="Position"/> is then the end of the valid
-/// data, and <see cref="IsTorn"/> is true if bytes remain. Only <see cref="ReadBatch"/> loads a whole batch.</remarks>
+/// data, and <see cref="IsTorn"/> is true if bytes remain. Only <see cref="ReadBatch"/> loads a huge batch.</remarks>
 internal sealed class BatchScanner : IDisposable
 {
     public const int ChunkBytes = 64 * 1024;
+
+    private const int MaxCheckedWholeBytes = 1 << 20;
 
     private readonly IStorageFile _file;
     private readonly long _end;
     private readonly bool _checksCrc;
     private readonly byte[] _chunk;
     private byte[]? _batch;
+    private long _batchAt = -1;
     private byte[]? _legacyHeader;
     private long _chunkAt;
     private int _chunkLength;
@@ -156,15 +159,25 @@ internal sealed class BatchScanner : IDisposable
         ReturnBatch();
     }
 
+    /// <summary>Loads a batch of which the chunk has only the start.</summary>
     private Span<byte> Read(long at, int size)
     {
+        if (at == _batchAt)
+        {
+            return _batch.AsSpan(0, size);
+        }
+
         if (_batch is null || _batch.Length < size)
         {
             ReturnBatch();
             _batch = ArrayPool<byte>.Shared.Rent(size);
         }
 
-        return _batch.AsSpan(0, _file.Read(_batch.AsSpan(0, size), at));
+        Span<byte> held = _chunk.AsSpan((int)(at - _chunkAt).._chunkLength);
+        held.CopyTo(_batch);
+        int count = held.Length + _file.Read(_batch.AsSpan(held.Length..size), at + held.Length);
+        _batchAt = count == size ? at : -1;
+        return _batch.AsSpan(0, count);
     }
 
     /// <summary>Reads a whole message of format 0 or 1. Only its checksum tells it from a damaged batch.</summary>
@@ -243,6 +256,12 @@ internal sealed class BatchScanner : IDisposable
         }
 
         // The batch is larger than the chunk. Read the rest through another buffer to preserve the header.
+        if (size <= MaxCheckedWholeBytes)
+        {
+            return Read(at, size) is var whole && whole.Length == size && Crc32C.Append(crc, whole[held..]) == stored;
+        }
+
+        _batchAt = -1;
         _batch ??= ArrayPool<byte>.Shared.Rent(ChunkBytes);
         for (int done = held; done < size;)
         {

@@ -26,6 +26,20 @@ public sealed class CompactionRulesTests : IDisposable
     public CompactionRulesTests() => _log = _fixture.Open();
 
     [Fact]
+    public async Task Epoch_LosesAllItsRecords_KeepsItsStartWithoutAProducer()
+    {
+        for (int offset = 0; offset < 6; offset++)
+        {
+            Append("a", "1", producerId: 7, sequence: offset, epoch: 1 + (offset / 2));
+            await CleanAsync();
+        }
+
+        List<(int Epoch, long Offset, long Producer)> batches = [];
+        Walk(batch => batches.Add((batch.PartitionLeaderEpoch, batch.BaseOffset, batch.ProducerId)));
+        Assert.Equal([(2, 2, -1), (3, 4, -1), (3, 5, 7)], batches);
+    }
+
+    [Fact]
     public async Task Tombstone_IsKeptUntilItsHorizon_AndGoesAfterIt()
     {
         Append("a", "1");
@@ -239,7 +253,7 @@ public sealed class CompactionRulesTests : IDisposable
         _fixture.Dispose();
     }
 
-    private void Append(string key, string? value, long producerId = -1, int sequence = -1)
+    private void Append(string key, string? value, long producerId = -1, int sequence = -1, int epoch = 1)
     {
         using var builder = new RecordBatchBuilder(new RecordBatchOptions
         {
@@ -249,7 +263,7 @@ public sealed class CompactionRulesTests : IDisposable
         });
         ReadOnlyMemory<byte>? bytes = value is null ? null : (ReadOnlyMemory<byte>?)Encoding.UTF8.GetBytes(value);
         builder.Append(_fixture.Clock.NowMs, Encoding.UTF8.GetBytes(key), bytes);
-        Assert.Equal(ErrorCode.None, _log.AppendAsLeader(builder.Build().ToArray(), 1).Error);
+        Assert.Equal(ErrorCode.None, _log.AppendAsLeader(builder.Build().ToArray(), epoch).Error);
     }
 
     private Task<bool> CleanAsync(bool rolls = true) =>

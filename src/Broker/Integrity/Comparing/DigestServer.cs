@@ -39,7 +39,8 @@ internal sealed class DigestServer(
                 (_, null) => Refuse("it does not serve this partition", isPassing: true),
                 (CompareStep.Open, var partition) => await OpenAsync(request, partition),
                 (CompareStep.Read, _) => await ReadAsync(request),
-                (CompareStep.Doubt, var partition) => Doubt(request, partition.Log),
+                (CompareStep.Doubt, var partition) => await new CleanerTarget(partition.Log, partition.PostFlushing)
+                    .RunAsync(() => Doubt(request, partition.Log)),
                 (CompareStep.Forget, var partition) =>
                     await partition.ForgetFollowerAsync(request.BrokerId, request.LeaderEpoch)
                         ? new CompareResultData()

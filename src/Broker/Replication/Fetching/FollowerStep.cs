@@ -113,6 +113,7 @@ internal sealed class FollowerStep(
                 + "which it has sent itself");
         }
 
+        cut = Refusal is null ? fetched.Partition.Removals.CutFor(cut) : cut;
         log.TruncateTo(cut, Refusal is null ? null : new OwnCut(Refusal, Keeps: false));
         fetched.CutEnd = log.LogEndOffset;
         if (cut < end)

@@ -22,7 +22,7 @@ internal sealed class RangeLookup(
         latest = Math.Min(latest, StartOfFutureEpoch());
         if (latest < fetched.Partition.Log.LogEndOffset)
         {
-            Change(log => log.TruncateTo(latest), latest);
+            Change(log => log.TruncateTo(fetched.Partition.Removals.CutFor(latest)), latest);
         }
         else
         {

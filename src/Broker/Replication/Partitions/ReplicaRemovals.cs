@@ -70,6 +70,16 @@ internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
         }
     }
 
+    /// <summary>Returns where to truncate a log whose leader lacks its records from an offset on. On the strand.
+    /// </summary>
+    /// <remarks>After an unclean election, the values that those records have replaced count again. If the cleaner
+    /// has removed them here, only a new copy brings them back.</remarks>
+    public long CutFor(long offset) =>
+        offset < Math.Min(_log.CompactedEnd(), _log.LogEndOffset)
+        && !partition.View.Isr.Contains(partition.Services.Options.BrokerId)
+            ? Math.Min(offset, _log.LocalStartOffset)
+            : offset;
+
     private bool HasGap(ReadOnlySpan<byte> records)
     {
         long expected = _log.LogEndOffset;

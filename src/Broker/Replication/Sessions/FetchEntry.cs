@@ -58,10 +58,11 @@ internal sealed class FetchEntry(FetchKey key)
     /// <summary>Takes the values of a request that names this partition.</summary>
     public void Update(FetchRequest.FetchPartition requested, bool isFollower)
     {
-        if (isFollower
-            && (requested.CurrentLeaderEpoch != CurrentLeaderEpoch || requested.FetchOffset == FetchOffset))
+        if (isFollower && (requested.CurrentLeaderEpoch != CurrentLeaderEpoch || requested.FetchOffset == FetchOffset
+            || requested.FetchOffset <= Sent.HighWatermark))
         {
-            // A follower drops responses from an earlier leader epoch, and while it swaps the logs of a move.
+            // A follower drops responses from an earlier leader epoch, while it swaps the logs of a move, and while
+            // another of its fetchers catches up.
             Sent = (NotSent, NotSent);
         }
 

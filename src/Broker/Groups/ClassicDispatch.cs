@@ -24,6 +24,7 @@ internal static class ClassicDispatch
         if (found is (ConsumerGroup or StreamsGroup) and { IsEmpty: true } empty && request.MemberId.Length == 0)
         {
             ClassicGroup fresh = shard.Replace(empty);
+            fresh.EpochTimestampMs = empty.EpochTimestampMs;
             CoordinatorDecision joined = shard.Joins.Join(fresh, isNewGroup: true, request, client, deferred);
             return joined with { Records = [.. empty.Tombstones(), .. joined.Records] };
         }

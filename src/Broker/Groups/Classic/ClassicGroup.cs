@@ -375,7 +375,7 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
     {
         if (ProtocolType is null)
         {
-            return IsEmpty ? commitTimestampMs : null;
+            return IsEmpty ? Math.Max(EpochTimestampMs, commitTimestampMs) : null;
         }
 
         if (IsEmpty)

@@ -33,7 +33,7 @@ internal abstract class Group(string id)
     public virtual bool MayExpire => true;
 
     /// <summary>The time of the record of the group epoch. For an empty group, that is when its last member left. A
-    /// classic group has no such record.</summary>
+    /// classic group has no such record, and keeps the time of the group that it has replaced.</summary>
     public long EpochTimestampMs { get; set; }
 
     public abstract MemberFacts? FactsOf(string memberId);

@@ -98,6 +98,27 @@ public sealed class MemberRestartTests
     }
 
     [Fact]
+    public void Offsets_ClassicMemberHasOnlyAskedForItsId_Stay()
+    {
+        GroupDriver group = new("offsets.retention.minutes=1", "offsets.retention.check.interval.ms=1000");
+        group.Commit();
+        group.Cluster.Advance(50_000);
+        group.Beat("a", 0);
+        group.Beat("a", -1);
+
+        Assert.Equal(ErrorCode.MemberIdRequired, group.Call<JoinGroupResponse>(new JoinGroupRequest
+        {
+            GroupId = GroupDriver.Id,
+            SessionTimeoutMs = 30_000,
+            ProtocolType = "consumer",
+            Protocols = [new() { Name = "range" }],
+        }).ErrorCode);
+        group.Cluster.Advance(20_000);
+
+        Assert.True(group.HasOffsets());
+    }
+
+    [Fact]
     public void ShareGroup_LeaderChangesBeforeTheFirstAcknowledgement_KeepsItsStart()
     {
         GroupDriver group = new();

@@ -57,15 +57,16 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
             {
                 ComparisonRun run = new(time, command.TimeoutMs);
                 WriteWatch watch = new(time);
-                _runs[command.RunId] = known = (run, RunAsync(mirror, new(command.Topics), run, watch), watch);
+                _runs[command.RunId] = known = (run, RunAsync(mirror, command, run, watch), watch);
             }
 
             return (known.Run, known.Work);
         }
     }
 
-    private async Task RunAsync(MirrorDefinition mirror, TopicPattern chosen, ComparisonRun run, WriteWatch watch)
+    private async Task RunAsync(MirrorDefinition mirror, MirrorCommand command, ComparisonRun run, WriteWatch watch)
     {
+        TopicPattern chosen = new(command.Topics);
         await node.Environment.OtherThread;
         await using SourceReader source = new(
             logins.Read(mirror.Servers, node.Image.Mirrors.LoginOf(mirror.Name)),
@@ -91,9 +92,14 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
                 : $"A part of '{chosen.Text}' matches no topic of mirror '{mirror.Name}'. It must match a whole name");
         }
 
-        run.Add(uncopied);
-        HashSet<string> compacted = await FindCompactedAsync(source, names.Where(chosen.Matches).Distinct());
-        await node.Mirrors().CompareAsync(mirror.Name, chosen.Matches, compacted, run);
+        var byClosed = new MirroredTopics(node.Image, mirror.Name).Own.Where(topic => chosen.Matches(topic.Name))
+            .ToLookup(topic => topic.State.IsClosed, topic => topic.Name);
+        HashSet<string> done = command.IsBeforePromotion && byClosed.Contains(true) ? [.. byClosed[false]] : [];
+        run.Add(uncopied.Where(one => !done.Contains(one.Topic)));
+        HashSet<string> compacted = await FindCompactedAsync(source, names.Where(IsCompared).Distinct());
+        await node.Mirrors().CompareAsync(mirror.Name, IsCompared, compacted, run);
+
+        bool IsCompared(string topic) => chosen.Matches(topic) && !done.Contains(topic);
     }
 
     /// <summary>A source that does not tell its configs gets the stricter comparison, by offset.</summary>

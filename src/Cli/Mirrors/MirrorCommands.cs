@@ -111,7 +111,8 @@ internal static class MirrorCommands
             };
             if (action == MirrorAction.Promote && context.Value(verify))
             {
-                MirrorVerifyRun comparison = new(context, context.Required(name), request.Topics);
+                MirrorVerifyRun comparison =
+                    new(context, context.Required(name), request.Topics) { IsBeforePromotion = true };
                 await comparison.RequireEqualAsync(request.AcceptsLoss, cancellation);
                 request = request with { RunId = comparison.RunId };
             }

@@ -10,6 +10,9 @@ internal sealed class MirrorVerifyRun(ToolContext context, string mirror, string
 {
     public long RunId { get; } = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
 
+    /// <inheritdoc cref="MirrorCommand.IsBeforePromotion"/>
+    public bool IsBeforePromotion { get; init; }
+
     /// <summary>Runs <c>mirror verify</c>.</summary>
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
@@ -69,7 +72,8 @@ internal sealed class MirrorVerifyRun(ToolContext context, string mirror, string
     private async Task<List<VerifyFinding>> CompareAsync(CancellationToken cancellation)
     {
         await using MirrorCalls calls = new(context);
-        MirrorCommand command = new(MirrorAction.Verify, mirror) { Topics = topics, RunId = RunId };
+        MirrorCommand command =
+            new(MirrorAction.Verify, mirror) { Topics = topics, RunId = RunId, IsBeforePromotion = IsBeforePromotion };
         VerifyReport report;
         using (ProgressLine line = new(context.Configuration) { PrintLine = context.Warn })
         {

@@ -39,6 +39,9 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
     /// <summary>True if a dry run only makes the plan, and does not wait for the last records.</summary>
     public bool IsPlanOnly { get; init; }
 
+    /// <summary>True if a comparison leaves out the topics that an earlier stage has promoted.</summary>
+    public bool IsBeforePromotion { get; init; }
+
     /// <summary>The number by which the repeated commands of one comparison, and its promotion, find it.</summary>
     public long RunId { get; init; }
 

@@ -145,6 +145,8 @@ internal sealed class PartitionComparison(TopicPartition name, ILogReads theirs,
         {
             DifferenceKind.Missing => (VerifyStates.Missing, "only the source has these records"),
             DifferenceKind.Extra => (VerifyStates.Extra, "only the copy has these records"),
+            _ when IsCompacted && SwitchedAt < _copy.StableEnd => (VerifyStates.Different,
+                "the last records of some keys are not the same, or they were deleted here after the switch"),
             _ when IsCompacted => (VerifyStates.Different, "the last records of some keys are not the same"),
             _ => (VerifyStates.Different, "records among these offsets are not the same"),
         };

@@ -5,7 +5,8 @@ namespace KRaftSharp.Mirror.Sync;
 /// <summary>A deadline that waits for work that still makes progress, up to a limit.</summary>
 internal sealed class ProgressDeadline : IDisposable
 {
-    private const int StalledMs = 10_000;
+    // Between two reads, a busy broker can work this long on the groups of a large source.
+    private const int StalledMs = 30_000;
 
     // Never disposed, because the timer can fire after its own disposal.
     private readonly CancellationTokenSource _passed = new();

@@ -110,6 +110,18 @@ public sealed class MigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Promote_SourceHasDeletedAnEarlierStage_VerifiesTheRest()
+    {
+        await _source.CreateTopicAsync("early");
+        await CreateAsync();
+        await _tool.DoAsync("status old --watch");
+        await _tool.DoAsync("failover old --topics early");
+        await _there.Topics.DeleteAsync(["early"]);
+
+        Assert.Contains("writable: orders", (await _tool.DoAsync("promote old --verify")).Output);
+    }
+
+    [Fact]
     public async Task Failover_WithAnOpenTransactionAndNoSource_AbortsItAndSaysSo()
     {
         string admin = _ours.Nodes[1].Server!.AdminAddresses[0];

@@ -69,7 +69,7 @@ public sealed class MirrorRoundTests
 
     [Theory]
     [InlineData(-60_000, 3000)]
-    [InlineData(20_000, 30_000)]
+    [InlineData(5000, 35_000)]
     [InlineData(90_000, 40_000)]
     public void Deadline_WorkMakesProgress_WaitsUpToItsLimit(int progressUntilMs, int expectedMs)
     {

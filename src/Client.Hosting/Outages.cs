@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Data.Common;
 using System.Net.Sockets;
 using KRaftSharp.Client.Consumer;
@@ -13,7 +14,7 @@ internal enum OutageSign
     /// <summary>A server has not answered, which can concern only this record.</summary>
     Possible,
 
-    /// <summary>.NET calls the error transient. A record can still cause it, as with a query that times out.</summary>
+    /// <summary>A database's error is transient. A record can still cause it, as with a slow query.</summary>
     Likely,
 
     /// <summary>The exception says nothing about its record.</summary>
@@ -48,13 +49,17 @@ internal static class Outages
             IsUnavailable(http) || (int?)http.StatusCode is 401 or 403 ? OutageSign.Certain : OutageSign.None,
         _ => Inside(error).Select(inner => SignOf(inner, isOfDeserializer)).Append(error switch
         {
-            DbException { IsTransient: true } => OutageSign.Likely,
+            DbException database when database.IsTransient || HasNetworkCause(database) => OutageSign.Likely,
             _ when isOfDeserializer => OutageSign.None,
             HttpRequestException http when IsUnavailable(http) => OutageSign.Possible,
             SocketException or TimeoutException => OutageSign.Possible,
             _ => OutageSign.None,
         }).Max(),
     };
+
+    // SQL Server's driver never sets IsTransient. A SocketException is a Win32Exception.
+    private static bool HasNetworkCause(Exception error) =>
+        Inside(error).Any(static inner => inner is Win32Exception or TimeoutException || HasNetworkCause(inner));
 
     private static bool IsUnavailable(HttpRequestException error) =>
         (int?)error.StatusCode is null or 408 or 429 or >= 500;

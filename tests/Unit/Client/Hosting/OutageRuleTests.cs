@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Data.Common;
 using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Client;
@@ -203,4 +205,21 @@ public sealed class OutageRuleTests
 
         Assert.All(cases, it => Assert.Equal(it.Action, Outages.ActionFor(it.Error, isOfBatch: false)));
     }
+
+    [Fact]
+    public void DatabaseError_WithoutTheFlag_IsTransientOnlyWithACauseInTheNetwork()
+    {
+        (Exception Error, OutageSign Sign)[] cases =
+        [
+            (new UnflaggedError(new SocketException()), OutageSign.Likely),
+            (new UnflaggedError(new IOException("", new TimeoutException())), OutageSign.Likely),
+            (new InvalidOperationException("", new UnflaggedError(new Win32Exception(258))), OutageSign.Likely),
+            (new UnflaggedError(new FormatException()), OutageSign.None),
+            (new AggregateException(new UnflaggedError(null), new Win32Exception(2)), OutageSign.None),
+        ];
+
+        Assert.All(cases, it => Assert.Equal(it.Sign, Outages.SignOf(it.Error)));
+    }
+
+    private sealed class UnflaggedError(Exception? cause) : DbException("", cause);
 }

@@ -12,6 +12,9 @@ internal sealed class CloudStore : IObjectStore
     private const int ParallelDeletions = 16;
     private const int ComparedBytes = 4 << 20;
 
+    private const string SlowListHint =
+        "; if only lists are slow and the bucket has versioning, let a lifecycle rule remove its delete markers";
+
     private readonly string _prefix;
     private readonly ICloudApi _api;
     private readonly PartWriter _parts;
@@ -215,8 +218,9 @@ internal sealed class CloudStore : IObjectStore
         catch (Exception error)
         {
             cancellation.ThrowIfCancellationRequested();
+            string hint = action == "list" ? SlowListHint : "";
             (ObjectStoreError cause, string detail) = limit.Token.IsCancellationRequested
-                ? (ObjectStoreError.Unavailable, $"no response in {(int)timeout.TotalSeconds} s")
+                ? (ObjectStoreError.Unavailable, $"no response in {(int)timeout.TotalSeconds} s{hint}")
                 : _api.Explain(error) ?? (ObjectStoreError.Unavailable, Failures.DetailOf(error));
             throw StoreErrors.Of(cause, this, action, key, detail);
         }

@@ -19,7 +19,7 @@ public sealed class OrderTests : IAsyncLifetime
         _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions { Nodes = 3, SchemaRegistry = true });
         foreach (string topic in (string[])["orders", "parcels", "orders.shipping.dlq"])
         {
-            await _cluster.CreateTopicAsync(topic);
+            await _cluster.AddTopicAsync(topic);
         }
 
         _shop = new WebApplicationFactory<Program>().WithWebHostBuilder(host => host
@@ -67,10 +67,10 @@ public sealed class OrderTests : IAsyncLifetime
         await Wait.UntilAsync(async () =>
         {
             await _cluster.Clock.AdvanceAsync(TimeSpan.FromMinutes(1));
-            return await _cluster.ReadAllAsync("orders.shipping.dlq") is [{ Key: "bob" }];
+            return await _cluster.Topic("orders.shipping.dlq").ReadAsync() is [{ Key: "bob" }];
         });
 
-        Assert.Single(await _cluster.ReadAllAsync("orders.shipping.retry-3"));
-        Assert.Empty(await _cluster.ReadAllAsync("parcels"));
+        Assert.Single(await _cluster.Topic("orders.shipping.retry-3").ReadAsync());
+        Assert.Empty(await _cluster.Topic("parcels").ReadAsync());
     }
 }

@@ -1,17 +1,16 @@
-using System.Collections.Concurrent;
 using Confluent.Kafka;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Hosting;
 
 namespace Samples.Testing;
 
 /// <summary>A service on Confluent.Kafka: it charges each order, and writes a receipt for it.</summary>
-public sealed class Billing(string servers)
+public sealed class Billing(IConfiguration settings, ILedger ledger) : BackgroundService
 {
-    /// <summary>Stands for a database, which outlives a crash.</summary>
-    public ConcurrentDictionary<string, int> Charges { get; } = new();
-
-    /// <summary>Any error ends the service, and its orchestrator starts it again.</summary>
-    public async Task RunAsync(CancellationToken stopping)
+    /// <summary>Any error stops the host, and its orchestrator starts it again.</summary>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        string? servers = settings.GetConnectionString("kafka");
         using var producer = new ProducerBuilder<string, string>(
             new ProducerConfig { BootstrapServers = servers, EnableIdempotence = true }).Build();
         using var consumer = new ConsumerBuilder<string, string>(new ConsumerConfig
@@ -20,16 +19,17 @@ public sealed class Billing(string servers)
             GroupId = "billing",
             AutoOffsetReset = AutoOffsetReset.Earliest,
             EnableAutoCommit = false,
+            HeartbeatIntervalMs = 500, // a rebalance waits for the next heartbeat
         }).Build();
         consumer.Subscribe("orders");
         try
         {
             while (true)
             {
-                ConsumeResult<string, string> order = consumer.Consume(stopping);
+                ConsumeResult<string, string> order = consumer.Consume(stoppingToken);
                 (string id, int amount) = (order.Message.Key, int.Parse(order.Message.Value, provider: null));
-                Charges[id] = amount; // by its id, because an order can come twice
-                await producer.ProduceAsync("receipts", new() { Key = id, Value = $"paid {amount}" }, stopping);
+                await ledger.ChargeAsync(id, amount);
+                await producer.ProduceAsync("receipts", new() { Key = id, Value = $"paid {amount}" }, stoppingToken);
                 consumer.Commit(order);
             }
         }

@@ -93,7 +93,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     public TestFaults Faults { get; }
 
     /// <summary>The exceptions with which a service of <c>StartService</c> has ended, before it was started again.
-    /// </summary>
+    /// An end after a sweep's failing step, rebalance or fence counts as a crash, and is not listed.</summary>
     public IReadOnlyList<Exception> ServiceFailures => Services.Failures;
 
     /// <summary>The node that leads the metadata quorum; null while there is none.</summary>
@@ -191,8 +191,8 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     /// <summary>Returns a consumer group, which need not exist yet.</summary>
     public TestGroup Group(string id) => new(this, id);
 
-    /// <summary>Runs the application on a thread of its own until the cluster is disposed. If it ends earlier, it is
-    /// started again, as by an orchestrator. A sweep can crash it.</summary>
+    /// <summary>Runs the application on a thread of its own until the cluster is disposed. If it ends earlier, or
+    /// an exception stops its host, it is started again, as by an orchestrator. A sweep can crash it.</summary>
     /// <param name="run">Creates the application's clients, and works until the token is cancelled.</param>
     public void StartService(Func<CancellationToken, Task> run) => Services.Start(run);
 
@@ -211,8 +211,9 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     public Task CrashServicesAsync() => Services.CrashAsync();
 
     /// <summary>Announces work that no broker sees, such as a write to a database, so that a sweep can crash the
-    /// service just before it. Call it from the test's stand-in for that work. Outside a sweep it does nothing.
-    /// </summary>
+    /// service or rebalance just before it. Call it from the test's stand-in for that work. Outside a sweep it does
+    /// nothing.</summary>
+    /// <exception cref="TimeoutException">The sweep lets the work fail.</exception>
     public Task StepAsync(string name) => OnStep?.Invoke(name) ?? Task.CompletedTask;
 
     /// <summary>Like <see cref="AddTopicAsync"/>, but the rules for an API, such as <c>Faults.Fail</c>, hit it.

@@ -117,7 +117,7 @@ public sealed class TestGroup
                 throw new InvalidOperationException($"{Id} is a {group.Type} group, and no consumer group");
             }
 
-            if (!group.Assignor.StartsWith("cooperative", StringComparison.Ordinal))
+            if (!ForcedRebalance.KeepsPartitions(group))
             {
                 _cluster.Requests.Starts.Forget(Id);
             }
@@ -178,6 +178,12 @@ public sealed class TestGroup
         return members.Length;
     }
 
+    internal Task AtCoordinatorAsync(Func<GroupCoordinator, string, Task<bool>> change, CancellationToken limit) =>
+        Wait.PollAsync(
+            async () => (await (await LeadershipAsync(limit)).FindAsync(limit)).Node?.Groups is { } coordinator
+                && await change(coordinator, Id),
+            limit);
+
     // The report on the cluster follows. It has each group that exists, with the topics that the group reads.
     private static string Explain(GroupWait wait) => string.Join(
         Environment.NewLine, [$"{wait}", .. wait is { Topics.Count: > 0 } or { Last.Group: null } ? wait.Lines() : []]);
@@ -213,12 +219,6 @@ public sealed class TestGroup
             limit);
         return standing;
     }
-
-    private Task AtCoordinatorAsync(Func<GroupCoordinator, string, Task<bool>> change, CancellationToken limit) =>
-        Wait.PollAsync(
-            async () => (await (await LeadershipAsync(limit)).FindAsync(limit)).Node?.Groups is { } coordinator
-                && await change(coordinator, Id),
-            limit);
 
     private async Task<Leadership> LeadershipAsync(CancellationToken limit)
     {

@@ -14,6 +14,7 @@ internal enum Traffic
     Reads,
     Commits,
     Joins,
+    Heartbeats,
 }
 
 /// <summary>A client's request in front of its handler, in the terms by which faults select it.</summary>
@@ -38,6 +39,7 @@ internal sealed class ClientRequest(
         FetchRequest => Traffic.Reads,
         OffsetCommitRequest or TxnOffsetCommitRequest or ShareAcknowledgeRequest => Traffic.Commits,
         JoinGroupRequest or ConsumerGroupHeartbeatRequest { MemberEpoch: 0 } => Traffic.Joins,
+        HeartbeatRequest or ConsumerGroupHeartbeatRequest { MemberEpoch: > 0 } => Traffic.Heartbeats,
         _ => Traffic.Other,
     };
 

@@ -3,12 +3,17 @@ using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Groups.Classic;
 using KRaftSharp.Broker.Groups.Consumer;
+using GroupDescription = KRaftSharp.Client.Admin.GroupDescription;
 
 namespace KRaftSharp.Testing.Groups;
 
 /// <summary>Begins a rebalance in the coordinator, because no request of Kafka's can ask for one.</summary>
 internal static class ForcedRebalance
 {
+    /// <summary>True if the members keep their partitions while they join again.</summary>
+    public static bool KeepsPartitions(GroupDescription group) =>
+        group.Assignor.StartsWith("cooperative", StringComparison.Ordinal);
+
     /// <summary>Makes the members of a classic group join again. Those of a consumer group are told to give up their
     /// partitions: with the same assignment, they would notice nothing.</summary>
     /// <returns>False if the node is not the group's coordinator.</returns>

@@ -3,6 +3,9 @@ namespace KRaftSharp.Testing.Services;
 /// <summary>One life of the application's services, like that of a process. Thread-safe.</summary>
 internal sealed class ServiceRun : IDisposable
 {
+    // A host that stops may still commit, which can be the very bug.
+    private static readonly TimeSpan HostStopTime = TimeSpan.FromSeconds(2);
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private Task _all = Task.CompletedTask;
@@ -13,28 +16,38 @@ internal sealed class ServiceRun : IDisposable
 
     public bool HasCrashed => Volatile.Read(ref _crash) is not null;
 
+    /// <summary>True once a sweep has given it a reason to end, which then counts as a crash.</summary>
+    public bool MayEnd { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Runs a service on a thread of its own, which it may block.</summary>
     /// <param name="failed">Takes the reason if it ends before it is asked to.</param>
     public void Start(Func<CancellationToken, Task> service, Action<Exception> failed)
     {
         CancellationToken stopping = _stopping.Token;
         Task<Task> begun = Task.Factory.StartNew(
-            () => service(stopping), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            RunAsync, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         Task ended = begun.Unwrap().ContinueWith(
-            task =>
-            {
-                Exception reason = task.Exception?.InnerException
-                    ?? new InvalidOperationException("the service has returned before it was asked to stop; a generic "
-                        + "host does that after it has logged the exception of a BackgroundService");
-                if (!stopping.IsCancellationRequested)
-                {
-                    failed(reason);
-                }
-            },
+            task => End(task.Exception?.InnerException
+                ?? new InvalidOperationException("the service has returned before it was asked to stop; a generic "
+                    + "host does that after it has logged the exception of a BackgroundService")),
             TaskScheduler.Default);
         lock (_gate)
         {
             _all = Task.WhenAll(_all, ended);
+        }
+
+        Task RunAsync()
+        {
+            HostWatch.Begin(failure => new CancellationTokenSource(HostStopTime).Token.Register(() => End(failure)));
+            return service(stopping);
+        }
+
+        void End(Exception reason)
+        {
+            if (!stopping.IsCancellationRequested)
+            {
+                failed(reason);
+            }
         }
     }
 

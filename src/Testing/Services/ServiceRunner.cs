@@ -45,6 +45,9 @@ internal sealed class ServiceRunner(Func<Task> expireMembers)
         }
     }
 
+    /// <summary>Lets the next end of the running services count as a crash, and not as their failure.</summary>
+    public void ExpectEnd() => _current?.MayEnd = true;
+
     /// <summary>Returns when the services have been started again.</summary>
     public Task CrashAsync() => CrashAsync(
         _current ?? throw new InvalidOperationException("there is no service to crash; start one with StartService"),
@@ -119,7 +122,11 @@ internal sealed class ServiceRunner(Func<Task> expireMembers)
 
     private void Start(ServiceRun run, Func<CancellationToken, Task> service) => run.Start(service, reason =>
     {
-        _failures.Enqueue(reason);
+        if (!run.MayEnd)
+        {
+            _failures.Enqueue(reason);
+        }
+
         _ = CrashAsync(run, PauseAfterFailure);
     });
 }

@@ -3,7 +3,7 @@ using KRaftSharp.Testing.Sweeps;
 
 namespace KRaftSharp.Testing;
 
-/// <summary>Runs a scenario once for each fault that can happen at each of its writes, commits and transactions.
+/// <summary>Repeats a scenario, each time with one fault at one of its writes, commits, transactions or steps.
 /// </summary>
 /// <remarks>The scenario arranges and checks with <see cref="TestTopic"/> and <see cref="TestGroup"/>; every other
 /// client counts as the application. It creates its state anew in each run.</remarks>
@@ -11,61 +11,65 @@ public static class FaultSweep
 {
     private const int Attempts = 2;
 
-    private const string NoStepInHandler = "No crash was tried during the handling of a record: the service writes "
-        + "nothing to Kafka. Call StepAsync before its other work.";
-
     private static readonly TimeSpan MinCommitWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxCommitWait = TimeSpan.FromSeconds(6);
 
-    /// <summary>Runs the scenario without a fault to note its steps, and then on a new cluster for each case.</summary>
+    /// <summary>Runs the scenario without a fault to note its steps, and then on a new cluster for each case.
+    /// What it could not try is in the result, and on standard error.</summary>
     /// <exception cref="FaultSweepException">A run has failed. The sweep ends at the first.</exception>
     public static async Task<FaultSweepResult> RunAsync(
         Func<KafkaTestCluster, Task> scenario, FaultSweepOptions? options = null)
     {
         options ??= new();
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Parallelism, 1);
-        SweepCase? only = options.Only is not { } name ? null : SweepCase.Named(name)
-            ?? throw new ArgumentException($"'{name}' is no case of a sweep, such as refuse-write-1", nameof(options));
+        SweepCase? only = options.Only is { } name ? SweepCase.Named(name) : null;
+        if ((options.Except.FirstOrDefault(IsUnknown) ?? (only is null ? options.Only : null)) is { } unknown)
+        {
+            throw new ArgumentException($"'{unknown}' is no case of a sweep, such as refuse-write-1", nameof(options));
+        }
+
         SweepRun first = await SweepRun.OfAsync(scenario, options.Cluster, null, default, CancellationToken.None);
         if (first.Failure is { } failure)
         {
             throw new FaultSweepException($"The scenario fails without a fault.{Quote(failure)}", null, failure);
         }
 
-        var casesByObstacle = (only is null ? first.Steps.SelectMany(SweepCase.At) : [only])
-            .Where(one => one.Mishap != Mishap.LateAck || !first.HasServices)
-            .ToLookup(one => ObstacleTo(one, first, options));
-        SweepCase[] cases = [.. casesByObstacle[null]];
-        if (cases.Length > options.MaxCases)
+        if (options.RequireCrash && !first.HasServices)
         {
-            throw Refusal($"The scenario has {cases.Length} cases. Give it fewer records, or raise MaxCases.");
+            throw Refusal(SweepPlan.NoCrash);
         }
 
-        HashSet<SweepCase> reached = await RunAllAsync(scenario, options, cases, first.CommitGap);
+        SweepPlan plan = SweepPlan.Of(first, only, options);
+        HashSet<SweepCase> reached = await RunAllAsync(scenario, options, plan.Cases, first.CommitGap);
         FaultSweepResult result = new(
-            [.. cases.Where(reached.Contains).Select(one => one.Name)],
+            [.. plan.Cases.Where(reached.Contains).Select(one => one.Name)],
             [
-                .. casesByObstacle.Select(same => same.Key).OfType<string>(),
-                .. HasOnlyCommits(first) ? [NoStepInHandler] : Array.Empty<string>(),
-                .. cases.Except(reached).Select(
+                .. plan.Skipped,
+                .. plan.Cases.Except(reached).Select(
                     one => $"{one.Name} was not tried: the scenario ended before that step."),
             ]);
-        return reached.Count > 0 ? result : throw Refusal(string.Join(' ', [
-            "No fault was tried, so the sweep has tested nothing.",
-            .. result.Skipped.DefaultIfEmpty("The application has not written or committed before the scenario ended."),
-        ]));
+        string reasons = string.Join(' ', result.Skipped.DefaultIfEmpty(
+            "The application has not written or committed before the scenario ended."));
+        if (reached.Count == 0)
+        {
+            throw Refusal($"No fault was tried, so the sweep has tested nothing. {reasons}");
+        }
+
+        if (options.RequireCrash && only is null && !reached.Any(static one => one.IsCrash))
+        {
+            throw Refusal($"No crash was tried. {reasons}");
+        }
+
+        // Most tests discard the result, and a check that was left out must not look like one that passed.
+        if (result.Skipped.Count > 0)
+        {
+            await Console.Error.WriteLineAsync($"warning: the fault sweep is incomplete. {result}");
+        }
+
+        return result;
     }
 
-    private static bool HasOnlyCommits(SweepRun run) =>
-        run.Steps.Count > 0 && run.Steps.All(static step => step.Kind == StepKind.Commit);
-
-    private static string? ObstacleTo(SweepCase one, SweepRun first, FaultSweepOptions options) => one.Mishap switch
-    {
-        Mishap.CrashBefore or Mishap.CrashAfter when !first.HasServices =>
-            "No crash was tried: that needs a service that is started with StartService.",
-        Mishap.KillNode when options.Cluster.Nodes < 3 => "No node was killed: that needs three nodes.",
-        _ => null,
-    };
+    private static bool IsUnknown(string name) => (SweepCase.Named(name) ?? SweepCase.Named($"{name}-1")) is null;
 
     /// <summary>Returns the cases whose fault has happened.</summary>
     private static async Task<HashSet<SweepCase>> RunAllAsync(

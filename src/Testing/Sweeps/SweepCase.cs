@@ -11,6 +11,11 @@ internal enum Mishap
     KillNode,
     CrashBefore,
     CrashAfter,
+    RefuseOnce,
+    Retry,
+    Fail,
+    Rebalance,
+    Fence,
 }
 
 /// <summary>One run of a sweep: a mishap at the step that carries a record.</summary>
@@ -34,7 +39,28 @@ internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
             [StepKind.Write, StepKind.Commit, StepKind.Transaction, StepKind.Step]),
         (Mishap.KillNode, "kill-node-at", "the node dies when it has stored {0}, before its acknowledgement",
             [StepKind.Write, StepKind.Commit, StepKind.Transaction]),
+        (Mishap.RefuseOnce, "refuse-only",
+            "{0} is refused with an error that the client reports, and the next writes are accepted", [StepKind.Write]),
+        (Mishap.Retry, "retry",
+            "{0} is refused with an error that the client retries, so a later write can overtake it", [StepKind.Write]),
+        (Mishap.Fail, "fail", "{0} throws a TimeoutException once", [StepKind.Step]),
+        (Mishap.Rebalance, "rebalance-at",
+            "the members lose their partitions at {0} and get them back, so uncommitted records are delivered again",
+            [StepKind.Read, StepKind.Write, StepKind.Step]),
+        (Mishap.Fence, "fence-before",
+            "the producer is fenced just before {0}, as by a second instance, so the service needs a new producer",
+            [StepKind.Transaction]),
     ];
+
+    public bool IsCrash => Mishap is Mishap.CrashBefore or Mishap.CrashAfter;
+
+    /// <summary>True if a right service may end because of it, so that the sweep must be able to start it again.
+    /// </summary>
+    public bool MayEndService => Mishap is Mishap.Fail or Mishap.Rebalance or Mishap.Fence;
+
+    /// <summary>True if it is left out when there are too many cases. So a fault that is added to the table never
+    /// makes an existing test too large.</summary>
+    public bool IsOptional => Mishap > Mishap.CrashAfter;
 
     /// <summary>A name such as <c>lose-ack-of-write-2</c>.</summary>
     public string Name => string.Create(
@@ -45,7 +71,7 @@ internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
 
     public static IEnumerable<SweepCase> At(SweepStep step) =>
         from one in At(step.Kind, step.First)
-        where step.IsOfMember || one.Mishap != Mishap.Redeliver
+        where step.IsOfMember || one.Mishap is not (Mishap.Redeliver or Mishap.Rebalance)
         select one;
 
     /// <summary>Returns null for a name that no sweep gives.</summary>
@@ -53,6 +79,9 @@ internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
         long.TryParse(name.Split('-')[^1], NumberStyles.None, CultureInfo.InvariantCulture, out long record)
             ? Enum.GetValues<StepKind>().SelectMany(kind => At(kind, record)).FirstOrDefault(one => one.Name == name)
             : null;
+
+    /// <summary>True for its name, with or without the number.</summary>
+    public bool IsCalled(string name) => Name == name || Name[..Name.LastIndexOf('-')] == name;
 
     public bool IsAt(SweepStep step) => step.Kind == Kind && step.Last >= Record;
 

@@ -21,9 +21,10 @@ internal sealed record SweepRun(
             () => RunAsync(scenario, cluster, options.WaitTimeout * WaitsOfScenario, abort));
         IReadOnlyList<SweepStep> steps = stage.End();
         string? story = stage.Story;
-        await stage.Kill;
+        Exception? ofMishap = await FailureOfAsync(() => stage.Aftermath);
         Exception? ofCluster = await FailureOfAsync(async () => await cluster.DisposeAsync());
-        return new SweepRun(steps, stage.CommitGap, cluster.Services.HasServices, story, failure ?? ofCluster);
+        return new SweepRun(
+            steps, stage.CommitGap, cluster.Services.HasServices, story, failure ?? ofMishap ?? ofCluster);
     }
 
     private static async Task RunAsync(

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Faults;
-using KRaftSharp.Testing.Faults;
 
 namespace KRaftSharp.Testing.Sweeps;
 
@@ -11,8 +11,7 @@ namespace KRaftSharp.Testing.Sweeps;
 /// <param name="commitWait">How long a crash before a write waits for a commit that overtakes that write.</param>
 internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, TimeSpan commitWait)
 {
-    private const int MaxRefusals = 12;
-    private static readonly TimeSpan MaxRefusalTime = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan ClientReaction = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan AckDelay = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -21,7 +20,7 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     private readonly TaskCompletionSource _committed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long? _firstUncommittedWrite;
-    private Refusal? _refusal;
+    private SweepRefusal? _refusal;
     private bool _isTaken;
 
     /// <summary>The mishap in plain words. Null until it has happened.</summary>
@@ -30,8 +29,8 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     /// <summary>The longest time from a write to the next commit.</summary>
     public TimeSpan CommitGap { get; private set; }
 
-    /// <summary>The end of a killed node.</summary>
-    public Task Kill { get; private set; } = Task.CompletedTask;
+    /// <summary>The part of the mishap that outlasts its step: the end of a node, or of a rebalance.</summary>
+    public Task Aftermath { get; private set; } = Task.CompletedTask;
 
     /// <summary>Returns the steps. What the services do while they stop is none, because no assertion follows it.
     /// </summary>
@@ -47,25 +46,47 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     public ValueTask<IApiMessage?> InterceptAsync(ClientRequest request, Func<ValueTask<IApiMessage?>> next) =>
         Note(() => _counter.Count(request)) switch
         {
-            (null, _) => next(),
+            (null, _) => request.Traffic == Traffic.Reads ? DeliverAsync(next()) : next(),
             ({ } step, IsChosen: true) => HappenAsync(request, step, next),
             ({ Kind: StepKind.Commit }, _) when Story is not null => NoteCommitAsync(next()),
-            ({ Kind: StepKind.Write }, _) when Volatile.Read(ref _refusal) is { } refusal =>
-                RefuseAsync(request, refusal, next),
+            ({ Kind: StepKind.Write }, _) when Volatile.Read(ref _refusal) is { } refusal
+                && refusal.Refuses(request) => Refusals.RefuseAsync(request, refusal.Rule),
             _ => next(),
         };
 
     /// <summary>Does not return if the service crashes here, because the work must not be done.</summary>
     public async Task StepAsync(string name)
     {
-        if (Note(() => _counter.Count(name)) is ({ } step, IsChosen: true))
+        if (Note(() => _counter.Count(name)) is not ({ } step, IsChosen: true))
         {
-            Story = chosen!.StoryOf(step);
-            await CrashAsync(commitWait);
+            return;
+        }
 
-            // The service's code can block, so it must not go on in the thread that closes the cluster.
-            await _ended.Task.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            throw new OperationCanceledException("the service has crashed");
+        if (chosen!.Mishap == Mishap.Rebalance)
+        {
+            await RebalanceAsync(step);
+            return;
+        }
+
+        Begin(step);
+        if (chosen.Mishap == Mishap.Fail)
+        {
+            throw new StepTimeoutException(name);
+        }
+
+        await CrashAsync(commitWait);
+
+        // The service's code can block, so it must not go on in the thread that closes the cluster.
+        await _ended.Task.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        throw new OperationCanceledException("the service has crashed");
+    }
+
+    private void Begin(SweepStep step)
+    {
+        Story = chosen!.StoryOf(step);
+        if (chosen.MayEndService)
+        {
+            cluster.Services.ExpectEnd();
         }
     }
 
@@ -83,7 +104,7 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
             {
                 _firstUncommittedWrite ??= Stopwatch.GetTimestamp();
             }
-            else if (_firstUncommittedWrite is { } since)
+            else if (step.Kind != StepKind.Read && _firstUncommittedWrite is { } since)
             {
                 TimeSpan gap = Stopwatch.GetElapsedTime(since);
                 (CommitGap, _firstUncommittedWrite) = (gap > CommitGap ? gap : CommitGap, null);
@@ -98,37 +119,65 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     private ValueTask<IApiMessage?> HappenAsync(
         ClientRequest request, SweepStep step, Func<ValueTask<IApiMessage?>> next)
     {
-        if (chosen!.Mishap is not (Mishap.Refuse or Mishap.Redeliver or Mishap.CrashBefore))
+        if (chosen!.Mishap is Mishap.LoseAck or Mishap.LateAck or Mishap.CrashAfter or Mishap.KillNode)
         {
             return HappenAfterAsync(request, step, next());
         }
 
-        Story = chosen.StoryOf(step);
+        if (chosen.Mishap == Mishap.Rebalance)
+        {
+            return request.AfterAsync(RebalanceAsync(step), next);
+        }
+
+        Begin(step);
         return chosen.Mishap switch
         {
-            Mishap.Refuse => RefuseAsync(request, BeginRefusal(), next),
+            Mishap.Refuse or Mishap.RefuseOnce or Mishap.Retry => RefuseAsync(request, next),
             Mishap.Redeliver => request.AfterAsync(ExpireAsync(request), next),
+            Mishap.Fence => request.AfterAsync(FenceAsync(((EndTxnRequest)request.Message).TransactionalId), next),
             _ => request.AfterAsync(CrashAsync(request, step.Kind == StepKind.Write ? commitWait : default), next),
         };
     }
 
-    private Refusal BeginRefusal()
+    private async ValueTask<IApiMessage?> RefuseAsync(ClientRequest request, Func<ValueTask<IApiMessage?>> next)
     {
-        Refusal refusal = new(
-            new MemoryFault(FaultKind.RefuseWrites.Rule with { Times = MaxRefusals }), Stopwatch.GetTimestamp(),
-            cluster.ServiceFailures.Count);
+        int failures = cluster.ServiceFailures.Count;
+        SweepRefusal refusal = new(
+            chosen!.Mishap, () => _committed.Task.IsCompleted || cluster.ServiceFailures.Count > failures);
+        bool isRefused = refusal.Refuses(request);
         Volatile.Write(ref _refusal, refusal);
-        return refusal;
+        IApiMessage? response = await (isRefused ? Refusals.RefuseAsync(request, refusal.Rule) : next());
+
+        // Only a write that is sent before the error arrives can overtake this one.
+        await Task.Delay(chosen.Mishap == Mishap.Refuse ? TimeSpan.Zero : ClientReaction);
+        return response;
     }
 
-    // A service can give up after a few tries, or turn to a topic for dead letters and ignore the error there. So all
-    // writes are refused until it commits, fails, or has shown that it persists.
-    private ValueTask<IApiMessage?> RefuseAsync(
-        ClientRequest request, Refusal refusal, Func<ValueTask<IApiMessage?>> next) =>
-        !_committed.Task.IsCompleted && cluster.ServiceFailures.Count == refusal.ServiceFailures
-        && Stopwatch.GetElapsedTime(refusal.Begun) < MaxRefusalTime && refusal.Fault.TryHit()
-            ? Refusals.RefuseAsync(request, refusal.Fault.Rule)
-            : next();
+    private async ValueTask<IApiMessage?> DeliverAsync(ValueTask<IApiMessage?> handling)
+    {
+        IApiMessage? response = await handling;
+        if (response is FetchResponse fetched && Note(() => _counter.Count(fetched)) is ({ } step, IsChosen: true))
+        {
+            await RebalanceAsync(step);
+        }
+
+        return response;
+    }
+
+    private Task<bool> RebalanceAsync(SweepStep step)
+    {
+        SweepRebalance rebalance = new(cluster, step.Kind);
+        Aftermath = rebalance.RunAsync(() => Begin(step), ClientReaction);
+        return rebalance.Released;
+    }
+
+    private async Task<bool> FenceAsync(string id)
+    {
+        await Quietly(cluster.Deadline.RepeatAsync(
+            static () => "a producer to be fenced",
+            async limit => (await cluster.Own.Admin.Transactions.FenceAsync([id], limit))[id].Value));
+        return true;
+    }
 
     private async ValueTask<IApiMessage?> HappenAfterAsync(
         ClientRequest request, SweepStep step, ValueTask<IApiMessage?> handling)
@@ -146,8 +195,8 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
             return response;
         }
 
-        Story = chosen!.StoryOf(step);
-        switch (chosen.Mishap)
+        Begin(step);
+        switch (chosen!.Mishap)
         {
             case Mishap.LateAck:
                 await Task.Delay(AckDelay);
@@ -155,7 +204,7 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
             case Mishap.CrashAfter:
                 return await CrashAsync(request, TimeSpan.Zero) ? response : request.Close();
             case Mishap.KillNode:
-                Kill = Task.Run(cluster.Nodes[request.NodeId - 1].KillAsync);
+                Aftermath = Task.Run(cluster.Nodes[request.NodeId - 1].KillAsync);
                 return request.Close();
             default:
                 return request.Close();
@@ -192,6 +241,4 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     // The scenario can end meanwhile, and take the cluster with it.
     private static ConfiguredTaskAwaitable Quietly(Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    private sealed record Refusal(MemoryFault Fault, long Begun, int ServiceFailures);
 }

@@ -13,14 +13,17 @@ internal enum StepKind
 
     /// <summary>Work that no broker sees, and that the application announces itself.</summary>
     Step,
+
+    /// <summary>The first delivery of records to a member, which may keep them in a buffer.</summary>
+    Read,
 }
 
 /// <summary>A request with which the application writes, commits offsets, or commits a transaction.</summary>
 /// <remarks>Batches differ from run to run. So a step has no number of its own, but those of the records that it
 /// carries, counted through all steps of its kind.</remarks>
 /// <param name="Name">Words such as "the write to results-0".</param>
-/// <param name="IsOfMember">True if a group's member commits, which can lose its partitions.</param>
-internal sealed record SweepStep(StepKind Kind, long First, long Last, string Name, bool IsOfMember = false);
+/// <param name="IsOfMember">True if a group's member is at work, which can lose its partitions.</param>
+internal sealed record SweepStep(StepKind Kind, long First, long Last, string Name, bool IsOfMember);
 
 /// <summary>Numbers the steps of one run. Not thread-safe.</summary>
 internal sealed class StepCounter
@@ -28,6 +31,8 @@ internal sealed class StepCounter
     private readonly Dictionary<StepKind, long> _counts = [];
     private readonly Dictionary<(string? Group, TopicPartition Partition), long> _offsets = [];
     private long _inTransactions;
+    private bool _hasJoined;
+    private bool _hasRead;
 
     /// <summary>Returns null if the request is no step, such as a commit that repeats the last offsets.</summary>
     public SweepStep? Count(ClientRequest request) => request.Message switch
@@ -36,15 +41,35 @@ internal sealed class StepCounter
         OffsetCommitRequest commit => Commit(request, commit.MemberId, isInTransaction: false),
         TxnOffsetCommitRequest commit => Commit(request, commit.MemberId, isInTransaction: true),
         EndTxnRequest end => End(end),
+        _ when request.Traffic == Traffic.Joins => Join(),
         _ => null,
     };
 
     public SweepStep Count(string name) => Next(StepKind.Step, 1, $"the step '{name}'")!;
 
+    public SweepStep? Count(FetchResponse fetched)
+    {
+        if (_hasRead || !_hasJoined
+            || !fetched.Responses.Exists(topic => topic.Partitions.Exists(data => data.Records is { Length: > 0 })))
+        {
+            return null;
+        }
+
+        // A reader that begins after a write can be the test, which checks that write.
+        _hasRead = true;
+        return _counts.ContainsKey(StepKind.Write) ? null : Next(StepKind.Read, 1, "the first delivery of records");
+    }
+
     private static long RecordsIn(ProduceRequest.PartitionProduceData data) =>
         data.Records is { } bytes && RecordBatchView.TryParse(bytes.Span, out RecordBatchView batch)
             ? batch.RecordCount
             : 0;
+
+    private SweepStep? Join()
+    {
+        _hasJoined = true;
+        return null;
+    }
 
     private SweepStep? Write(ClientRequest request, ProduceRequest produce)
     {
@@ -83,6 +108,6 @@ internal sealed class StepCounter
     {
         long before = _counts.GetValueOrDefault(kind);
         _counts[kind] = before + records;
-        return records > 0 ? new SweepStep(kind, before + 1, before + records, name) : null;
+        return records > 0 ? new SweepStep(kind, before + 1, before + records, name, _hasRead) : null;
     }
 }

@@ -152,12 +152,20 @@ public sealed class KitCallTests
         Assert.StartsWith("No fault was tried", await FailureOfAsync(_ => Task.CompletedTask, options));
         Assert.StartsWith(
             "The scenario fails without a fault", await FailureOfAsync(_ => throw new FormatException(), options));
-        Assert.StartsWith("The scenario has 2 cases", await FailureOfAsync(WriteAsync, options with { MaxCases = 1 }));
+        Assert.StartsWith("The scenario has 4 cases", await FailureOfAsync(WriteAsync, options with { MaxCases = 1 }));
         await Assert.ThrowsAsync<ArgumentException>(
             () => FaultSweep.RunAsync(WriteAsync, options with { Only = "a-1" }));
+        await Assert.ThrowsAsync<ArgumentException>(
+            () => FaultSweep.RunAsync(WriteAsync, options with { Except = ["fail-write"] }));
+        Assert.Contains("StartService", await FailureOfAsync(WriteAsync, options with { RequireCrash = true }));
+        FaultSweepResult part =
+            await FaultSweep.RunAsync(WriteAsync, options with { MaxCases = 1, Except = ["lose-ack-of-write"] });
+        Assert.Equal(["refuse-write-1"], part.Passed);
+        Assert.StartsWith("lose-ack-of-write was not tried", part.Skipped[0]);
+        Assert.StartsWith("The sweep ended before refuse-only-write-1", part.Skipped[^1]);
         Assert.Equal(
             """
-            The scenario has passed with each of 2 faults.
+            The scenario has passed with each of 4 faults.
             No crash was tried: that needs a service that is started with StartService.
             No node was killed: that needs three nodes.
             """,

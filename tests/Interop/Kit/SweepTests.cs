@@ -38,7 +38,8 @@ public sealed class SweepTests
             [
                 "refuse-write-1", "lose-ack-of-write-1", "crash-before-write-1", "kill-node-at-write-1",
                 "redeliver-at-commit-1", "lose-ack-of-commit-1", "crash-after-commit-1", "crash-before-commit-1",
-                "kill-node-at-commit-1",
+                "kill-node-at-commit-1", "rebalance-at-read-1", "refuse-only-write-1", "retry-write-1",
+                "rebalance-at-write-1",
             ],
             result.Passed);
         Assert.Empty(result.Skipped);
@@ -98,7 +99,7 @@ public sealed class SweepTests
             },
             Options with { Parallelism = 5 });
 
-        Assert.Equal(4, result.Passed.Count(name => name.EndsWith("transaction-1", StringComparison.Ordinal)));
+        Assert.Equal(5, result.Passed.Count(name => name.EndsWith("transaction-1", StringComparison.Ordinal)));
         Assert.Empty(result.Skipped);
     }
 

@@ -20,6 +20,7 @@ public sealed partial class DocsTests
         "schema.history.internal.kafka.bootstrap.servers", "signal.kafka.bootstrap.servers",
         "source.cluster.bootstrap.servers", "target.cluster.bootstrap.servers",
         "AddKafka", "FlushFileBuffers", "WaitFor", "WithDataVolume", "WithKafkaUI",
+        "SqlException", "GetBaseException", "metadata.recovery.strategy", "WebApplicationFactory", "CreateClient",
     ];
 
     // These pages name things that are foreign, forbidden or removed.

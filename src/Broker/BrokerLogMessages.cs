@@ -30,6 +30,9 @@ internal static partial class BrokerLogMessages
         "closed connection {Connection} from {Client}: idle for longer than connections.max.idle.ms")]
     public static partial void ConnectionIdle(ILogger logger, long connection, string client);
 
+    /// <summary>True for the warnings that a wrong client or a probe causes again with each of its tries.</summary>
+    public static bool IsRepeatedByClients(EventId id) => id.Id is >= 4005 and <= 4009;
+
     [LoggerMessage(4005, LogLevel.Warning,
         "closed the connection from {Client} on {Listener}: invalid request size {Length} bytes (limit {Limit}). "
         + "Check socket.request.max.bytes, and that the client uses the Kafka protocol without TLS")]
@@ -47,9 +50,9 @@ internal static partial class BrokerLogMessages
 
     [LoggerMessage(4008, LogLevel.Warning,
         "closed the connection from {Client} on {Listener}: {Api} version {Version} is not supported. Check the "
-        + "client's version")]
+        + "version of the client '{ClientId}'")]
     public static partial void UnsupportedVersion(
-        ILogger logger, string client, string listener, ApiKey api, short version);
+        ILogger logger, string client, string listener, ApiKey api, short version, string clientId);
 
     [LoggerMessage(4009, LogLevel.Warning,
         "closed the connection from {Client} on {Listener}: malformed {Api} request, version {Version} "

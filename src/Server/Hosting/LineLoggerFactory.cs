@@ -10,6 +10,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
 {
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<int, LineBurst> _bursts = new();
+    private readonly ConcurrentDictionary<int, RepeatedLines> _repeats = new();
     private long _lostLines;
 
     /// <summary>True to write each message as one JSON object, with its values as properties.</summary>
@@ -24,6 +25,11 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
 
     public void Dispose()
     {
+        foreach (RepeatedLines lines in _repeats.Values)
+        {
+            lines.WriteCounts();
+        }
+
         // Each line has been flushed, and the caller owns the writer.
         foreach (LineBurst burst in _bursts.Values)
         {
@@ -74,6 +80,9 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
         }
     }
 
+    private RepeatedLines RepeatsOf(EventId id, string category) => _repeats.GetOrAdd(
+        id.Id, _ => new RepeatedLines(time, count => Write(LogLevel.Warning, category, id, count)));
+
     private sealed class LineLogger(LineLoggerFactory factory, string category, LogThreshold threshold) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
@@ -85,6 +94,12 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
             LogLevel logLevel, EventId eventId, TState state, Exception? exception,
             Func<TState, Exception?, string> formatter)
         {
+            if (BrokerLogMessages.IsRepeatedByClients(eventId) && IsEnabled(logLevel) && !IsEnabled(LogLevel.Debug)
+                && !factory.RepeatsOf(eventId, category).Admits(formatter(state, exception)))
+            {
+                return;
+            }
+
             bool isCounted = BrokerLogMessages.IsRoutine(eventId) && !IsEnabled(LogLevel.Debug);
             if (IsEnabled(logLevel) && (!isCounted || factory.BurstOf(eventId, category).Admits(state, formatter)))
             {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
@@ -11,6 +12,7 @@ namespace KRaftSharp.Broker.Network.Requests;
 public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILogger logger)
 {
     private const int FixedHeaderBytes = 8;
+    private const int MaxLoggedIdBytes = 200;
 
     // Byte fields other than records are copied when written to a coordinator's log or sent to the controller.
     private const int CopiesOfFrame = 4;
@@ -142,6 +144,16 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         return new OutgoingResponse(frame, context.TakeBuffers());
     }
 
+    /// <summary>Reads the client id, which has the same place and form in the header of every version.</summary>
+    internal static string ClientIdOf(ReadOnlySpan<byte> frame)
+    {
+        ReadOnlySpan<byte> field = frame[FixedHeaderBytes..];
+        return BinaryPrimitives.TryReadInt16BigEndian(field, out short length)
+            && length > 0 && length <= field.Length - sizeof(short)
+            ? Encoding.UTF8.GetString(field.Slice(sizeof(short), Math.Min((int)length, MaxLoggedIdBytes)))
+            : "";
+    }
+
     /// <summary>Rejects an unsupported version. Only ApiVersions gets a response: its supported range, at version 0
     /// (KIP-35, KIP-511).</summary>
     private DecodedRequest OnUnsupportedVersion(
@@ -150,7 +162,7 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         if (entry.Key != ApiKey.ApiVersions)
         {
             BrokerLogMessages.UnsupportedVersion(
-                logger, connection.ClientHost, connection.ListenerName, entry.Key, version);
+                logger, connection.ClientHost, connection.ListenerName, entry.Key, version, ClientIdOf(frame.Span));
             return default;
         }
 

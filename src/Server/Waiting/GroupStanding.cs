@@ -12,7 +12,11 @@ internal sealed record PartitionStanding(TopicPartition Partition, long? Committ
     /// <summary>The offset at which its unread records begin.</summary>
     public long Next => Math.Max(Committed ?? 0, Range?.Start ?? 0);
 
-    public long Lag => Math.Max((Range?.End ?? 0) - Next, 0);
+    public GroupLag Behind =>
+        Committed is null ? GroupLag.WithoutCommit(Range?.Start, Range?.End) : GroupLag.After(Next, Range?.End);
+
+    /// <summary>The offsets that a wait still expects a commit for.</summary>
+    public long Lag => (Behind.Counted ?? 0) + Behind.UncountedRecords;
 }
 
 /// <summary>A group with all partitions of the topics that it reads.</summary>
@@ -56,7 +60,8 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
             return false;
         }
 
-        foreach (PartitionStanding one in Partitions.Where(one => one.Lag > 0).OrderByDescending(one => one.Lag))
+        foreach (PartitionStanding one in Partitions.Where(one => !one.Behind.IsCaughtUp())
+            .OrderByDescending(one => one.Lag))
         {
             if (await source.HasRecordAsync(one.Partition, one.Next, one.Range!.Value.End, cancellation))
             {
@@ -74,7 +79,7 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
         [
             $"group {Id} is {Group.State}, with {Amounts.Of(Members.Count, "member")} and "
                 + (Partitions.Count > 0 ? $"a lag of {Partitions.Sum(one => one.Lag)}" : "no known topic"),
-            .. Some([.. Partitions.Where(one => one.Lag > 0 || one.Range is null).Select(LineOf)]),
+            .. Some([.. Partitions.Where(one => !one.Behind.IsCaughtUp()).Select(LineOf)]),
             .. Some([.. Members.Select(LineOf)]),
         ];
 

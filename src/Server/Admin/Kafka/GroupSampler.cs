@@ -1,3 +1,4 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Topics;
@@ -35,12 +36,12 @@ internal sealed class GroupSampler(KafkaGateway kafka, GroupCalls calls, OffsetC
             positions.Select(one => (one.Topic, one.Partition)).Distinct(), OffsetCalls.Latest));
     }
 
-    /// <summary>Returns the members of some groups of a sample, by group id. A group that is gone has none.</summary>
+    /// <summary>Returns the members of some groups, by group id. A group that is gone has none.</summary>
     /// <exception cref="AdminHttpException">The coordinator does not respond, or is loading.</exception>
     public async Task<ILookup<string, AdminGroupMember>> MembersAsync(IEnumerable<ListedGroup> groups)
     {
         List<AdminGroupDescription> described = [];
-        foreach (ListedGroup[] chunk in groups.Where(one => !one.IsEmpty).GroupBy(one => one.Type)
+        foreach (ListedGroup[] chunk in groups.Where(one => !one.IsEmpty).GroupBy(one => (one.Coordinator, one.Type))
             .SelectMany(ofType => ofType.Chunk(DescriptionsPerRequest)))
         {
             described.AddRange((await calls.DescribeAsync(chunk))
@@ -49,6 +50,37 @@ internal sealed class GroupSampler(KafkaGateway kafka, GroupCalls calls, OffsetC
 
         return described.SelectMany(one => one.Members, (one, member) => (one.Group.Id, Member: member))
             .ToLookup(one => one.Id, one => one.Member);
+    }
+
+    /// <summary>Measures the partitions without a commit, in the topics that each group has offsets or members in.
+    /// </summary>
+    public async Task<UncommittedPart[]> UncommittedAsync(GroupSample sample, ILookup<string, AdminGroupMember> members)
+    {
+        var image = kafka.Image.Topics;
+        var committed = sample.Positions.ToLookup(one => (one.Group, one.Topic), one => one.Partition);
+        (string Group, string Topic)[] partial =
+        [
+            .. members.SelectMany(all => all.SelectMany(one => one.Assignment), (all, one) => (all.Key, one.Topic))
+                .Union(committed.Select(one => one.Key)).Where(one => committed[one].Count() < CountOf(one.Item2)),
+        ];
+        (string, int)[] wanted = [.. partial.SelectMany(Missing).Distinct()];
+        var found = await Task.WhenAll(
+            offsets.ListAsync(wanted, OffsetCalls.Earliest), offsets.ListAsync(wanted, OffsetCalls.Latest));
+        return Array.ConvertAll(partial, read =>
+        {
+            (long? Start, long? End)[] ranges = [.. Missing(read).Select(one => (At(0, one), At(1, one)))];
+            return new UncommittedPart(
+                read.Group, read.Topic, ranges.Length,
+                GroupLag.Sum(ranges.Select(one => GroupLag.WithoutCommit(one.Start, one.End))),
+                ranges.All(one => one.End is not null) ? ranges.Sum(one => one.End) : null);
+        });
+
+        int CountOf(string name) => image.TryGet(name, out var topic) ? topic.Partitions.Count : 0;
+
+        IEnumerable<(string, int)> Missing((string Group, string Topic) read) =>
+            Enumerable.Range(0, CountOf(read.Topic)).Except(committed[read]).Select(index => (read.Topic, index));
+
+        long? At(int side, (string, int) partition) => found[side].TryGetValue(partition, out long at) ? at : null;
     }
 
     private Task<List<GroupPosition>> ShareOffsetsAsync(int broker, ListedGroup[] groups)
@@ -66,6 +98,10 @@ internal sealed class GroupSampler(KafkaGateway kafka, GroupCalls calls, OffsetC
                 partition.Lag, IsKnown: isKnown)).ToList());
     }
 }
+
+/// <summary>The partitions of one topic in which a group that reads it has not committed.</summary>
+/// <param name="EndSum">The sum of their end offsets; null if one is unknown.</param>
+internal sealed record UncommittedPart(string Group, string Topic, int Partitions, GroupLag Lag, long? EndSum);
 
 /// <summary>The groups of one coordinator, their offsets, and the ends of their partitions.</summary>
 /// <param name="Ends">Lacks the partitions whose leader does not respond.</param>

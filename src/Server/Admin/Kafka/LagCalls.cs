@@ -1,3 +1,5 @@
+using KRaftSharp.Operations;
+
 namespace KRaftSharp.Server.Admin.Kafka;
 
 /// <summary>Computes the lag of a group.</summary>
@@ -56,6 +58,5 @@ internal sealed record PartitionLag(string Topic, int Partition, long? Current, 
     public long? KnownLag { get; init; }
 
     /// <summary>The lag, or 0 if either offset is unknown.</summary>
-    public long Lag => KnownLag
-        ?? (Current is { } current && End is { } end ? Math.Max(0, end - current) : 0);
+    public long Lag => (Current is { } current ? GroupLag.After(current, End, KnownLag).Counted : KnownLag) ?? 0;
 }

@@ -43,15 +43,11 @@ internal sealed class ClusterUsage(AdminServices services)
         try
         {
             GroupSample sample = await services.GroupSampler.TakeAsync(broker);
-            GroupUsage[] usage = tracks.Add(sample.Groups, sample.Positions, sample.Ends);
-            int[] stalled = [.. Enumerable.Range(0, usage.Length).Where(i => tracks.NeedsMembers(usage[i]))];
-            var members = await services.GroupSampler.MembersAsync(stalled.Select(i => sample.Groups[i]));
-            foreach (int i in stalled)
-            {
-                usage[i] = tracks.WithMembers(usage[i], [.. members[usage[i].Id]]);
-            }
-
-            return usage;
+            var members = await services.GroupSampler.MembersAsync(sample.Groups);
+            UncommittedPart[] uncommitted = await services.GroupSampler.UncommittedAsync(sample, members);
+            return Array.ConvertAll(
+                tracks.Add(sample.Groups, sample.Positions, sample.Ends, uncommitted),
+                one => tracks.NeedsMembers(one) ? tracks.WithMembers(one, [.. members[one.Id]]) : one);
         }
         catch (AdminHttpException)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
@@ -35,6 +36,7 @@ internal sealed record GroupRow(
 
     public double? CatchUpSeconds => Lag switch
     {
+        _ when !Behind.IsComplete => null,
         0 => 0,
         _ when HasStopped || StalledMs is not null => null,
         _ => Rate > ProduceRate ? Lag / (Rate - ProduceRate) : null,
@@ -53,7 +55,19 @@ internal sealed record GroupRow(
     /// <summary>The partitions of its topics that the lag leaves out, because they have no committed offset.</summary>
     public int UncommittedPartitions { get; init; }
 
+    /// <summary>Those of them that are not known to be empty. With any, the lag is only a lower bound.</summary>
+    public int UncountedPartitions { get; init; }
+
+    public long UncountedRecords { get; init; }
+
+    /// <summary>A sentence on what the lag leaves out, or null.</summary>
+    public string? LagCaveat => Behind.Caveat();
+
+    private GroupLag Behind => new(Lag, UncountedPartitions, UncountedRecords);
+
     private bool HasStopped { get; init; }
+
+    private bool AwaitsCommit { get; init; }
 
     public static long? AgeOf(long? timeMs, long nowMs) => timeMs is { } ms ? Math.Max(0, nowMs - ms) : null;
 
@@ -62,8 +76,13 @@ internal sealed record GroupRow(
         group.Topics.Sum(one => one.Partitions),
         group.Topics is [_, ..] all && all.All(one => one.Lag is not null) ? all.Sum(one => one.Lag) : null,
         group.Topics.Any(one => one.Rate is not null) ? group.Topics.Sum(one => one.Rate) : null,
-        group.Topics.Any(one => one.Rate is not null) ? group.Topics.Sum(one => one.ProduceRate) : null)
+        group.Topics.Any(one => one.Rate is not null)
+            ? group.Topics.Sum(one => one.ProduceRate) + (group.Uncommitted ?? []).Sum(one => one.ProduceRate)
+            : null)
     {
+        UncountedPartitions = (group.Uncommitted ?? []).Sum(one => one.UncountedPartitions),
+        UncountedRecords = (group.Uncommitted ?? []).Sum(one => one.UncountedRecords),
+        AwaitsCommit = group.Topics.All(one => one.AwaitsCommit),
         HasStopped = group.HasStopped,
         Purpose = group.Purpose,
     };
@@ -71,21 +90,26 @@ internal sealed record GroupRow(
     /// <param name="emptyLag">The part of the lag that holds no record for the group.</param>
     public GroupRow Judge(long emptyLag)
     {
+        (GroupProgress, string) partial =
+            (GroupProgress.Unknown, $"Unknown: no commit in {Amounts.Of(UncountedPartitions, "partition")}");
         (GroupProgress progress, string text) = this switch
         {
             { StalledMs: { } ms } => (GroupProgress.Stuck, $"Stuck for {Roughly(ms / 1000.0)}"),
             { Partitions: 0 } => (GroupProgress.NoOffsets, Purpose ?? "No offsets"),
             { Lag: null } => (GroupProgress.Unknown, "Unknown"),
-            _ when Lag <= emptyLag => (GroupProgress.CaughtUp, "Caught up"),
-            { HasStopped: true } or { Rate: 0 } => (GroupProgress.NoProgress, "No progress"),
-            { Rate: null } => (GroupProgress.Measuring, "Measuring"),
-            _ when Lag < Rate * UsualLagSeconds => (GroupProgress.KeepingUp, "Keeping up"),
+            _ when Behind.IsCaughtUp(emptyLag) => (GroupProgress.CaughtUp, "Caught up"),
+            _ when Lag <= emptyLag => partial,
+            { HasStopped: true } or { Rate: 0, AwaitsCommit: false } => (GroupProgress.NoProgress, "No progress"),
+            { Rate: null or 0 } => (GroupProgress.Measuring, "Measuring"),
+            _ when Lag < Rate * UsualLagSeconds =>
+                Behind.IsComplete ? (GroupProgress.KeepingUp, "Keeping up") : partial,
             { CatchUpSeconds: { } seconds } => (GroupProgress.CatchingUp, $"Catches up in {Roughly(seconds)}"),
+            _ when Rate > ProduceRate => partial,
             _ => (GroupProgress.FallingBehind, "Falling behind"),
         };
         string note = (progress, WaitingPartitions) switch
         {
-            (GroupProgress.Stuck or GroupProgress.CaughtUp, _) or (_, 0) => "",
+            (GroupProgress.Stuck or GroupProgress.CaughtUp or GroupProgress.Unknown, _) or (_, 0) => "",
             (_, 1) => " (1 partition waits for its turn)",
             (_, int count) => $" ({count} partitions wait for their turn)",
         };

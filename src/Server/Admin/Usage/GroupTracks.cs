@@ -10,6 +10,9 @@ internal sealed class GroupTracks(TimeProvider time)
     /// <summary>The wait after which a partition is stalled. Kafka Streams commits only every 30 s.</summary>
     public const long StallMs = 60_000;
 
+    // The 30 s of Kafka Streams, and the age of a sample.
+    private const long CommitPauseMs = 35_000;
+
     // Clients commit every five seconds, so a shorter period would give erratic rates.
     private static readonly TimeSpan RatePeriod = TimeSpan.FromSeconds(19);
 
@@ -17,12 +20,16 @@ internal sealed class GroupTracks(TimeProvider time)
     private readonly RateWindow<(string Group, string Topic, int Partitions), (long Consumed, long End)> _window =
         new(RatePeriod, time);
 
+    private readonly RateWindow<(string Group, string Topic, int Partitions), long> _uncommittedEnds =
+        new(RatePeriod, time);
+
     private Dictionary<string, Membership> _groups = [];
     private Dictionary<(string Group, string Topic, int Partition), Track> _tracks = [];
     private Dictionary<string, Track[]> _moving = [];
 
     public GroupUsage[] Add(
-        ListedGroup[] groups, IEnumerable<GroupPosition> positions, IReadOnlyDictionary<(string, int), long> ends)
+        ListedGroup[] groups, IEnumerable<GroupPosition> positions, IReadOnlyDictionary<(string, int), long> ends,
+        params UncommittedPart[] uncommitted)
     {
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         _groups = groups.DistinctBy(one => one.Id).ToDictionary(one => one.Id, one => MembershipOf(one, nowMs));
@@ -38,10 +45,13 @@ internal sealed class GroupTracks(TimeProvider time)
             .ToDictionary(topic => topic.Key, topic => CountersOf(topic.Value)));
         ILookup<string, GroupTopicUsage> usage = topics.ToLookup(
             topic => topic.Key.Group, topic => Summarize(topic.Key, topic.Value, nowMs));
+        _uncommittedEnds.Add(uncommitted.Where(one => one.EndSum is not null)
+            .ToDictionary(one => (one.Group, one.Topic, one.Partitions), one => one.EndSum!.Value));
+        ILookup<string, UncommittedUsage> leftOut = uncommitted.ToLookup(one => one.Group, Summarize);
         return Array.ConvertAll(groups, one => new GroupUsage(
             one.Id, one.Type, one.State, one.Coordinator, [.. usage[one.Id]],
             _groups[one.Id] is { IsEmpty: true } left && nowMs - left.SinceMs < 2 * RatePeriod.TotalMilliseconds,
-            GroupPurposes.Of(one.ProtocolType)));
+            GroupPurposes.Of(one.ProtocolType), [.. leftOut[one.Id]]));
     }
 
     /// <summary>Returns true if <see cref="WithMembers"/> can change a group of the last sample.</summary>
@@ -96,12 +106,7 @@ internal sealed class GroupTracks(TimeProvider time)
     {
         Membership group = _groups[position.Group];
         Track? before = _tracks.GetValueOrDefault((position.Group, position.Topic, position.Partition));
-        long? lag = null;
-        if (end is { } known)
-        {
-            lag = position.Lag >= 0 ? position.Lag : Math.Max(0, known - position.Offset);
-        }
-
+        long? lag = GroupLag.After(position.Offset, end, end is null || position.Lag < 0 ? null : position.Lag).Counted;
         bool hadMembers = !group.IsEmpty && group.SinceMs < nowMs;
         long done = position.Offset;
         if (group.IsShare)
@@ -123,6 +128,13 @@ internal sealed class GroupTracks(TimeProvider time)
         return new Track(position, end, lag, done, progress, Math.Max(waitsSinceMs, group.SinceMs), reach);
     }
 
+    private UncommittedUsage Summarize(UncommittedPart part) => new(
+        part.Topic, part.Lag.UncountedPartitions, part.Lag.UncountedRecords,
+        (part.EndSum, _uncommittedEnds.Baseline((part.Group, part.Topic, part.Partitions)))
+            is ({ } end, var (before, seconds))
+            ? Math.Max(0, end - before) / seconds
+            : null);
+
     private GroupTopicUsage Summarize((string Group, string Topic, int Partitions) key, Track[] tracks, long nowMs)
     {
         long? lag = tracks.All(one => one.Lag is not null) ? tracks.Sum(one => one.Lag) : null;
@@ -133,7 +145,8 @@ internal sealed class GroupTracks(TimeProvider time)
                 .. tracks.Where(one => !_groups[key.Group].IsEmpty && nowMs - one.WaitsSinceMs >= StallMs)
                     .OrderByDescending(one => one.Lag).Select(one => new StalledPartition(
                         one.Position.Partition, one.Position.Offset, one.Lag ?? 0, one.WaitsSinceMs, one.End)),
-            ]);
+            ],
+            !_groups[key.Group].IsEmpty && tracks.All(one => nowMs - one.WaitsSinceMs < CommitPauseMs));
         return lag is not null && _window.Baseline(key) is var (before, seconds)
             ? usage with
             {

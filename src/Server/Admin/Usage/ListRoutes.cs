@@ -18,7 +18,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
 
     private static readonly AdminQuery[] Paging =
     [
-        new("filter", "string", "A part of the name, in any case."),
+        new("filter", "string", "Words that the name must all have, in any case. A star stands for any text."),
         new("name", "string", "The exact name."),
         new("sort", "string", "name (default), size, rate or lag; for topics also partitions or records."),
         new("order", "string", "asc or desc. The default is asc for names and desc for numbers."),
@@ -125,8 +125,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             call,
             VisibleGroups(call, nodes)
                 .Where(one => isWanted(one.Id) && state?.Equals(one.State, StringComparison.OrdinalIgnoreCase) != false)
-                .Select(one =>
-                    one with { Topics = [.. one.Topics.Where(part => hasTopic?.Invoke(part.Topic) ?? true)] })
+                .Select(one => hasTopic is null ? one : one.InTopics(hasTopic))
                 .Where(one => hasTopic is null || one.Topics.Length > 0)
                 .OrderBy(one => one.Id, StringComparer.Ordinal).Select(one => (Group: one, Row: GroupRow.Of(one))),
             new()
@@ -214,13 +213,15 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         int partitions = (members ?? []).SelectMany(one => one.Assignment, (_, part) => part.Topic).Distinct()
             .Where(isShown).Union(row.Topics)
             .Sum(name => services.Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Partitions.Count : 0);
+        int uncommitted = Math.Max(0, partitions - row.Partitions);
         return (row with
         {
             Members = members?.Count,
             LastCommitAgeMs = GroupRow.AgeOf(group.Topics.Max(one => one.LastCommitMs), nowMs),
             StalledMs = stalledMs,
             WaitingPartitions = waiting,
-            UncommittedPartitions = Math.Max(0, partitions - row.Partitions),
+            UncommittedPartitions = uncommitted,
+            UncountedPartitions = group.Uncommitted is null ? uncommitted : row.UncountedPartitions,
         }).Judge(emptyLag);
     }
 
@@ -241,13 +242,13 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
     // While a group moves, two coordinators can report it.
     private static IEnumerable<GroupUsage> VisibleGroups(AdminCall call, NodeUsage[] nodes) =>
         nodes.SelectMany(node => node.Groups ?? []).DistinctBy(one => one.Id)
-            .Where(one => call.Caller.MayDescribeGroup(one.Id)).Select(one =>
-                one with { Topics = Array.FindAll(one.Topics, part => call.Caller.MayDescribeTopic(part.Topic)) });
+            .Where(one => call.Caller.MayDescribeGroup(one.Id))
+            .Select(one => one.InTopics(call.Caller.MayDescribeTopic));
 
     private static Func<string, bool> NameFilter(AdminCall call)
     {
-        (string? exact, string part) = (call.Query("name"), call.Query("filter")?.Trim() ?? "");
-        return name => (exact ?? name) == name && name.Contains(part, StringComparison.OrdinalIgnoreCase);
+        (string? exact, NameFilter words) = (call.Query("name"), new NameFilter(call.Query("filter")));
+        return name => (exact ?? name) == name && words.Matches(name);
     }
 
     /// <summary>Sorts rows, with unknown values last, and returns the requested page.</summary>

@@ -30,7 +30,7 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
     private readonly CancellationTokenSource _stopped = new();
     private readonly NodeSampler _sampler = new(services.Node, services.Listeners, services.Time);
     private readonly BusiestSeries _topics = new(Tracked, "records_in", "bytes_in", "bytes_out", "size_bytes");
-    private readonly BusiestSeries _groups = new(Tracked, "lag", "rate");
+    private readonly BusiestSeries _groups = new(Tracked, "lag", "rate", "uncounted_records");
     private readonly BusiestSeries _mirrors = new(Tracked, "lag", LagAge, "unknown_lags");
     private readonly Dictionary<string, TimeSeries> _disks = [];
 
@@ -127,7 +127,7 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
                 topic => [topic.RecordsIn, topic.BytesIn, topic.BytesOut, topic.SizeBytes]);
             _groups.Add(
                 node.TimeMs, groups ?? [], one => one.Id, one => 0.01 + (one.Rate + one.ProduceRate ?? 0),
-                one => [one.Lag, one.Rate]);
+                one => [one.Lag, one.Rate, one.UncountedRecords]);
             _mirrors.Add(node.TimeMs, mirrors, topics => topics.Key, _ => 1, topics =>
                 [topics.Sum(one => one.Lag), topics.Max(one => one.LagAgeMs), topics.Count(one => !one.IsLagKnown)]);
             foreach (DiskState disk in node.Disks.Where(disk => disk.IsOnline))

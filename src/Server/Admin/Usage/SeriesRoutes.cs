@@ -57,7 +57,8 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
         string id = call.Route("group_id");
         bool isVisible = call.Caller.User is null || call.Caller.Allows(AclOperation.ClusterAction)
             || (await history.Usage.OfAllAsync()).SelectMany(node => node.Groups ?? []).Where(group => group.Id == id)
-                .SelectMany(group => group.Topics).All(part => call.Caller.MayDescribeTopic(part.Topic));
+                .All(group => group.Topics.All(part => call.Caller.MayDescribeTopic(part.Topic))
+                    && (group.Uncommitted ?? []).All(part => call.Caller.MayDescribeTopic(part.Topic)));
         return await CollectAsync(
             call, $"/v1/groups/{V3Scope.Escape(id)}", UsageJson.Default.HistoryData,
             (end, minutes) => history.OfGroup(id, end, minutes),

@@ -15,16 +15,30 @@ internal sealed record TopicUsage(
     long? RemoteBytes = null, long? UploadLagBytes = null, int Damaged = 0);
 
 /// <param name="HasStopped">True if the last member has just left, so that the rates are outdated.</param>
+/// <param name="Uncommitted">Null from a node of an earlier release.</param>
 internal sealed record GroupUsage(
     string Id, string Type, string State, int Coordinator, GroupTopicUsage[] Topics, bool HasStopped = false,
-    string? Purpose = null);
+    string? Purpose = null, UncommittedUsage[]? Uncommitted = null)
+{
+    public GroupUsage InTopics(Func<string, bool> isWanted) => this with
+    {
+        Topics = Array.FindAll(Topics, one => isWanted(one.Topic)),
+        Uncommitted = Uncommitted?.Where(one => isWanted(one.Topic)).ToArray(),
+    };
+}
+
+/// <summary>The partitions of a topic that a group's lag leaves out, because it has not committed there.</summary>
+/// <param name="UncountedPartitions">Those of them that are not known to be empty.</param>
+internal sealed record UncommittedUsage(
+    string Topic, int UncountedPartitions, long UncountedRecords, double? ProduceRate);
 
 /// <param name="Lag">Null if the end of a partition is unknown.</param>
 /// <param name="Rate">The growth of the committed offsets, without resets.</param>
 /// <param name="ProduceRate">The growth of the end offsets.</param>
+/// <param name="AwaitsCommit">True if no record has waited longer than healthy members take to commit.</param>
 internal sealed record GroupTopicUsage(
     string Topic, int Partitions, long? Lag, double? Rate, double? ProduceRate, long? LastCommitMs = null,
-    StalledPartition[]? Stalled = null);
+    StalledPartition[]? Stalled = null, bool AwaitsCommit = false);
 
 /// <summary>A partition with lag whose offset does not move, although the group has members.</summary>
 /// <param name="IsQueued">True if it only waits for its turn: its member reads a backlog in another partition.</param>

@@ -1,3 +1,4 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Usage;
@@ -106,6 +107,37 @@ public sealed class GroupTracksTests
             "Catches up in 22 min (5 partitions wait for their turn)",
             (row with { WaitingPartitions = 5 }).Judge(0).ProgressText);
     }
+
+    /// <summary>The group moves by 100 records in one partition, and has no commit in another.</summary>
+    [Theory]
+    [InlineData(1000, 500, 0, "Unknown: no commit in 1 partition")]
+    [InlineData(End - 1, 500, 0, "Unknown: no commit in 1 partition")]
+    [InlineData(End, 500, 0, "Unknown: no commit in 1 partition")]
+    [InlineData(1000, 500, 200, "Falling behind")]
+    [InlineData(End, 0, 0, "Caught up")]
+    public void Judge_RecordsWithoutACommit_GiveNoGoodNews(long offset, long records, long written, string text)
+    {
+        Add(offset - 100, records);
+
+        GroupRow row = Row(Add(offset, records + written));
+
+        Assert.Equal((text, written / 10.0), (row.ProgressText, row.ProduceRate));
+        Assert.Equal((records > 0, records > 0), (row.CatchUpSeconds is null, row.LagCaveat is not null));
+
+        GroupUsage Add(long committed, long end)
+        {
+            _time.Advance(10_000);
+            return _tracks.Add(
+                [new ListedGroup("g", 1, "", "Stable", "classic")], [new GroupPosition("g", "t", 0, committed)],
+                new Dictionary<(string, int), long> { [("t", 0)] = End },
+                new UncommittedPart("g", "t", 1, GroupLag.WithoutCommit(0, end), end))[0];
+        }
+    }
+
+    [Fact]
+    public void Members_BeforeTheirNextCommitIsDue_AreMeasured() => Assert.Equal(
+        ["Measuring", "Measuring", "Measuring", "Measuring", "No progress"],
+        Enumerable.Range(0, 5).Select(_ => Row(Sample("Stable", 7)).ProgressText).ToList());
 
     private static GroupRow Row(GroupUsage usage) => GroupRow.Of(usage).Judge(0);
 

@@ -9,7 +9,7 @@ import {
   colour, dot, empty, figures, heading, hint, link, meter, section, soft, table, topicLink,
 } from '../ui/widgets.js';
 import { deleteGroup, resetOffsets } from '../actions/groups.js';
-import { groupState, progressOf } from './groups.js';
+import { groupState, markedLag, progressOf } from './groups.js';
 
 const MAX_LINES = 24, LINE_HEIGHT = 17;
 
@@ -22,7 +22,8 @@ export function groupPage(view, id) {
   const reset = h('span', actionButton('Reset offsets', resetOffsets(id)));
   const rebalances = [];
   const charts = h('div', seriesSection(view, url`/v1/groups/${id}/history`,
-    [['Lag', 'lag', count], ['Consume rate', 'rate', rate]], rebalances));
+    [['Lag', 'lag', count], ['Consume rate', 'rate', rate], ['Records without a commit', 'uncounted_records', count]],
+    rebalances));
   return [
     heading(id, link('#/groups', 'Groups'), h('div.row', reset, actionButton('Delete', deleteGroup(id)))),
     view.panel(load, ([group, { items: [listed] }, ages]) => {
@@ -36,7 +37,7 @@ export function groupPage(view, id) {
         h('p.lead', groupState(group), ' ', progress(group, listed), ' ',
           soft(`A ${group.type.toLowerCase()} group on broker ${group.coordinator}`,
             group.assignor && `, assignor ${group.assignor}`, group.epoch !== null && `, epoch ${group.epoch}`, '.')),
-        figures(['Progress', listed ? progressOf(listed) : '–'], ['Lag', exact(lag)],
+        figures(['Progress', listed ? progressOf(listed) : '–'], ['Lag', markedLag({ ...listed, lag })],
           ['Oldest unread', duration(ages.lag_age_ms)], ['Last commit', ago(ages.last_commit_age_ms)],
           ['Consume rate', rate(listed?.rate)], ['Produce rate', rate(listed?.produce_rate)]),
         section('Members', h('div.members', memberTable(group, members), diagram(group))),
@@ -61,14 +62,14 @@ const workers = group => [
 ];
 
 function progress({ lags, total_lag }, listed) {
-  if (total_lag && listed?.progress === 'caught_up' && listed.lag === total_lag) {
-    return 'The group has caught up. Its lag has only markers, and aborted or deleted records.';
+  if (listed?.progress === 'caught_up' && listed.lag === total_lag) {
+    return ['The group has caught up.', total_lag > 0 && ' Its lag has only markers, and aborted or deleted records.'];
   }
-  if (lags.every(row => row.current === null)) return 'The group has committed no offsets, so its lag is unknown.';
-  const unknown = lags.filter(row => !isKnown(row)).length;
-  return [total_lag ? `The group is ${plural(total_lag, 'record')} behind. ` : !unknown && 'The group has caught up.',
+  const leaderless = lags.filter(row => row.end === null).length, caveat = listed?.lag_caveat;
+  return [lags.every(row => row.current === null) && 'The group has committed no offsets, so its lag is unknown. ',
+    total_lag > 0 && `The group is ${caveat || leaderless ? 'at least ' : ''}${plural(total_lag, 'record')} behind. `,
     listed?.waiting_partitions > 0 && 'Some partitions stand still while their member reads the backlog of another. ',
-    unknown > 0 && `The lag of ${plural(unknown, 'partition')} is unknown: no committed offset, or no leader.`];
+    leaderless > 0 && `The lag of ${plural(leaderless, 'partition')} is unknown: no leader responds. `, caveat];
 }
 
 function memberTable(group, members) {

@@ -1,7 +1,7 @@
 // The list of all groups, or of those that read one topic.
 import { h } from '../lib/dom.js';
 import { url } from '../lib/api.js';
-import { exact, plural, rate } from '../lib/format.js';
+import { exact, rate } from '../lib/format.js';
 import { actionButton } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { heading, hint, link, pill, soft, toolbar, topicLink } from '../ui/widgets.js';
@@ -12,13 +12,14 @@ const STATES = [['', 'All states'], 'Stable', 'Empty', 'PreparingRebalance', 'Co
 
 export const groupState = ({ state }) => pill(state, { Stable: 'good', Empty: '', Dead: '' }[state] ?? 'warn');
 
-const TONES = { stuck: 'b.bad', no_progress: 'span.warn', falling_behind: 'span.warn', catching_up: 'span' };
+const TONES = {
+  stuck: 'b.bad', no_progress: 'span.warn', falling_behind: 'span.warn', unknown: 'span.warn', catching_up: 'span',
+};
 
 export const progressOf = group => h(TONES[group.progress] ?? 'span.soft', group.progress_text);
 
-const leftOut = ({ lag, uncommitted_partitions: count }) => lag !== null && count > 0
-  && `Without ${plural(count, 'partition')} in which the group has not committed`;
-const lagOf = group => leftOut(group) ? h('span.term', { title: leftOut(group) }, exact(group.lag), '+')
+const leftOut = group => group.lag !== null && group.lag_caveat;
+export const markedLag = group => leftOut(group) ? h('span.term', { title: leftOut(group) }, exact(group.lag), '+')
   : exact(group.lag);
 
 export const groupList = (view, topic) => [
@@ -31,12 +32,12 @@ export const groupList = (view, topic) => [
       [topics.slice(0, 1).map(topicLink), topics.length > 1 && soft(` +${topics.length - 1}`)], 'clip.extra'],
     ['Members', group => exact(group.members), 'num.wide'],
     ['Partitions', group => exact(group.partitions), 'num.extra', 'size'],
-    ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', lagOf, 'num', 'lag'],
+    ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', markedLag, 'num', 'lag'],
     ['Progress', progressOf, 'num.phrase'],
     ['', group => !group.purpose && actionButton('Reset offsets', resetOffsets(group.id, topic)), 'wide'],
   ], page, topic ? 'No group has committed an offset in this topic.'
     : 'No groups yet. Start a consumer with a group.id.'),
-  page.items.some(leftOut) && h('p.caption', 'A lag with + leaves out partitions without a committed offset.')],
+  page.items.some(leftOut) && h('p.caption', 'A lag with + leaves out the records of partitions without a committed offset.')],
   { every: 2000, watch: LIST_QUERY }),
 ];
 

@@ -1,0 +1,38 @@
+namespace KRaftSharp.Operations;
+
+/// <summary>The lag of a group in one or more partitions, with what that number leaves out. The CLI, the HTTP API and
+/// the waits all judge by it.</summary>
+/// <remarks>Without a commit, only the consumer knows whether it starts at the first record or at the end. So the
+/// records of such a partition are neither lag nor done.</remarks>
+/// <param name="Counted">The offsets after the committed ones; null if the end of a partition is unknown.</param>
+/// <param name="UncountedPartitions">The partitions without a commit that are not known to be empty.</param>
+/// <param name="UncountedRecords">The records that those are known to have.</param>
+internal readonly record struct GroupLag(long? Counted, int UncountedPartitions = 0, long UncountedRecords = 0)
+{
+    /// <summary>False if the group can be further behind, so that no good news follows from the lag.</summary>
+    public bool IsComplete => Counted is not null && UncountedPartitions == 0;
+
+    /// <summary>Returns the lag in a partition with a commit.</summary>
+    /// <param name="end">Null without a leader.</param>
+    /// <param name="reported">The count of a share coordinator, which knows the records that are done out of order.
+    /// </param>
+    public static GroupLag After(long committed, long? end, long? reported = null) =>
+        new(reported ?? (end is { } known ? Math.Max(known - committed, 0) : null));
+
+    /// <summary>Returns the lag in a partition without a commit. The offsets are null without a leader.</summary>
+    public static GroupLag WithoutCommit(long? start, long? end) =>
+        end <= start ? new(0) : new(0, 1, (end - start) ?? 0);
+
+    public static GroupLag Sum(IEnumerable<GroupLag> parts) => parts.Aggregate(new GroupLag(0), (sum, one) => new(
+        sum.Counted + one.Counted, sum.UncountedPartitions + one.UncountedPartitions,
+        sum.UncountedRecords + one.UncountedRecords));
+
+    /// <param name="emptyLag">The part of the lag that has only markers, and aborted or deleted records.</param>
+    public bool IsCaughtUp(long emptyLag = 0) => IsComplete && Counted <= emptyLag;
+
+    /// <summary>Returns a sentence on what the lag leaves out, or null.</summary>
+    public string? Caveat() => UncountedPartitions == 0
+        ? null
+        : $"The lag leaves out {(UncountedRecords > 0 ? $"{Amounts.Of(UncountedRecords, "record")} in " : "")}"
+            + $"{Amounts.Of(UncountedPartitions, "partition")} without a committed offset.";
+}

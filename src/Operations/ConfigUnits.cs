@@ -65,6 +65,21 @@ public static class ConfigUnits
         };
     }
 
+    /// <summary>For a key that ends with a larger unit, returns the key in milliseconds or bytes, and that unit as a
+    /// value takes it: <c>retention.ms</c> and <c>h</c> for <c>retention.hours</c>.</summary>
+    internal static (string Key, string Unit)? InBaseUnit(string key)
+    {
+        string stem = key[..(key.LastIndexOf('.') + 1)], unit = key[stem.Length..].ToLowerInvariant();
+        return unit.TrimEnd('s') switch
+        {
+            "sec" or "second" or "min" or "minute" or "h" or "hr" or "hour" or "d" or "day" or "week" or "year" =>
+                ($"{stem}ms", unit[..1]),
+            "kb" or "mb" or "gb" or "tb" => ($"{stem}bytes", unit[..2].ToUpperInvariant()),
+            "kib" or "mib" or "gib" or "tib" => ($"{stem}bytes", $"{char.ToUpperInvariant(unit[0])}iB"),
+            _ => null,
+        };
+    }
+
     // 1.1 GiB is no whole number of bytes, but the rounding cannot matter.
     private static decimal? ParseSize(string text, Unit unit) =>
         Amounts.ParseSize(unit == Rate && text.EndsWith(PerSecond, StringComparison.Ordinal) ? text[..^2] : text) switch

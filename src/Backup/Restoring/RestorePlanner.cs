@@ -17,6 +17,9 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
     private const string RetentionKey = "retention.ms";
     private const int MaxNamedTopics = 20;
 
+    // A mistyped name is in no point, and must not make the command read all of a long backup.
+    private const int MaxSearchedPoints = 500;
+
     public async Task<RestorePlan> PlanAsync(CancellationToken cancellation)
     {
         PointChoice choice = await PointChoice.FindAsync(archive, target, options, cancellation);
@@ -37,7 +40,7 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
     {
         BackupPoint point = choice.Point;
         SavedTopic[] saved = Array.FindAll(point.Topics, topic => options.Topics.Matches(topic.Name));
-        CheckNames(saved, choice);
+        await CheckNamesAsync(saved, choice, cancellation);
         Cut cut = choice.Between ?? Cut.At(point);
         RestoredPartition[][] partitions = Array.ConvertAll(saved, PartitionsOf);
         RestoredRecords records =
@@ -111,7 +114,24 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
             new TopicPartition(topic.Name, i), new TopicPartition(options.NameOf(topic.Name), i), saved)),
     ];
 
-    private void CheckNames(SavedTopic[] saved, PointChoice choice)
+    /// <summary>Returns the time of the last point before this one that has a wanted topic, or null.</summary>
+    private async Task<long?> FindEarlierAsync(BackupPoint chosen, CancellationToken cancellation)
+    {
+        PointList points = await archive.ListPointsAsync(cancellation);
+        long? time = null;
+        foreach (int[] numbers in points.Numbers.Where(number => number < chosen.Number).Reverse()
+            .Take(MaxSearchedPoints).Chunk(FilesAhead.Width).TakeWhile(_ => time is null))
+        {
+            await PointList.ReadEachAsync(
+                archive, numbers,
+                point => time ??= point.Topics.Any(topic => options.Topics.Matches(topic.Name)) ? point.Time : null,
+                cancellation);
+        }
+
+        return time;
+    }
+
+    private async Task CheckNamesAsync(SavedTopic[] saved, PointChoice choice, CancellationToken cancellation)
     {
         IEnumerable<string> known = choice.Point.Topics.Take(MaxNamedTopics).Select(topic => topic.Name);
         string hint =
@@ -123,6 +143,11 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
             .FirstOrDefault(gap => gap.Kind == PlanKinds.Topic) is { } elsewhere)
         {
             throw new BackupException($"topic {elsewhere.Name}: {elsewhere.Detail}", elsewhere.Remedy!);
+        }
+
+        if (saved.Length == 0 && !options.IsFromTier && await FindEarlierAsync(choice.Point, cancellation) is { } time)
+        {
+            throw new DeletedTopicException(options.Topics.Text ?? ".*", time);
         }
 
         if (saved.Length == 0)

@@ -27,6 +27,7 @@ internal static class ClientsCommand
             {
                 Empty = "no such client is known",
                 Minor = ["connections", "errors", "last error"],
+                Expendable = ["user", "host", "library", "last seen"],
             };
             context.Screen.Show(report.AddRange(data.Clients.Select(Row)));
             foreach (ClientReport client in data.Clients.Where(_ => context.Screen.IsTerminal))

@@ -85,8 +85,8 @@ internal sealed class EventsCommand
         {
             context.Warn("older events are left out; --limit 0 shows all");
         }
-        else if ((shown == 0 || query.SinceMs > 0) && data.Nodes.MaxBy(static one => one.SinceMs) is
-        { SinceMs: { } sinceMs } youngest && sinceMs > query.SinceMs)
+
+        if (data.Nodes.MaxBy(static one => one.SinceMs) is { SinceMs: { } sinceMs } youngest && sinceMs > query.SinceMs)
         {
             context.Warn($"{(shown == 0 ? "no such event is known; " : "")}node {youngest.Node} remembers all events "
                 + $"only since {Cell.Time(sinceMs).Text}, and its server log has the earlier ones");

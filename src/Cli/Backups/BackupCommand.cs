@@ -128,8 +128,7 @@ internal static class BackupCommand
             return context.Time(time).ToUnixTimeMilliseconds();
         }
 
-        TimeSpan duration = Quantities.ParseDuration(age!);
-        Usage.RejectIf(duration < TimeSpan.Zero, "--older-than must not be negative");
-        return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)duration.TotalMilliseconds;
+        Usage.RejectIf(Quantities.ParseDuration(age!) < TimeSpan.Zero, "--older-than must not be negative");
+        return context.TimeAgo(age!).ToUnixTimeMilliseconds();
     }
 }

@@ -74,7 +74,7 @@ internal sealed class RestoreCommand
             ClusterTarget target =
                 context.Value(_newOffsets) ? new NewOffsetsTarget(link) : new SameOffsetsTarget(link);
             (BackupArchive archive, options) = await OpenAsync(context, session, options, cancellation);
-            RestorePlan plan = await new RestorePlanner(archive, target, options).PlanAsync(cancellation);
+            RestorePlan plan = await PlanAsync(context, new RestorePlanner(archive, target, options), cancellation);
             Print(context, session, options, plan);
             plan.ThrowIfRefused();
             if (!context.Value(_execute))
@@ -110,6 +110,25 @@ internal sealed class RestoreCommand
                 + session.Display.Speed(bytes));
             return 0;
         });
+    }
+
+    private async Task<RestorePlan> PlanAsync(
+        ToolContext context, RestorePlanner planner, CancellationToken cancellation)
+    {
+        try
+        {
+            return await planner.PlanAsync(cancellation);
+        }
+        catch (DeletedTopicException deleted)
+        {
+            string[] typed = [.. context.Arguments.Tokens.Select(token => token.Value)];
+            IEnumerable<string> words = typed
+                .Where((word, i) => word != _until.Name && typed.ElementAtOrDefault(i - 1) != _until.Name)
+                .Select(word => word.All(letter => char.IsAsciiLetterOrDigit(letter) || "-_./:=,".Contains(letter))
+                    ? word
+                    : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'");
+            throw new ToolException(deleted.Message, $"kraftsharp {string.Join(' ', words)} --until {deleted.Until}");
+        }
     }
 
     /// <summary>Returns the backup or the tier at the URL, and the options with what it is known to lack.</summary>

@@ -4,6 +4,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Cluster;
 
@@ -159,15 +160,40 @@ internal static class ClusterCommand
     {
         Argument<int> node = new("node") { Description = "Node id" };
         Option<bool> isController = new("--controller") { Description = "Unregister a controller, not a broker" };
-        Command unregister = new("unregister", "Unregister a permanently removed node") { node, isController };
+        Confirmation confirmation = new();
+        Command unregister = new("unregister", "Unregister a permanently removed node")
+        {
+            node, isController, confirmation.Yes,
+        };
         return unregister.Run(options, async (context, admin, cancellation) =>
         {
             int id = context.Required(node);
+            await confirmation.ReviewAsync(
+                context, context.Value(isController) ? [] : await EffectsOfRemovalAsync(context, id, cancellation),
+                isDryRun: false, cancellation);
             await (context.Value(isController)
                 ? admin.Cluster.UnregisterControllerAsync(id, cancellation)
                 : admin.Cluster.UnregisterBrokerAsync(id, cancellation));
             context.Done(
                 $"{(context.Value(isController) ? "controller" : "broker")} {id} was unregistered", ("node", id));
         });
+    }
+
+    private static async Task<IEnumerable<Effect>> EffectsOfRemovalAsync(
+        ToolContext context, int id, CancellationToken cancellation)
+    {
+        await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
+        try
+        {
+            ClusterDescription cluster = await side.Cluster.DescribeAsync(includeFenced: false, cancellation);
+            IReadOnlyList<TopicView> topics = await side.Topics.ListAsync(includeInternal: true, cancellation);
+            return BrokerEffects.OfRemoval(
+                id, cluster.Brokers.Any(broker => broker.Id == id),
+                topics.Sum(topic => topic.Partitions.Count(partition => partition.Replicas.Contains(id))));
+        }
+        catch (KafkaException)
+        {
+            return [Effect.Notice($"It is unknown whether broker {id} is running.")];
+        }
     }
 }

@@ -12,7 +12,7 @@ internal static class HealthCommand
 {
     private const int Yellow = 3;
     private const int Red = 4;
-    private const int EffectExamples = 3;
+    private const int BriefExamples = 3;
     private const string Indent = "         ";
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
@@ -55,7 +55,7 @@ internal static class HealthCommand
     {
         ILookup<string?, JsonElement> byCause = reasons.ToLookup(reason =>
             isTerminal && reason.TryGetProperty("cause", out JsonElement cause) ? cause.GetString() : null);
-        return byCause[null].SelectMany(reason => Finding(reason, [.. byCause[Text(reason, "code")]]));
+        return byCause[null].SelectMany(reason => Finding(reason, [.. byCause[Text(reason, "code")]], isTerminal));
     }
 
     private static async Task<byte[]> AskBrokerAsync(ToolContext context, CancellationToken cancellation)
@@ -129,7 +129,8 @@ internal static class HealthCommand
         else
         {
             screen.PrintNote(Headline(status, health));
-            foreach (string line in Lines(reasons, context.Configuration.IsOutputTerminal))
+            foreach (string line in Lines(reasons, screen.IsTerminal)
+                .SelectMany(line => screen.IsTerminal ? Wrap(line, context.Configuration.Width) : [line]))
             {
                 screen.PrintNote(line);
             }
@@ -158,27 +159,48 @@ internal static class HealthCommand
             : $"health: {status}; the node has read no metadata since its start";
     }
 
-    private static IEnumerable<string> Finding(JsonElement reason, JsonElement[] effects)
+    private static IEnumerable<string> Finding(JsonElement reason, JsonElement[] effects, bool isBrief)
     {
-        string? status = effects.Any(effect => Text(effect, "status") == "Red") ? "Red" : Text(reason, "status");
-        IEnumerable<string> lines = Describe(reason, $"{status,-7}", Indent, int.MaxValue);
+        // The effects come most severe first. The lesser ones count the same replicas in other ways.
+        JsonElement[] red = Array.FindAll(effects, effect => Text(effect, "status") == "Red");
+        JsonElement[] told = red is [] ? [.. effects.Take(1)] : red;
+        string?[] others = [.. effects.Select(one => Text(one, "code")).Except(told.Select(one => Text(one, "code")))];
+        IEnumerable<string> lines =
+            Describe(reason, $"{(red is [] ? Text(reason, "status") : "Red"),-7}", Indent, isBrief);
         return effects.Length == 0 ? lines :
         [
             .. lines,
             $"{Indent}As a result:",
-            .. effects.SelectMany(effect => Describe(effect, $"{Indent}- ", $"{Indent}    ", EffectExamples)),
+            .. told.SelectMany(effect => Describe(effect, $"{Indent}- ", $"{Indent}    ", isBrief)),
+            .. others is [] ? [] : (string[])[$"{Indent}- also {string.Join(", ", others)}"],
             $"{Indent}See 'A node is down' in docs/troubleshoot/symptoms.md.",
         ];
     }
 
-    private static IEnumerable<string> Describe(JsonElement reason, string start, string indent, int maxExamples)
+    private static IEnumerable<string> Describe(JsonElement reason, string start, string indent, bool isBrief)
     {
         string[] details = List(reason, "details");
         string[] examples = details.Length > 0 ? [] : List(reason, "examples");
-        examples = examples.Length > maxExamples ? [.. examples[..maxExamples], "..."] : examples;
-        return details.Select(detail => indent + detail).Prepend(
+        return (isBrief ? Merge(details) : details).Select(detail => indent + detail).Prepend(
             $"{start}{Text(reason, "code")}: {Text(reason, "message")}"
-            + (examples.Length > 0 ? $": {string.Join(", ", examples)}" : ""));
+            + (examples.Length > 0 ? $": {string.Join(", ", isBrief ? Few(examples) : examples)}" : ""));
+    }
+
+    /// <summary>Joins the details of the form "subject: sentence" that have the same sentence.</summary>
+    private static IEnumerable<string> Merge(string[] details) =>
+        from detail in details
+        let colon = Math.Max(detail.IndexOf(": ", StringComparison.Ordinal), 0)
+        group detail[..colon] by detail[colon..] into subjects
+        select string.Join(", ", Few([.. subjects.Distinct()])) + subjects.Key;
+
+    private static string[] Few(string[] names) =>
+        names.Length > BriefExamples ? [.. names[..BriefExamples], "..."] : names;
+
+    private static IEnumerable<string> Wrap(string line, int width)
+    {
+        string text = line.TrimStart(' ', '-'), start = line[..^text.Length];
+        string indent = start is "" ? Indent : new(' ', start.Length);
+        return Words.Wrap(text, width - indent.Length).Select((part, i) => (i == 0 ? start : indent) + part);
     }
 
     private static void PrintScans(Action<string> print, JsonElement health)

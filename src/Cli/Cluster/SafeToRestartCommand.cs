@@ -25,7 +25,7 @@ internal static class SafeToRestartCommand
         };
         return command.Run(options, async (context, cancellation) =>
         {
-            (int id, int limitMs) = (context.Required(node), context.Value(limit));
+            (int id, int limitMs) = (context.Required(node), WaitOption.Read(context, limit));
             return await WaitOption.RunAsync(limitMs, token => WaitAsync(context, id, token), cancellation)
                 ? context.Done($"node {id} can be restarted", ("node", id))
                 : throw new ToolException(

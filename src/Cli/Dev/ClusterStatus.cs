@@ -41,4 +41,25 @@ internal static class ClusterStatus
 
         new ClusterFaults(context).Remind();
     }
+
+    /// <summary>Names the addresses that a user needs next. A script's output stays one line for each node.</summary>
+    public static void PrintAddresses(DevContext context)
+    {
+        NodeFiles[] nodes = context.Folder.ListNodes();
+        string? console = nodes.SelectMany(node => node.List(NodeFiles.AdminKey)).FirstOrDefault();
+        (string Name, string? Address)[] addresses =
+        [
+            ("bootstrap.servers", string.Join(',', nodes
+                .Select(node => node.AddressOf("PLAINTEXT") ?? node.AddressOf(ClusterSecrets.Listener))
+                .OfType<string>())),
+            ("console", console),
+            ("schema registry", nodes
+                .SelectMany(node => node.List("schema.registry.listeners").Concat(node.List(NodeFiles.RegistryKey)))
+                .FirstOrDefault()),
+        ];
+        foreach ((string name, string? address) in addresses.Where(one => one.Address is { Length: > 0 }))
+        {
+            context.Io.Error.WriteLine(VisibleText.Line($"{name,-18} {address}"));
+        }
+    }
 }

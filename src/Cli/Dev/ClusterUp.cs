@@ -50,6 +50,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
 
         await starter.StartAsync(stopped);
         await ClusterStatus.PrintAsync(context);
+        ClusterStatus.PrintAddresses(context);
         if (_folder.Secure.IsSet)
         {
             await new SecureExamples(_folder, options.Start.Timeout, context.Cancellation).AddAsync();

@@ -7,8 +7,6 @@ namespace KRaftSharp.Cli.Dev;
 /// <summary>The options of the <c>dev</c> commands. Each value can also come from an environment variable.</summary>
 internal sealed class DevOptions
 {
-    private const int DefaultTimeoutSeconds = 60;
-
     private readonly VariableOption _data =
         new("--data", "DIR", "DATA", "Directory of the cluster (default: ./data)") { Recursive = true };
 
@@ -38,7 +36,9 @@ internal sealed class DevOptions
         "--release-version", "V", "RELEASE_VERSION", "Format new data for a release such as 4.2 (default: the latest)");
 
     private readonly VariableOption _timeout = new(
-        "--timeout", "SECONDS", "START_TIMEOUT", "Time for the start of a node (default: 60)");
+        "--timeout", "SECONDS", "START_TIMEOUT", "The same as --wait-ms, in seconds");
+
+    private readonly Option<int> _wait = WaitOption.Create();
 
     private readonly Option<bool> _fresh = new("--fresh") { Description = "Delete the old cluster and its data first" };
 
@@ -59,7 +59,7 @@ internal sealed class DevOptions
 
     public Option[] OfAll => [_data, _script];
 
-    public Option[] OfStart => [_release, _timeout, _kafka];
+    public Option[] OfStart => [_release, _wait, _timeout, _kafka];
 
     public Option[] OfUp =>
     [
@@ -72,7 +72,10 @@ internal sealed class DevOptions
     public ClusterFolder ReadFolder(ParseResult arguments) => new(_data.Text(arguments) ?? "data");
 
     public StartOptions ReadStart(ParseResult arguments) => new(
-        _timeout.Number(arguments) ?? DefaultTimeoutSeconds, _release.Text(arguments), arguments.GetValue(_kafka));
+        arguments.GetResult(_wait) is not { Implicit: false } && _timeout.Number(arguments) is { } seconds
+            ? TimeSpan.FromSeconds(seconds)
+            : TimeSpan.FromMilliseconds(Math.Max(arguments.GetValue(_wait), 0)),
+        _release.Text(arguments), arguments.GetValue(_kafka));
 
     public UpOptions ReadUp(ParseResult arguments)
     {

@@ -7,10 +7,7 @@ namespace KRaftSharp.Cli.Dev;
 
 /// <summary>The options that all commands have which start nodes.</summary>
 /// <param name="Release">The release for which new data is formatted; null for the latest.</param>
-internal sealed record StartOptions(int TimeoutSeconds, string? Release, bool UsesKafka)
-{
-    public TimeSpan Timeout => TimeSpan.FromSeconds(TimeoutSeconds);
-}
+internal sealed record StartOptions(TimeSpan Timeout, string? Release, bool UsesKafka);
 
 /// <summary>Formats and starts nodes, and waits until they serve.</summary>
 internal sealed partial class NodeStarter(DevContext context, StartOptions options)
@@ -133,7 +130,7 @@ internal sealed partial class NodeStarter(DevContext context, StartOptions optio
 
         DevException.ThrowIf(
             !isDecided,
-            $"node {launch.Node.Id} was not ready within {options.TimeoutSeconds} s (see {launch.Node.Log})");
+            $"node {launch.Node.Id} was not ready within {options.Timeout.TotalSeconds} s (see {launch.Node.Log})");
         return launch.IsReady;
     }
 }

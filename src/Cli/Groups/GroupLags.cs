@@ -1,78 +1,71 @@
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
+using Positions = System.Collections.Generic.Dictionary<KRaftSharp.Client.TopicPartition, (long Offset, long Lag)>;
 
 namespace KRaftSharp.Cli.Groups;
 
-/// <summary>The progress of a group in one partition. A number that is not known is negative.</summary>
-internal sealed record GroupLag(TopicPartition Partition, long Committed, long LogEnd, long Lag, string? Member);
+/// <summary>The place of a group in one partition. An offset that is not known is negative.</summary>
+/// <param name="IsListed">False if the group has neither an offset nor a member there.</param>
+/// <param name="IsDeleted">True for an offset that has outlived its topic.</param>
+internal sealed record LagRow(
+    TopicPartition Partition, long Committed, long LogEnd, GroupLag Lag, string? Member, bool IsListed, bool IsDeleted)
+{
+    public bool HasCommit => Committed is >= 0 or GroupLags.Unreadable;
+}
 
-/// <summary>Computes the lag of a group from its offsets, its assignments and the log end offsets.</summary>
+/// <summary>Reads the offsets from which the <see cref="GroupLag"/> of groups follows.</summary>
 internal static class GroupLags
 {
     /// <summary>The offset of a share partition that cannot be read now, unlike one that has none yet.</summary>
     public const long Unreadable = -2;
 
-    public static async Task<IReadOnlyList<GroupLag>> OfAsync(
-        KafkaAdmin admin, GroupDescription group, CancellationToken cancellation)
+    /// <summary>Returns a row for each partition of the topics in which a group has offsets or members.</summary>
+    public static async Task<LagRow[]> OfAsync(KafkaAdmin admin, GroupDescription group, CancellationToken cancellation)
     {
-        Dictionary<TopicPartition, string> owners = [];
-        // A streams group's members have tasks of subtopologies, not partitions.
-        foreach (GroupMember member in group.Type == GroupType.Streams ? [] : group.Members)
-        {
-            foreach (TopicPartition partition in member.Assignment)
-            {
-                owners[partition] = member.InstanceId ?? member.Id;
-            }
-        }
-
-        bool isShare = group.Type == GroupType.Share;
-        Dictionary<TopicPartition, (long Offset, long Lag)> offsets = await OffsetsAsync(
-            admin, group.Id, isShare, cancellation);
-        TopicPartition[] partitions = [.. offsets.Keys.Union(isShare ? [] : owners.Keys)
-            .OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(partition => partition.Partition)];
-        var ends = await LogOffsets.FindAsync(admin, partitions, OffsetSpec.Latest, cancellation);
-        return [.. partitions.Select(partition =>
-        {
-            (long offset, long lag) = offsets.GetValueOrDefault(partition, (-1, -1));
-            GroupLag found = Of(partition, offset, isShare ? lag : null, ends.GetValueOrDefault(partition));
-            return found with { Member = owners.GetValueOrDefault(partition) };
-        })];
+        Reader reader = await ReaderAsync(admin, group.Id, group.Type, group.Members, cancellation);
+        return [.. (await MeasureAsync(admin, [reader], cancellation))(reader)
+            .OrderBy(row => row.Partition.Topic, StringComparer.Ordinal).ThenBy(row => row.Partition.Partition)];
     }
 
-    /// <summary>Returns the lag of each group that has offsets. It is -1 if a partition cannot be read.</summary>
-    public static async Task<Dictionary<string, long>> TotalsAsync(
-        KafkaAdmin admin, IEnumerable<GroupListing> groups, CancellationToken cancellation)
+    /// <summary>Returns the lag of each group that has offsets.</summary>
+    public static async Task<Dictionary<string, GroupLag>> TotalsAsync(
+        KafkaAdmin admin, IEnumerable<GroupListing> groups, Dictionary<string, IReadOnlyList<GroupMember>> members,
+        CancellationToken cancellation)
     {
-        var positions = (await Task.WhenAll(groups.Select(PositionsAsync))).SelectMany(ofGroup => ofGroup).ToArray();
-        var ends = await LogOffsets.FindAsync(
-            admin, [.. positions.Select(one => one.Partition).Distinct()], OffsetSpec.Latest, cancellation);
+        Reader[] readers =
+            [.. (await Task.WhenAll(groups.DistinctBy(one => one.Id).Select(TryAsync))).OfType<Reader>()];
+        var rowsOf = await MeasureAsync(admin, readers, cancellation);
         return (
-            from one in positions
-            let end = ends.GetValueOrDefault(one.Partition)
-            where end?.Error != ErrorCode.UnknownTopicOrPartition
-            group Of(one.Partition, one.Offset, one.ShareLag, end).Lag by one.Group)
-            .ToDictionary(lags => lags.Key, lags => lags.Contains(-1) ? -1 : lags.Sum());
+            from reader in readers
+            let rows = rowsOf(reader).Where(row => !row.IsDeleted).ToArray()
+            where rows.Any(row => row.HasCommit)
+            select (reader.Id, GroupLag.Sum(rows.Select(row => row.Lag)))).ToDictionary();
 
-        async Task<IEnumerable<(string Group, TopicPartition Partition, long Offset, long? ShareLag)>> PositionsAsync(
-            GroupListing group)
+        async Task<Reader?> TryAsync(GroupListing group)
         {
-            bool isShare = group.Type == GroupType.Share;
             try
             {
-                return (await OffsetsAsync(admin, group.Id, isShare, cancellation))
-                    .Where(one => one.Value.Offset is >= 0 or Unreadable)
-                    .Select(one => (group.Id, one.Key, one.Value.Offset, isShare ? one.Value.Lag : (long?)null));
+                return await ReaderAsync(
+                    admin, group.Id, group.Type, members.GetValueOrDefault(group.Id, []), cancellation);
             }
             catch (KafkaException)
             {
-                return [];
+                return null;
             }
         }
     }
 
+    /// <summary>Marks a lower bound with a plus, except for a script, which reads a number.</summary>
+    public static Cell CellOf(GroupLag lag, Screen screen) => lag.Counted is { } count
+        ? Cell.Of(count, screen.IsForPerson && !lag.IsComplete ? $"{count}+" : $"{count}")
+            .As(lag.IsCaughtUp() ? Tone.Plain : Tone.Warning)
+        : Cell.None;
+
     /// <summary>Returns a group's offsets, and the lags of a share group. Unknown numbers are negative.</summary>
-    public static async Task<Dictionary<TopicPartition, (long Offset, long Lag)>> OffsetsAsync(
+    public static async Task<Positions> OffsetsAsync(
         KafkaAdmin admin, string group, bool isShare, CancellationToken cancellation)
     {
         if (isShare)
@@ -86,10 +79,72 @@ internal static class GroupLags
             .ToDictionary(one => one.Key, one => (one.Value.Offset, -1L));
     }
 
-    // Committed offsets can outlive their topic.
-    private static GroupLag Of(TopicPartition partition, long offset, long? shareLag, Outcome<ListedOffset>? found)
+    private static async Task<Reader> ReaderAsync(
+        KafkaAdmin admin, string id, GroupType type, IReadOnlyList<GroupMember> members, CancellationToken cancellation)
     {
-        long end = found is { IsOk: true } ? found.Value.Offset : -1;
-        return new(partition, offset, end, shareLag ?? (offset < 0 || end < 0 ? -1 : Math.Max(end - offset, 0)), null);
+        Dictionary<TopicPartition, string> owners = [];
+
+        // A streams group's members have tasks of subtopologies, not partitions.
+        foreach (GroupMember member in type == GroupType.Streams ? [] : members)
+        {
+            foreach (TopicPartition partition in member.Assignment)
+            {
+                owners[partition] = member.InstanceId ?? member.Id;
+            }
+        }
+
+        bool isShare = type == GroupType.Share;
+        return new(id, isShare, await OffsetsAsync(admin, id, isShare, cancellation), owners);
+    }
+
+    /// <summary>Asks for each partition once, however many groups read it.</summary>
+    private static async Task<Func<Reader, IEnumerable<LagRow>>> MeasureAsync(
+        KafkaAdmin admin, Reader[] readers, CancellationToken cancellation)
+    {
+        string[] names = [.. readers.SelectMany(reader => reader.Topics).Distinct()];
+        ILookup<string, TopicPartition> all = (
+            from topic in names is [] ? [] : (await admin.Topics.DescribeAsync(names, cancellation)).ToArray()
+            where topic.Value.IsOk
+            from partition in topic.Value.Value.Partitions
+            select new TopicPartition(topic.Key, partition.Index)).ToLookup(partition => partition.Topic);
+        var ends = await LogOffsets.FindAsync(
+            admin, [.. readers.SelectMany(PartitionsOf).Distinct()], OffsetSpec.Latest, cancellation);
+        IEnumerable<TopicPartition> uncommitted =
+            from reader in readers
+            from partition in PartitionsOf(reader)
+            where reader.At(partition).Offset < 0 && OffsetOf(ends.GetValueOrDefault(partition)) is not null
+            select partition;
+        var starts = await LogOffsets.FindAsync(admin, [.. uncommitted.Distinct()], OffsetSpec.Earliest, cancellation);
+        return reader => PartitionsOf(reader).Select(
+            one => reader.RowOf(one, starts.GetValueOrDefault(one), ends.GetValueOrDefault(one)));
+
+        IEnumerable<TopicPartition> PartitionsOf(Reader reader) =>
+            reader.Named.Union(reader.Topics.SelectMany(topic => all[topic]));
+    }
+
+    private static long? OffsetOf(Outcome<ListedOffset>? found) => found is { IsOk: true } ? found.Value.Offset : null;
+
+    private sealed record Reader(string Id, bool IsShare, Positions Offsets, Dictionary<TopicPartition, string> Owners)
+    {
+        public IEnumerable<TopicPartition> Named => Offsets.Keys.Union(Owners.Keys);
+
+        public IEnumerable<string> Topics => Named.Select(partition => partition.Topic).Distinct();
+
+        public (long Offset, long Lag) At(TopicPartition partition) => Offsets.GetValueOrDefault(partition, (-1, -1));
+
+        public LagRow RowOf(TopicPartition partition, Outcome<ListedOffset>? start, Outcome<ListedOffset>? end)
+        {
+            (long offset, long reported) = At(partition);
+            GroupLag lag = offset switch
+            {
+                < 0 and not Unreadable => GroupLag.WithoutCommit(OffsetOf(start), OffsetOf(end)),
+                _ when IsShare => new(reported < 0 ? null : reported),
+                _ => GroupLag.After(offset, OffsetOf(end)),
+            };
+            return new(
+                partition, offset, OffsetOf(end) ?? -1, lag, Owners.GetValueOrDefault(partition),
+                IsListed: Offsets.ContainsKey(partition) || (!IsShare && Owners.ContainsKey(partition)),
+                IsDeleted: end?.Error == ErrorCode.UnknownTopicOrPartition);
+        }
     }
 }

@@ -41,6 +41,10 @@ internal sealed class GroupProgress
         catch (Exception error) when (error is ToolException or KafkaException or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
+            if (error is OperationCanceledException && progress.IsEmpty)
+            {
+                context.Warn("the progress is left out: no admin endpoint responded in time (--timeout-ms, --admin)");
+            }
         }
 
         return progress;

@@ -37,6 +37,7 @@ internal static class GroupsDescribeCommand
                 ? await GroupRebalances.ReadAsync(context, admin, wanted, cancellation)
                 : new(null);
             List<Page> pages = [];
+            List<string> caveats = [];
             foreach (string id in wanted.Distinct())
             {
                 Outcome<GroupDescription> result = found[id];
@@ -51,13 +52,17 @@ internal static class GroupsDescribeCommand
                     continue;
                 }
 
-                Page page = Describe(result.Value, await GroupLags.OfAsync(admin, result.Value, cancellation));
+                LagRow[] rows = await GroupLags.OfAsync(admin, result.Value, cancellation);
+                GroupLag total = GroupLag.Sum(rows.Select(row => row.Lag));
+                caveats.AddRange(total.Caveat() is { } caveat ? [$"{id}: {caveat}"] : []);
+                Page page = Describe(result.Value, rows, GroupLags.CellOf(total, context.Screen));
                 rebalances.AddTo(page, id);
                 pages.Add(progress.IsEmpty ? page : page.Fact("progress", progress.StateOf(id))
                     .Fact("last commit", progress.LastCommitOf(id)).Fact("oldest unread", progress.OldestUnreadOf(id)));
             }
 
             context.Screen.Show(pages);
+            caveats.ForEach(context.Warn);
             if (context.Value(ids) is not { Length: > 0 })
             {
                 context.ReportGap(await admin.Groups.CheckCoordinatorsAsync(cancellation));
@@ -68,17 +73,25 @@ internal static class GroupsDescribeCommand
         return command;
     }
 
-    private static Page Describe(GroupDescription group, IReadOnlyList<GroupLag> lags)
+    private static Page Describe(GroupDescription group, LagRow[] rows, Cell total)
     {
-        Report offsets = new("topic", "partition", "committed", "log end", "lag", "member");
-        foreach (GroupLag lag in lags)
+        Report offsets = new("topic", "partition", "committed", "log end", "lag", "member")
         {
+            Heading = ["topic"],
+        };
+        foreach (LagRow row in rows.Where(row => row.IsListed))
+        {
+            Cell lag = row is { HasCommit: true, Lag.Counted: { } count } ? count : Cell.None;
             offsets.Add(
-                lag.Partition.Topic, lag.Partition.Partition, Cell.Known(lag.Committed), Cell.Known(lag.LogEnd),
-                Cell.Known(lag.Lag).As(lag.Lag > 0 ? Tone.Warning : Tone.Good), lag.Member);
+                row.Partition.Topic, row.Partition.Partition, Cell.Known(row.Committed), Cell.Known(row.LogEnd),
+                lag.As(row.Lag.IsCaughtUp() ? Tone.Good : Tone.Warning), row.Member);
         }
 
-        Report members = new("member", "client", "host", "instance", "epoch", "partitions");
+        Report members = new("member", "client", "host", "instance", "epoch", "partitions")
+        {
+            Title = "members",
+            Minor = group.Type == GroupType.Classic ? ["epoch"] : [],
+        };
         foreach (GroupMember member in group.Members.OrderBy(member => member.Id, StringComparer.Ordinal))
         {
             members.Add(
@@ -87,12 +100,16 @@ internal static class GroupsDescribeCommand
                     topic => $"{topic.Key}:{string.Join(',', topic.Select(one => one.Partition).Order())}")]);
         }
 
-        Page page = new Page("group", group.Id).Fact("type", group.Type.ToString().ToLowerInvariant());
-        bool hasLag = !lags.Any(lag => lag is { Lag: < 0, Committed: >= 0 or GroupLags.Unreadable });
+        Page page = new("group", group.Id)
+        {
+            Optional = ["assignor", "epoch", "progress", "last commit", "oldest unread"],
+            Verdict = "progress",
+        };
+        page.Fact("type", group.Type.ToString().ToLowerInvariant());
         if (GroupPurposes.Of(group.Protocol) is { } purpose)
         {
             page.Fact("protocol", Cell.Of(group.Protocol, $"{group.Protocol} ({purpose})"));
-            hasLag &= lags.Count > 0;
+            total = rows is [] ? Cell.None : total;
         }
 
         return page
@@ -100,7 +117,7 @@ internal static class GroupsDescribeCommand
             .Fact("assignor", group.Assignor)
             .Fact("epoch", Cell.Known(group.Epoch))
             .Fact("members", group.Members.Count)
-            .Fact("lag", hasLag ? lags.Sum(lag => Math.Max(lag.Lag, 0)) : Cell.None)
+            .Fact("lag", total)
             .Add("offsets", offsets)
             .Add("memberStates", members);
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -14,51 +15,59 @@ internal static class GroupsListCommand
             Description = "Filter by type: classic, consumer, share or streams; repeatable",
         };
         AdminEndpoints endpoints = new();
-        Command command = new("list", "List groups with their members and lag") { states, types, endpoints.Urls };
+        NameArgument name = new("groups");
+        Command command = new("list", "List groups with their members and lag") { name, states, types, endpoints.Urls };
         return command.Run(options, async (context, admin, cancellation) =>
         {
-            IReadOnlyList<GroupListing> groups = await admin.Groups.ListAvailableAsync(
-                context.Value(states), context.Value(types), cancellation);
+            NameFilter filter = name.Read(context);
+            GroupListing[] groups = [.. (await admin.Groups.ListAvailableAsync(
+                context.Value(states), context.Value(types), cancellation)).Where(group => filter.Matches(group.Id))];
             await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
 
             // In an outage, the metadata still names brokers that are gone.
-            IReadOnlyList<GroupListing> measured = context.Outage.Current is null ? groups : [];
-            Task<Dictionary<string, int>> counting = CountMembersAsync(side, measured, cancellation);
-            Task<Dictionary<string, long>> summing = GroupLags.TotalsAsync(side, measured, cancellation);
-            GroupProgress progress =
-                measured.Count > 0 ? await GroupProgress.ReadAsync(context, endpoints, [], cancellation) : new();
-            context.Screen.Show(ReportOf(groups, await counting, await summing, progress));
+            GroupListing[] measured = context.Outage.Current is null ? groups : [];
+            Task<GroupProgress> watching = measured is []
+                ? Task.FromResult(new GroupProgress())
+                : GroupProgress.ReadAsync(context, endpoints, [], cancellation);
+            var members = await MembersAsync(side, measured, cancellation);
+            var lags = await GroupLags.TotalsAsync(side, measured, members, cancellation);
+            context.Screen.Show(ReportOf(context.Screen, groups, members, lags, await watching));
+            if (lags.Count(one => one.Value.UncountedPartitions > 0) is > 0 and int partial)
+            {
+                context.Warn($"the lag of {Amounts.Of(partial, "group")} leaves out partitions without a commit");
+            }
+
             context.ReportGap(await admin.Groups.CheckCoordinatorsAsync(cancellation));
         });
     }
 
     private static Report ReportOf(
-        IEnumerable<GroupListing> groups, Dictionary<string, int> members, Dictionary<string, long> lags,
-        GroupProgress progress)
+        Screen screen, GroupListing[] groups, Dictionary<string, IReadOnlyList<GroupMember>> members,
+        Dictionary<string, GroupLag> lags, GroupProgress progress)
     {
         Report report = new(
             "group", "type", "state", "protocol", "coordinator", "members", "lag", "progress", "last commit")
         {
-            Empty = "there are no groups",
+            Empty = "no groups were found",
+            Expendable = ["type", "last commit", "state", "members"],
             Minor = ["protocol", "coordinator", .. progress.IsEmpty ? (string[])["progress", "last commit"] : []],
         };
         foreach (GroupListing group in groups)
         {
-            long lag = lags.GetValueOrDefault(group.Id, -1);
             report.Add(
                 group.Id, group.Type.ToString().ToLowerInvariant(), GroupStates.Of(group.State), group.Protocol,
-                group.CoordinatorId, Cell.Known(members.GetValueOrDefault(group.Id, -1)),
-                Cell.Known(lag).As(lag > 0 ? Tone.Warning : Tone.Plain), progress.StateOf(group.Id),
+                group.CoordinatorId, Cell.Known(members.GetValueOrDefault(group.Id)?.Count ?? -1),
+                GroupLags.CellOf(lags.GetValueOrDefault(group.Id), screen), progress.StateOf(group.Id),
                 progress.LastCommitOf(group.Id));
         }
 
         return report;
     }
 
-    private static async Task<Dictionary<string, int>> CountMembersAsync(
+    private static async Task<Dictionary<string, IReadOnlyList<GroupMember>>> MembersAsync(
         KafkaAdmin admin, IEnumerable<GroupListing> groups, CancellationToken cancellation) =>
         (await Task.WhenAll(groups.GroupBy(group => group.Type, group => group.Id).Select(
             ids => admin.Groups.DescribeAsync(ids, ids.Key, cancellation))))
         .SelectMany(found => found).Where(one => one.Value.IsOk).DistinctBy(one => one.Key)
-        .ToDictionary(one => one.Key, one => one.Value.Value.Members.Count);
+        .ToDictionary(one => one.Key, one => one.Value.Value.Members);
 }

@@ -32,10 +32,11 @@ internal static class GroupsWaitCommand
             Usage.RejectIf(wait is { Members: not null, Topics.Count: > 0 }, "--topic has no effect with --assigned");
             await using KafkaAdmin admin = context.Admin();
             ClientGroupSource source = new(admin, () => NewConsumer(context));
+            int limitMs = WaitOption.Read(context, limit);
             if (!await WaitOption.RunAsync(
-                context.Value(limit), token => wait.RunAsync(source, TimeProvider.System, token), cancellation))
+                limitMs, token => wait.RunAsync(source, TimeProvider.System, token), cancellation))
             {
-                await ExplainAsync(context, admin, wait, context.Value(limit), cancellation);
+                await ExplainAsync(context, admin, wait, limitMs, cancellation);
                 return CommandErrors.Failed;
             }
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Input;
-using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
@@ -22,7 +21,7 @@ internal sealed class OffsetTargetOptions
 
     private readonly Option<long?> _offset = new("--to-offset") { Description = "Reset to this offset" };
 
-    private readonly Option<string?> _time = new("--to-datetime")
+    private readonly Option<string?> _time = new("--to-datetime", "--since")
     {
         Description = $"Reset to the first record at or after this time: {TimeText.Examples}",
     };
@@ -76,8 +75,7 @@ internal sealed class OffsetTargetOptions
             _ when context.Value(_shift) is { } shift => new(ResetKind.Shift, shift),
             _ when context.Value(_current) => new(ResetKind.Shift, 0),
             _ when context.Value(_time) is { } time => ResetTarget.At(context.Time(time)),
-            _ when context.Value(_duration) is { } age =>
-                ResetTarget.At(DateTimeOffset.UtcNow, minus: Quantities.ParseDuration(age)),
+            _ when context.Value(_duration) is { } age => ResetTarget.At(context.TimeAgo(age)),
             _ => new(context.Value(_earliest) ? ResetKind.Earliest : ResetKind.Latest),
         };
 

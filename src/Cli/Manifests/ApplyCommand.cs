@@ -154,7 +154,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             string place = suspects is [var only] ? only.Place : step.Place;
             CommandErrors.PrintError(
                 context, $"{place}: {step.Kind} '{step.Name}': {result.Text}", error,
-                ConfigEffects.Suggest(ConfigResourceType.Topic, suspects.Select(one => one.Key))
+                ConfigEffects.Suggest(ConfigResourceType.Topic, suspects.Select(one => (one.Key, (string?)one.Value)))
                 ?? Hints.For(error, result.Text, context.Servers));
         }
 

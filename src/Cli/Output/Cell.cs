@@ -24,6 +24,9 @@ internal readonly record struct Cell
 
     public bool IsNumber => _value is long or double;
 
+    /// <summary>The items of a list of names; null for any other value.</summary>
+    public IReadOnlyList<string>? Names => _value as string[];
+
     /// <summary>The display text, as one line. An empty value is a dash.</summary>
     public string Text => VisibleText.Line(_text ?? _value switch
     {

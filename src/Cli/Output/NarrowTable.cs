@@ -7,21 +7,17 @@ namespace KRaftSharp.Cli.Output;
 /// number is cut, so that each can be copied.</summary>
 internal sealed class NarrowTable(Report report, int width, Func<Tone, Style> styleOf)
 {
-    private const string Gap = "  ";
     private const string Indent = "    ";
     private const int ShortText = 16;
-
-    private static readonly Style Bold = new(decoration: Decoration.Bold);
 
     public Paragraph Draw()
     {
         List<int> kept = [.. Enumerable.Range(0, report.Columns.Count)];
-        int[] widths = [.. kept.Select(i => report.Rows.Select(row => row[i].Text)
-            .Concat(report.Columns[i].Split(' ')).Max(text => text.Length))];
+        int[] widths = AlignedLines.WidthsOf(report);
         int[] heading = IsWiderThan(width)
             ? [.. report.Heading.SelectMany(name => kept.Where(i => report.Columns[i] == name))]
             : [];
-        string margin = heading.Length > 0 ? Gap : "";
+        string margin = heading.Length > 0 ? AlignedLines.Gap : "";
         kept.RemoveAll(heading.Contains);
         while (kept.Count > 1 && IsWiderThan(width - margin.Length))
         {
@@ -29,20 +25,15 @@ internal sealed class NarrowTable(Report report, int width, Func<Tone, Style> st
                 i => (widths[i] > ShortText, report.Rows.All(row => row[i].Text == "0"), widths[i], i)));
         }
 
-        Paragraph page = new();
-        List<string>[] titles = [.. report.Columns.Select((name, i) => Words.Wrap(name, widths[i]))];
-        bool[] isNumeric = [.. report.Columns.Select((_, i) => report.IsNumeric(i))];
-        for (int line = 0; line < kept.Max(i => titles[i].Count); line++)
-        {
-            AddLine(i => (titles[i].ElementAtOrDefault(line) ?? "", Bold));
-        }
-
+        AlignedLines lines = new(report, kept, widths, margin);
+        Paragraph page = lines.Page;
+        lines.AddTitles();
         int[] moved = [.. Enumerable.Range(0, widths.Length).Except(kept).Except(heading)];
         foreach (var rows in report.Rows.GroupBy(row => string.Join(' ', heading.Select(i => row[i].Text))))
         {
             if (heading.Length > 0)
             {
-                Words.Wrap(rows.Key, width).ForEach(line => page.Append($"{line}\n", Bold));
+                Words.Wrap(rows.Key, width).ForEach(line => page.Append($"{line}\n", AlignedLines.Bold));
             }
 
             rows.ToList().ForEach(AddRow);
@@ -50,29 +41,16 @@ internal sealed class NarrowTable(Report report, int width, Func<Tone, Style> st
 
         return page;
 
-        bool IsWiderThan(int room) => kept.Sum(i => widths[i] + Gap.Length) - Gap.Length > room;
+        bool IsWiderThan(int room) => AlignedLines.WidthOf(kept, widths) > room;
 
         void AddRow(Cell[] row)
         {
-            AddLine(i => (row[i].Text, styleOf(row[i].Tone)));
+            lines.Add(i => (row[i].Text, styleOf(row[i].Tone)));
             foreach (IGrouping<Tone, int> alike in moved.Where(i => row[i].Text != "-").GroupBy(i => row[i].Tone))
             {
                 string text = string.Join("; ", alike.Select(i => $"{report.Columns[i]}: {row[i].Text}"));
                 Words.Wrap(text, width - Indent.Length)
                     .ForEach(line => page.Append($"{Indent}{line}\n", styleOf(alike.Key)));
-            }
-        }
-
-        void AddLine(Func<int, (string Text, Style Style)> cellOf)
-        {
-            page.Append(margin);
-            int last = kept.FindLast(i => cellOf(i).Text.Length > 0);
-            foreach (int i in kept.Where(i => i <= last))
-            {
-                (string text, Style style) = cellOf(i);
-                bool isLast = i == last;
-                page.Append(isNumeric[i] ? text.PadLeft(widths[i]) : text.PadRight(isLast ? 0 : widths[i]), style);
-                page.Append(isLast ? "\n" : Gap);
             }
         }
     }

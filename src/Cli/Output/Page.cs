@@ -21,9 +21,21 @@ internal sealed class Page(string kind, Cell name)
     /// <summary>The start of the summary line, where the kind and the name are meant only for programs.</summary>
     public string? Title { get; init; }
 
+    /// <summary>The facts that a terminal leaves out if they are empty.</summary>
+    public string[] Optional { get; init; } = [];
+
+    /// <summary>The fact that is a phrase, and so gets a line of its own on a terminal.</summary>
+    public string? Verdict { get; init; }
+
     /// <summary>All facts in one line.</summary>
-    public string Line => (Title ?? $"{kind} {name.Text}")
-        + (_facts.Count == 0 ? "" : ": " + string.Join(", ", _facts.Select(fact => $"{fact.Name} {fact.Value.Text}")));
+    public string Line => LineOf([.. _facts]);
+
+    public IEnumerable<string> TerminalLines()
+    {
+        var byVerdict = _facts.Where(fact => fact.Value.Text != "-" || !Optional.Contains(fact.Name))
+            .ToLookup(fact => fact.Name == Verdict);
+        return [LineOf([.. byVerdict[false]]), .. byVerdict[true].Select(fact => $"{fact.Name}: {fact.Value.Text}")];
+    }
 
     /// <summary>Converts pages of one kind to tables whose first column names the page: a table for each part, or the
     /// table of facts if there are no parts.</summary>
@@ -90,6 +102,9 @@ internal sealed class Page(string kind, Cell name)
 
         json.WriteEndObject();
     }
+
+    private string LineOf((string Name, Cell Value)[] facts) => (Title ?? $"{kind} {name.Text}")
+        + (facts is [] ? "" : ": " + string.Join(", ", facts.Select(fact => $"{fact.Name} {fact.Value.Text}")));
 
     private IEnumerable<Report> Tables() => _reports.Count > 0
         ? _reports.Select(part => new Report([kind, .. part.Report.Columns]).AddRange(

@@ -24,11 +24,23 @@ internal sealed class Report(params string[] columns)
     /// <summary>The lines that a terminal shows in a page instead, for rows with sentences that fit no table.</summary>
     public IReadOnlyList<string>? Prose { get; init; }
 
+    /// <summary>Its heading in a page on a terminal, where its name in JSON is no word.</summary>
+    public string? Title { get; init; }
+
+    /// <summary>Makes it a <see cref="ListTable"/> on a terminal, which drops these columns in turn until it fits.
+    /// </summary>
+    public string[]? Expendable { get; init; }
+
     public Report WithoutMinor()
     {
         int[] kept = [.. Enumerable.Range(0, columns.Length).Where(i => !Minor.Contains(columns[i]))];
-        return new Report(Array.ConvertAll(kept, i => columns[i])) { Empty = Empty, Heading = Heading }.AddRange(
-            _rows.Select(row => Array.ConvertAll(kept, i => row[i])));
+        Report shown = new(Array.ConvertAll(kept, i => columns[i]))
+        {
+            Empty = Empty,
+            Heading = Heading,
+            Expendable = Expendable,
+        };
+        return shown.AddRange(_rows.Select(row => Array.ConvertAll(kept, i => row[i])));
     }
 
     /// <summary>True if a column has numbers, and nothing else but empty cells.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using KRaftSharp.Operations;
 using Spectre.Console;
+using Spectre.Console.Rendering;
 
 namespace KRaftSharp.Cli.Output;
 
@@ -12,6 +13,10 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
     public bool IsTsv => format == OutputFormat.Tsv;
 
     public bool IsTerminal => configuration.IsOutputTerminal;
+
+    /// <summary>True for text on a terminal. Scripts read all other output, so its rows and columns must stay.
+    /// </summary>
+    public bool IsForPerson => IsTerminal && format == OutputFormat.Text;
 
     public void Show(Report report)
     {
@@ -25,7 +30,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         }
         else
         {
-            Print(IsTerminal ? report.WithoutMinor() : report);
+            Print(report);
         }
     }
 
@@ -116,7 +121,9 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
 
     private void Print(Page page)
     {
-        configuration.Output.WriteLine(IsTerminal ? WrapAtCommas(page.Line, configuration.Width) : page.Line);
+        configuration.Output.WriteLine(IsTerminal
+            ? string.Join('\n', page.TerminalLines().Select(line => WrapAtCommas(line, configuration.Width)))
+            : page.Line);
         foreach ((string key, string? value) in page.Pairs)
         {
             string words = IsTerminal && ConfigUnits.InWords(key, value) is { } amount ? $" ({amount})" : "";
@@ -127,7 +134,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         {
             if (page.Reports.Count > 1 && IsTerminal)
             {
-                configuration.Output.WriteLine($"{name}:");
+                configuration.Output.WriteLine($"{report.Title ?? name}:");
             }
 
             if (IsTerminal && report.Prose is { } lines)
@@ -184,6 +191,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
             return;
         }
 
+        report = report.WithoutMinor();
         bool hasRoom = WidthOf(report.Columns, report) <= configuration.Width;
         string[] columns = [.. report.Columns.Select(column => hasRoom ? column : column.Replace(' ', '\n'))];
         IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings
@@ -193,10 +201,14 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
             ColorSystem = configuration.HasColors ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
             Interactive = InteractionSupport.No,
         });
-        bool hasBorders = WidthOf(columns, report) <= configuration.Width;
+        bool hasBorders = report.Expendable is null && WidthOf(columns, report) <= configuration.Width;
         console.Profile.Width = hasBorders ? configuration.Width : int.MaxValue; // the library would cut long words
-        console.Write(
-            hasBorders ? ToTable(columns, report) : new NarrowTable(report, configuration.Width, StyleOf).Draw());
+        console.Write(report switch
+        {
+            _ when hasBorders => (IRenderable)ToTable(columns, report),
+            { Expendable: null } => new NarrowTable(report, configuration.Width, StyleOf).Draw(),
+            _ => new ListTable(report, configuration.Width, StyleOf).Draw(),
+        });
     }
 
     // A narrower table would break its cells within words and numbers.

@@ -12,7 +12,7 @@ internal static class OffsetsCommand
     public static Command Create(ClusterOptions options)
     {
         PartitionsArgument where = new(options);
-        Option<string?> time = new("--time")
+        Option<string?> time = new("--time", "--since")
         {
             Description = $"Also show the first offset at or after this time: {TimeText.Examples}",
         };

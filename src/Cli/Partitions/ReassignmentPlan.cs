@@ -19,7 +19,8 @@ internal static class ReassignmentPlan
                 AllowDuplicateProperties = false,
                 CommentHandling = JsonCommentHandling.Skip,
             });
-            JsonElement[] entries = [.. Field(document.RootElement, "partitions").EnumerateArray()];
+            JsonElement[] entries =
+                [.. Field(document.RootElement, "partitions", JsonValueKind.Array).EnumerateArray()];
             if (entries.Any(entry => entry.TryGetProperty("log_dirs", out JsonElement dirs)
                 && dirs.ValueKind == JsonValueKind.Array && dirs.EnumerateArray().Any(dir => !dir.ValueEquals("any"))))
             {
@@ -28,9 +29,11 @@ internal static class ReassignmentPlan
 
             return entries.ToDictionary(
                 entry => new TopicPartition(
-                    Field(entry, "topic").GetString()!, Field(entry, "partition").GetInt32()),
+                    Field(entry, "topic", JsonValueKind.String).GetString()!,
+                    Whole(Field(entry, "partition", JsonValueKind.Number), "partition")),
                 IReadOnlyList<int> (entry) =>
-                    [.. Field(entry, "replicas").EnumerateArray().Select(id => id.GetInt32())]);
+                    [.. Field(entry, "replicas", JsonValueKind.Array).EnumerateArray()
+                        .Select(id => Whole(id, "replicas"))]);
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException
             or FormatException or ArgumentException)
@@ -61,8 +64,21 @@ internal static class ReassignmentPlan
         return new Page("version", 1) { Title = $"plan: partitions {plan.Count}" }.Add("partitions", partitions);
     }
 
-    private static JsonElement Field(JsonElement owner, string name) =>
-        owner.TryGetProperty(name, out JsonElement value) && value.ValueKind != JsonValueKind.Null
-            ? value
-            : throw new FormatException($"\"{name}\" is missing in {TextFile.Excerpt(owner.GetRawText())}");
+    private static JsonElement Field(JsonElement owner, string name, JsonValueKind kind)
+    {
+        if (!owner.TryGetProperty(name, out JsonElement value) || value.ValueKind == JsonValueKind.Null)
+        {
+            throw new FormatException($"\"{name}\" is missing in {TextFile.Excerpt(owner.GetRawText())}");
+        }
+
+        return value.ValueKind == kind ? value : throw Wrong(value, name, $"{kind}".ToLowerInvariant());
+    }
+
+    private static int Whole(JsonElement value, string name) =>
+        value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out int number)
+            ? number
+            : throw Wrong(value, name, "integer");
+
+    private static FormatException Wrong(JsonElement value, string name, string type) =>
+        new($"\"{name}\" has {TextFile.Excerpt(value.GetRawText())}, which is no {type}");
 }

@@ -29,6 +29,11 @@ internal sealed class ConsumeCommand
         Description = "Start at an offset, N records before the end (-N), or a time (@2026-01-31T10:00Z, @15m)",
     };
 
+    private readonly Option<string?> _since = new("--since")
+    {
+        Description = $"Start at the first record at or after this time: {TimeText.Examples}",
+    };
+
     private readonly Option<long?> _maxMessages = new("--max-messages", "-n")
     {
         Description = "Stop after this number of records",
@@ -77,9 +82,9 @@ internal sealed class ConsumeCommand
         ConsumeCommand consume = new();
         Command command = new("consume", "Print the records of topics")
         {
-            consume._topics, consume._partitions, consume._fromBeginning, consume._offset, consume._maxMessages,
-            consume._untilEnd, consume._format, consume._isolation, consume._group, consume._protocol,
-            consume._shareGroup, consume._registry.Url,
+            consume._topics, consume._partitions, consume._fromBeginning, consume._offset, consume._since,
+            consume._maxMessages, consume._untilEnd, consume._format, consume._isolation, consume._group,
+            consume._protocol, consume._shareGroup, consume._registry.Url,
         };
         consume._isolation.AcceptOnlyFromAmong("read_committed", "read_uncommitted");
         consume._protocol.CompletionSources.Clear(); // the enum names would be duplicates
@@ -144,8 +149,12 @@ internal sealed class ConsumeCommand
             isMember && context.Value(_partitions) is { Length: > 0 },
             "--partition cannot be used with a group, because the group assigns the partitions");
         Usage.RejectIf(
-            isMember && context.Value(_offset) is not null,
-            "--offset cannot be used with a group; use 'groups reset-offsets'");
+            isMember && StartOf(context) is not null,
+            $"{(context.IsGiven(_since) ? _since : _offset).Name} cannot be used with a group; use "
+            + "'groups reset-offsets'");
+        Usage.RejectIf(
+            context.IsGiven(_since) && (context.IsGiven(_offset) || context.Value(_fromBeginning)),
+            "--since cannot be combined with --offset or --from-beginning");
         Usage.RejectIf(
             isShared && context.Value(_fromBeginning),
             "--from-beginning cannot be used with a share group; set share.auto.offset.reset with 'configs alter'");
@@ -157,16 +166,20 @@ internal sealed class ConsumeCommand
         Usage.RejectIf(context.Screen.IsTsv, RecordPrinter.NoTsv);
     }
 
+    /// <summary>Returns the start as <c>--offset</c> takes it, or null.</summary>
+    private string? StartOf(ToolContext context) =>
+        context.Value(_since) is { } time ? $"@{time}" : context.Value(_offset);
+
     private ConsumerOptions Configure(ToolContext context)
     {
         ClientConfig config = context.Config().Bind("group.id", _group).Bind("group.protocol", _protocol)
             .Bind("isolation.level", _isolation);
-        if (context.IsGiven(_partitions) || context.IsGiven(_offset))
+        if (context.IsGiven(_partitions) || StartOf(context) is not null)
         {
-            config.Ignore("with --partition or --offset", "group.id");
+            config.Ignore(context.IsGiven(_since) ? "with --since" : "with --partition or --offset", "group.id");
         }
 
-        if (context.Value(_fromBeginning) || context.IsGiven(_offset))
+        if (context.Value(_fromBeginning) || StartOf(context) is not null)
         {
             config["auto.offset.reset"] = "earliest";
         }
@@ -257,7 +270,7 @@ internal sealed class ConsumeCommand
         ToolContext context, KafkaConsumer consumer, List<TopicPartition> partitions,
         Dictionary<TopicPartition, long> ends)
     {
-        if (context.Value(_offset) is not { } offset)
+        if (StartOf(context) is not { } offset)
         {
             return;
         }

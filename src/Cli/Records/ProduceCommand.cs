@@ -187,6 +187,11 @@ internal sealed class ProduceCommand
                 await topic.PrepareAsync(producer, cancellation);
             }
 
+            if (record.TimestampMs is { } timestamp)
+            {
+                await topic.CheckAgeAsync(timestamp, cancellation);
+            }
+
             delivery.Posted++;
             delivery.Bytes += InputRecords.SizeOf(record);
             await producer.PostAsync(record, onDone, cancellation);

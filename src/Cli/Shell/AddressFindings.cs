@@ -18,6 +18,10 @@ internal sealed class AddressFindings(TimeProvider time)
     /// <summary>True if any node has responded to the command.</summary>
     public bool HasResponse => Read(() => _contacts.Values.Any(contact => contact.HasResponded));
 
+    /// <summary>True if nothing listens at any address that the command has tried.</summary>
+    public bool AreAllClosed => Read(() => _contacts.Count > 0
+        && _contacts.Values.All(contact => contact is { HasResponded: false, Failure: "Connection refused" }));
+
     public void OnConnecting(BrokerAddress address) =>
         Change(address, contact => contact with { StartedAt = contact.StartedAt ?? time.GetTimestamp() });
 

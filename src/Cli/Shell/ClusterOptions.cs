@@ -66,6 +66,8 @@ internal sealed class ClusterOptions
         _format.CompletionSources.Add("text", "tsv", "json");
     }
 
+    public string LocalServers => DefaultServers(name => name == ServersVariable ? null : Variable(name));
+
     public string? ProfilesPath => ProfileFile.PathOf(Variable);
 
     /// <summary>Returns an environment variable, or null if it is empty.</summary>

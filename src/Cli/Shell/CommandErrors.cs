@@ -43,6 +43,14 @@ internal static class CommandErrors
             return;
         }
 
+        if (hint == Hints.ForNoBroker(context.Servers) && context.UsesLocalCluster
+            && context.Cluster.Addresses.AreAllClosed)
+        {
+            context.Warn($"no local cluster responds (ports {context.Servers.Replace("127.0.0.1:", null)})");
+            PrintCause(context, null, "start one with 'kraftsharp dev up', or name another with -b HOST:PORT");
+            return;
+        }
+
         context.Warn(error == ErrorCode.None ? message : $"{message} ({ErrorCodes.KafkaName(error)})");
         PrintCause(context, cause, hint);
     }

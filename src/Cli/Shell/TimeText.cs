@@ -9,7 +9,8 @@ namespace KRaftSharp.Cli;
 /// <summary>Reads the time of an option. It refuses text that can mean two times.</summary>
 internal static partial class TimeText
 {
-    public const string Examples = "2026-01-31T10:00Z, '2026-01-31 11:00 +01:00', Unix milliseconds or an age (15m)";
+    public const string Examples =
+        "2026-01-31T10:00Z, '2026-01-31 11:00 +01:00', Unix milliseconds, an age (15m) or yesterday";
 
     private const int MaxLength = 100;
 
@@ -24,6 +25,8 @@ internal static partial class TimeText
         {
             { Length: 0 or > MaxLength } => throw Invalid(text),
             _ when text.All(char.IsAsciiDigit) => ParseNumber(text),
+            _ when text.Equals("now", StringComparison.OrdinalIgnoreCase) => now.ToUnixTimeMilliseconds(),
+            _ when ParseNamedDay(text, now, local) is { } time => time.ToUnixTimeMilliseconds(),
             _ when age.StartsWith('P') || Amounts.ParseDuration(age) is not null =>
                 now.ToUnixTimeMilliseconds() - (long)Quantities.ParseDuration(age).TotalMilliseconds,
             _ => ParseDate(text, local).ToUnixTimeMilliseconds(),
@@ -49,12 +52,30 @@ internal static partial class TimeText
         _ => long.TryParse(text, CultureInfo.InvariantCulture, out long ms) ? ms : long.MaxValue,
     };
 
+    /// <summary>Reads a day of this machine's calendar. Alone it means its start, as for journalctl.</summary>
+    private static DateTimeOffset? ParseNamedDay(string text, DateTimeOffset now, TimeZoneInfo local)
+    {
+        string[] words = text.Split(' ', 2);
+        int daysAgo = Array.IndexOf(["today", "yesterday"], words[0].ToLowerInvariant());
+        if (daysAgo < 0)
+        {
+            return null;
+        }
+
+        DateTime day = new(TimeZoneInfo.ConvertTime(now, local).Date.AddDays(-daysAgo).Ticks, DateTimeKind.Unspecified);
+        return words is [_, var clock]
+            ? ParseDate(string.Create(CultureInfo.InvariantCulture, $"{day:yyyy-MM-dd} {clock}"), local)
+            : new DateTimeOffset(day, local.GetUtcOffset(day));
+    }
+
     private static DateTimeOffset ParseDate(string text, TimeZoneInfo local)
     {
         GroupCollection parts = Date().Match(text).Groups;
         if (parts["year"].Captures.Count != 1)
         {
-            throw Invalid(text, $"a date must begin with its year; use {Examples}");
+            throw text.Any(char.IsAsciiDigit)
+                ? Invalid(text, $"a date must begin with its year; use {Examples}")
+                : Invalid(text);
         }
 
         string clock = parts["clock"].Success ? parts["clock"].Value.Replace(',', '.') : "00:00";

@@ -39,6 +39,9 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>The bootstrap servers in use.</summary>
     public string Servers => _properties?["bootstrap.servers"] ?? "";
 
+    /// <summary>True if those are the addresses of the local cluster.</summary>
+    public bool UsesLocalCluster => Servers == options.LocalServers;
+
     /// <summary>True if <c>--timeout-ms</c> is on the command line.</summary>
     public bool HasTimeout => options.HasTimeout(Arguments);
 
@@ -66,9 +69,18 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <exception cref="FormatException">The text is no time, or is ambiguous.</exception>
     public DateTimeOffset Time(string text)
     {
-        DateTimeOffset now = DateTimeOffset.UtcNow, time = TimeText.Parse(text, now, TimeZoneInfo.Local);
-        Warn($"'{text}' means {TimeText.Describe(time, now, TimeZoneInfo.Local)}");
-        return time;
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        return Announce(text, TimeText.Parse(text.TrimStart('@'), now, TimeZoneInfo.Local), now);
+    }
+
+    /// <summary>Like <see cref="Time"/>, for an option that takes only an age.</summary>
+    public DateTimeOffset TimeAgo(string age)
+    {
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        long ticks = Math.Clamp(
+            Quantities.ParseDuration(age).Ticks, (now - DateTimeOffset.MaxValue).Ticks,
+            (now - DateTimeOffset.UnixEpoch).Ticks);
+        return Announce(age, now.AddTicks(-ticks), now);
     }
 
     /// <summary>Returns the properties for a new client. The file is read once, because it can be a pipe.</summary>
@@ -163,6 +175,12 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>Returns false if the cause has just been printed, as for another partition of the same broker.
     /// </summary>
     public bool IsNewCause(string cause) => Interlocked.Exchange(ref _lastCause, cause) != cause;
+
+    private DateTimeOffset Announce(string text, DateTimeOffset time, DateTimeOffset now)
+    {
+        Warn($"'{text.TrimStart('@')}' means {TimeText.Describe(time, now, TimeZoneInfo.Local)}");
+        return time;
+    }
 
     private void NameGuessedCluster(string id, BrokerAddress address)
     {

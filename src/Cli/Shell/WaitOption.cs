@@ -13,6 +13,18 @@ internal static class WaitOption
         HelpName = "ms",
     };
 
+    /// <summary>Returns the limit, and names it to a user who may have taken the timeout of requests for it.</summary>
+    public static int Read(ToolContext context, Option<int> option)
+    {
+        int limitMs = context.Value(option);
+        if (context.HasTimeout && !context.IsGiven(option))
+        {
+            context.Warn($"waiting up to {limitMs / 1000} s (--wait-ms); --timeout-ms limits only each request");
+        }
+
+        return limitMs;
+    }
+
     /// <summary>Returns false if the time is over.</summary>
     public static async Task<bool> RunAsync(
         int limitMs, Func<CancellationToken, Task> wait, CancellationToken cancellation)

@@ -45,7 +45,7 @@ internal static class ConfigEdits
             await admin.Configs.AlterAsync(resource, changes, validateOnly: true, cancellation);
         }
         catch (KafkaException error) when (error.Code is ErrorCode.InvalidConfig or ErrorCode.InvalidRequest
-            && resource.Type != ConfigResourceType.Broker && ConfigEffects.Suggest(resource.Type, keys) is { } question)
+            && ConfigEffects.Suggest(resource.Type, changes.Select(one => (one.Name, one.Value))) is { } question)
         {
             throw new ToolException(error.Message, question, error.Code);
         }

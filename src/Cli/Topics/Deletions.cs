@@ -27,8 +27,12 @@ internal static class Deletions
             .SelectMany(topic => topic.Value.Value.Partitions.Select(one => new TopicPartition(topic.Key, one.Index)))
             .ToDictionary(partition => partition, _ => AllRecords);
         var counts = await CountAsync(context, limits, cancellation);
-        return topics.Where(topic => topic.Value.Error != ErrorCode.UnknownTopicOrPartition)
-            .SelectMany(topic => TopicEffects.OfDeletion(topic.Key, counts.GetValueOrDefault(topic.Key).Deleted));
+        string[] found = [.. topics.Keys.Where(name => topics[name].Error != ErrorCode.UnknownTopicOrPartition)];
+        return found is [] ? [] :
+        [
+            .. found.SelectMany(name => TopicEffects.OfDeletion(name, counts.GetValueOrDefault(name).Deleted)),
+            .. await TopicUsers.EffectsAsync(context, found, cancellation),
+        ];
     }
 
     /// <param name="limits">The offset before which each partition loses its records.</param>

@@ -81,7 +81,7 @@ internal static class TopicsCreateCommand
 
             CreatedTopic created = result.IsOk ? result.Value : new CreatedTopic(name, Uuid.Zero, -1, -1);
             string? question = result.Error == ErrorCode.InvalidConfig
-                ? ConfigEffects.Suggest(ConfigResourceType.Topic, settings.Select(one => one.Name))
+                ? ConfigEffects.Suggest(ConfigResourceType.Topic, settings.Select(one => (one.Name, one.Value)))
                 : null;
             changes.Add(
                 question is null ? result : new Outcome(result.Error, $"{result.Text}. {question}"),

@@ -30,8 +30,10 @@ internal static class TopicsDescribeCommand
                 ? await TierCells.ReadAsync(context, topics is [var only] ? only.Name : null, cancellation)
                 : null;
             ILookup<string, string> mirrors = await MirroredTopics.ReadAsync(context, cancellation);
+            TopicFigures? figures =
+                context.Screen.IsForPerson ? await TopicFigures.ReadAsync(context, topics, cancellation) : null;
             context.Screen.Show([.. topics.Select(topic => Describe(
-                topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all), tiers,
+                topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all), tiers, figures,
                 mirrors[topic.Name].FirstOrDefault()))]);
             if (context.Outage.Current is null)
             {
@@ -44,11 +46,17 @@ internal static class TopicsDescribeCommand
         one => one.Name == "remote.storage.enable" && bool.TryParse(one.Value, out bool isOn) && isOn);
 
     private static Page Describe(
-        TopicView topic, IReadOnlyList<ConfigEntry> configs, bool all, TierCells? tiers, string? mirror)
+        TopicView topic, IReadOnlyList<ConfigEntry> configs, bool all, TierCells? tiers, TopicFigures? figures,
+        string? mirror)
     {
         tiers = IsTiered(configs) ? tiers : null;
         string[] sizes = tiers is null ? [] : TierCells.Columns;
-        Report partitions = new(["partition", "leader", "epoch", "replicas", "in sync", "offline", .. sizes]);
+        string[] measured = figures is null ? [] : TopicFigures.Columns;
+        Report partitions =
+            new(["partition", "leader", "epoch", "replicas", "in sync", "offline", .. measured, .. sizes])
+            {
+                Minor = tiers is null ? [] : ["size"],
+            };
         foreach (PartitionView partition in topic.Partitions)
         {
             bool isBehind = partition.Isr.Count < partition.Replicas.Count;
@@ -59,7 +67,7 @@ internal static class TopicsDescribeCommand
                 partition.LeaderEpoch, Cell.Ids(partition.Replicas),
                 Cell.Ids(partition.Isr).As(isBehind ? Tone.Warning : Tone.Good),
                 Cell.Ids(partition.Offline).As(partition.Offline.Count > 0 ? Tone.Bad : Tone.Dim),
-                .. tiers?.Of(topic, partition) ?? [],
+                .. figures?.Of(new(topic.Name, partition.Index)) ?? [], .. tiers?.Of(topic, partition) ?? [],
             ]);
         }
 

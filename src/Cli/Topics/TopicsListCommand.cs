@@ -1,12 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
-using Numbers = System.Collections.Generic.IReadOnlyDictionary<KRaftSharp.Client.TopicPartition, long>;
 
 namespace KRaftSharp.Cli.Topics;
 
@@ -32,22 +30,29 @@ internal static class TopicsListCommand
         {
             Description = "Only topics with a replica on a stopped broker or a failed disk",
         };
+        NameArgument name = new("topics");
         Command command = new("list", "List topics with their sizes; with several filters, those that match any")
         {
-            isInternal, underReplicated, underMinIsr, atMinIsr, unavailable, offline,
+            name, isInternal, underReplicated, underMinIsr, atMinIsr, unavailable, offline,
         };
         return command.Run(options, async (context, admin, cancellation) =>
         {
             Option<bool>[] filters = [underReplicated, underMinIsr, atMinIsr, unavailable, offline];
             bool isFiltered = filters.Any(filter => context.Value(filter));
-            IReadOnlyList<TopicView> topics = await admin.Topics.ListAsync(context.Value(isInternal), cancellation);
-            var configs = topics.Count > 0 && (context.Value(underMinIsr) || context.Value(atMinIsr))
+            NameFilter words = name.Read(context);
+
+            // On the wire, the registry's topic is an ordinary one, and scripts get it as such.
+            bool hidesInternal = context.Screen.IsForPerson && !context.Value(isInternal);
+            TopicView[] all = [.. (await admin.Topics.ListAsync(context.Value(isInternal), cancellation))
+                .Where(topic => !hidesInternal || !InternalTopics.Contains(topic.Name))];
+            TopicView[] topics = Array.FindAll(all, topic => words.Matches(topic.Name));
+            var configs = topics.Length > 0 && (context.Value(underMinIsr) || context.Value(atMinIsr))
                 ? await admin.Configs.DescribeAsync(
                     topics.Select(topic => ConfigResource.Topic(topic.Name)), new ConfigDetail(), cancellation)
                 : null;
             TopicView[] shown = [.. topics.Where(topic => !isFiltered || Matches(topic))];
             context.Screen.Show(await ReportAsync(
-                context, shown, isFiltered ? "no topic matches the filters" : "there are no topics", cancellation));
+                context, shown, all is [] ? "there are no topics" : "no topic matches the filters", cancellation));
 
             bool Matches(TopicView topic)
             {
@@ -65,14 +70,11 @@ internal static class TopicsListCommand
 
     private static int Leaderless(TopicView topic) => topic.Partitions.Count(one => one.LeaderId < 0);
 
-    private static IEnumerable<TopicPartition> PartitionsOf(TopicView topic) =>
-        topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.Index));
-
     private static async Task<Report> ReportAsync(
         ToolContext context, TopicView[] topics, string empty, CancellationToken cancellation)
     {
         Task<TierCells> asked = TierCells.ReadAsync(context, topic: null, cancellation);
-        (var starts, var ends, var sizes) = await MeasureAsync(context, topics, cancellation);
+        TopicFigures figures = await TopicFigures.ReadAsync(context, topics, cancellation);
         TierCells tiers = await asked;
 
         // The size is the local one, so a tiered topic adds the other two columns.
@@ -85,6 +87,13 @@ internal static class TopicsListCommand
         {
             Empty = empty,
             Minor = topics.Any(topic => InternalTopics.Contains(topic.Name)) ? ["id"] : ["id", "internal"],
+            Expendable =
+            [
+                .. topics.Sum(Leaderless) == 0 ? (string[])["without leader"] : [],
+                .. topics.Sum(Behind) == 0 ? (string[])["out of sync"] : [],
+                "internal", "replication", "upload lag", "records", "partitions", "remote size",
+                .. topics.Sum(topic => Behind(topic) + Leaderless(topic)) > 0 ? (string[])["size"] : [],
+            ],
         };
         foreach (TopicView topic in topics)
         {
@@ -94,35 +103,12 @@ internal static class TopicsListCommand
                 topic.Name, topic.Partitions.Count, topic.Partitions is [var first, ..] ? first.Replicas.Count : 0,
                 topic.Id, ((Cell)behind).As(behind > 0 ? Tone.Warning : Tone.Dim),
                 ((Cell)leaderless).As(leaderless > 0 ? Tone.Bad : Tone.Dim),
-                Cell.Known((Sum(topic, ends) - Sum(topic, starts)) ?? -1), Cell.Bytes(Sum(topic, sizes) ?? -1),
+                figures.RecordsOf(topic), figures.SizeOf(topic),
                 InternalTopics.Contains(topic.Name), .. tiers.Of(topic)[remote],
             ]);
         }
 
         return report;
-
-        static long? Sum(TopicView topic, Numbers numbers) =>
-            PartitionsOf(topic).All(numbers.ContainsKey) ? PartitionsOf(topic).Sum(one => numbers[one]) : null;
-    }
-
-    private static async Task<(Numbers Starts, Numbers Ends, Numbers Sizes)> MeasureAsync(
-        ToolContext context, TopicView[] topics, CancellationToken cancellation)
-    {
-        // In an outage, the metadata still names brokers that are gone.
-        if (topics.Length == 0 || context.Outage.Current is not null)
-        {
-            Dictionary<TopicPartition, long> none = [];
-            return (none, none, none);
-        }
-
-        await using KafkaAdmin admin = context.SideAdmin(context.DetailTimeout);
-        StoredRecords stored = new(admin, cancellation);
-        TopicPartition[] partitions = [.. topics.SelectMany(PartitionsOf)];
-        Numbers[] found = await Task.WhenAll(
-            stored.ListOffsetsAsync(partitions.ToDictionary(one => one, _ => OffsetSpec.Earliest)),
-            stored.ListOffsetsAsync(partitions.ToDictionary(one => one, _ => OffsetSpec.Latest)),
-            stored.ListSizesAsync(partitions));
-        return (found[0], found[1], found[2]);
     }
 
     /// <summary>Returns each partition's in-sync replicas above the minimum, which is capped at its replicas.</summary>

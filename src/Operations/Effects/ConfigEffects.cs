@@ -18,7 +18,8 @@ internal static class ConfigEffects
         NodeFacts node) =>
         changes.Select(change => change.Operation == ConfigOperation.Delete
             ? OfReset(resource, current, change.Name)
-            : OfUnreadKey(resource, change.Name, node) ?? OfSameValue(resource, current, change)).OfType<Effect>();
+            : OfUnreadKey(resource, change.Name, node, change.Value) ?? OfSameValue(resource, current, change))
+        .OfType<Effect>();
 
     public static IEnumerable<Effect> Of(DataLoss? loss) => loss?.Sentences.Select(text => new Effect(
         loss switch
@@ -29,13 +30,20 @@ internal static class ConfigEffects
         },
         text)) ?? [];
 
-    /// <summary>Returns a question for the first unknown key that resembles a known one, or null.</summary>
-    public static string? Suggest(ConfigResourceType type, IEnumerable<string> keys) => keys
-        .Where(key => TableOf(type)?.TryGet(key, out _) == false).Select(key => Question(type, key, []).Trim())
-        .FirstOrDefault(question => question.Length > 0);
+    /// <summary>Returns a question for the first key of a rejected change that stands for another, or null.</summary>
+    /// <remarks>Brokers take any unknown key, so a key that they reject is spelled right.</remarks>
+    public static string? Suggest(ConfigResourceType type, IEnumerable<(string Key, string? Value)> settings) => (
+        from one in settings
+        let question = type switch
+        {
+            ConfigResourceType.Broker => QuestionOfUnit(type, one.Key, one.Value),
+            _ => IsKnown(type, one.Key) ? null : Question(type, one.Key, one.Value, []),
+        }
+        where question is { Length: > 0 }
+        select question.Trim()).FirstOrDefault();
 
     /// <summary>Names a key that brokers store, as Kafka does for its plugins, but do not read.</summary>
-    public static Effect? OfUnreadKey(ConfigResource resource, string key, NodeFacts node)
+    public static Effect? OfUnreadKey(ConfigResource resource, string key, NodeFacts node, string? value = null)
     {
         if (resource.Type != ConfigResourceType.Broker)
         {
@@ -44,7 +52,7 @@ internal static class ConfigEffects
 
         if (!IsKnown(resource.Type, key))
         {
-            string question = Question(resource.Type, key, []);
+            string question = Question(resource.Type, key, value, []);
             return IsOwn(key)
                 ? Effect.Mistake($"The setting '{key}' is not known.{question}")
                 : Effect.Notice($"The setting '{key}' has no effect: it is not known to brokers.{question}");
@@ -74,17 +82,13 @@ internal static class ConfigEffects
 
         // Another vendor's broker describes keys that our tables lack.
         bool isKnown = IsKnown(resource.Type, key) || current.Any(entry => entry.Name == key);
-        if (!isKnown && (resource.Type != ConfigResourceType.Broker || IsOwn(key)))
-        {
-            return Effect.Mistake($"The setting '{key}' is not known.{Question(resource.Type, key, set)}");
-        }
-
         string more = current.FirstOrDefault(entry => entry.Name == key)?.Source switch
         {
             (sbyte)ConfigSource.DynamicDefaultBroker => " Its value is the default of all brokers.",
             (sbyte)ConfigSource.DynamicBroker => " Its value comes from the broker.",
             (sbyte)ConfigSource.StaticBroker => " Its value comes from the broker's config file.",
-            _ => isKnown ? SimilarNames.Question(key, set) : Question(resource.Type, key, set),
+            _ when isKnown => SimilarNames.Question(key, set),
+            _ => $" The setting is not known.{Question(resource.Type, key, null, set)}",
         };
         return Effect.Nothing(key, $"Nothing to reset: {key} is not set on {NameOf(resource)}.{more}");
     }
@@ -136,18 +140,38 @@ internal static class ConfigEffects
             || BalanceConfigs.IsRunKey(key) || ConfigVariables.IsProviderKey(key) || key == LossMark.Key
         : TableOf(type)?.TryGet(key, out _) != false;
 
-    /// <summary>The most common slip is a topic's key for a broker, or the reverse.</summary>
-    private static string Question(ConfigResourceType type, string key, string[] set)
+    private static string Question(ConfigResourceType type, string key, string? value, string[] set)
     {
-        ConfigKey[] heirs = [.. TopicConfigs.All.All, .. GroupConfigs.All.All];
-        string? twin = type == ConfigResourceType.Broker
-            ? heirs.FirstOrDefault(one => one.Name == key && one.Synonyms.Count > 0)?.Synonyms[0].Name
-            : TableOf(type)?.All.FirstOrDefault(one => one.Synonyms.Any(synonym => synonym.Name == key))?.Name;
         IEnumerable<string> known = (TableOf(type)?.All ?? []).Select(one => one.Name);
-        return twin is not null
+        return QuestionOfUnit(type, key, value) ?? (TwinOf(type, key) is { } twin
             ? $" Did you mean '{twin}'?"
-            : SimilarNames.Question(key, SimilarNames.Of(key, set.Concat(known)).Take(1));
+            : SimilarNames.Question(key, SimilarNames.Of(key, set.Concat(known)).Take(1)));
     }
+
+    /// <summary>Offers the value too, because the same number under the right key could delete nearly all records.
+    /// </summary>
+    private static string? QuestionOfUnit(ConfigResourceType type, string key, string? value)
+    {
+        if (ConfigUnits.InBaseUnit(key) is not var (basic, unit))
+        {
+            return null;
+        }
+
+        string? name = TableOf(type)?.TryGet(basic, out _) == true ? basic : TwinOf(type, basic);
+        string setting = value switch
+        {
+            null => "",
+            [not '-', ..] when char.IsAsciiDigit(value[^1]) => $"={value}{unit}",
+            _ => $"={value}",
+        };
+        return name is null ? null : $" Did you mean '{name}{setting}'?";
+    }
+
+    /// <summary>The most common slip is a topic's key for a broker, or the reverse.</summary>
+    private static string? TwinOf(ConfigResourceType type, string key) => type == ConfigResourceType.Broker
+        ? TopicConfigs.All.All.Concat(GroupConfigs.All.All)
+            .FirstOrDefault(one => one.Name == key && one.Synonyms.Count > 0)?.Synonyms[0].Name
+        : TableOf(type)?.All.FirstOrDefault(one => one.Synonyms.Any(synonym => synonym.Name == key))?.Name;
 
     private static ConfigTable? TableOf(ConfigResourceType type) => type switch
     {

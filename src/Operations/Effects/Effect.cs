@@ -32,6 +32,6 @@ internal enum EffectKind
     /// </summary>
     Harm,
 
-    /// <summary>The request names something that cannot exist. It is rejected.</summary>
+    /// <summary>The request sets something that cannot exist, so a success would be false. It is rejected.</summary>
     Mistake,
 }

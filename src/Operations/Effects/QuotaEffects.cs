@@ -22,8 +22,12 @@ internal sealed class QuotaEffects(NodeFacts node, string defaultName)
         IReadOnlyDictionary<QuotaEntity, IReadOnlyDictionary<string, double>>? stored) =>
     [
         .. values.Values.Any(value => value is not null) ? OfNames(entity) : [],
-        .. values.Select(one => OfKey(entity, one.Key)
-            ?? (stored is null ? null : OfValue(entity, one.Key, one.Value, stored))).OfType<Effect>(),
+        .. values.Select(one => OfKey(entity, one.Key) switch
+        {
+            null => stored is null ? null : OfValue(entity, one.Key, one.Value, stored),
+            var unknown when one.Value is null => Effect.Nothing(one.Key, $"Nothing to remove. {unknown.Text}"),
+            var mistake => mistake,
+        }).OfType<Effect>(),
     ];
 
     /// <summary>Returns the mistake if the entity can have no such quota. Call it before a value with a unit is read,

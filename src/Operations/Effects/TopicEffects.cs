@@ -7,6 +7,8 @@ namespace KRaftSharp.Operations.Effects;
 /// <remarks>A number of records is null if the partitions could not be measured.</remarks>
 internal static class TopicEffects
 {
+    private const int MaxNames = 5;
+
     public static IEnumerable<Effect> OfCreation(string topic) => InternalTopics.Contains(topic)
         ?
         [
@@ -70,7 +72,35 @@ internal static class TopicEffects
 
     public static IEnumerable<Effect> OfGrowth(string topic) => InternalTopics.LossByGrowthOf(topic) is { } loss
         ? [Effect.Harm($"'{topic}' is an internal topic. {loss} Partitions cannot be removed again.")]
-        : [];
+        :
+        [
+            Effect.Notice($"In topic '{topic}', existing keys can map to other partitions afterwards. Partitions "
+                + "cannot be removed."),
+        ];
+
+    /// <summary>Names those who lose a topic that is deleted.</summary>
+    /// <param name="groups">The groups whose members read it.</param>
+    /// <param name="writers">The ids of the clients that have just written to it.</param>
+    public static IEnumerable<Effect> OfUse(string topic, IEnumerable<string> groups, IEnumerable<string> writers)
+    {
+        const string Wrote = "just wrote to it";
+        string[] reading = Use("group", groups, "reads it", "read it");
+        string uses = string.Join("; ", reading.Concat(Use("client", writers, Wrote, Wrote)));
+
+        // A writer may have ended, and its records are counted anyway.
+        EffectKind weight = reading is [] ? EffectKind.Notice : EffectKind.Loss;
+        return uses is "" ? [] : [new(weight, $"The topic '{topic}' is in use: {uses}.")];
+
+        static string[] Use(string kind, IEnumerable<string> names, string ofOne, string ofMany) =>
+            names.Distinct().Order(StringComparer.Ordinal).ToArray() switch
+            {
+                [] => [],
+                [var only] => [$"the {kind} {only} {ofOne}"],
+                { Length: > MaxNames } all =>
+                    [$"the {kind}s {string.Join(", ", all[..MaxNames])} and {all.Length - MaxNames} more {ofMany}"],
+                [.. var first, var last] => [$"the {kind}s {string.Join(", ", first)} and {last} {ofMany}"],
+            };
+    }
 
     private static IEnumerable<Effect> OfInternal(string topic, long? records) =>
         InternalTopics.LossOf(topic) is { } loss

@@ -47,6 +47,14 @@ public sealed class DailyWorkTests(ToolCluster cluster)
         Assert.Equal(JsonValueKind.String, listed.GetProperty("progress").ValueKind);
         Assert.InRange(listed.GetProperty("lastCommit").GetInt64(), dayAgo + 80_000_000, long.MaxValue);
 
+        Assert.Contains("existing keys can map", (await InOwnAsync("topics alter aged -p 2")).Error);
+        await InOwnAsync("groups reset-offsets a/b aged:0 --to-latest --execute");
+        await InOwnAsync("produce aged -p 1", "unread");
+        await Wait.UntilAsync(async () =>
+            (await InOwnAsync("groups describe a/b")).Output.Contains("lag 0, progress Unknown: no commit in 1 "));
+        Assert.Contains("leaves out 1 record in 1 partition", (await InOwnAsync("groups describe a/b")).Error);
+        Assert.Contains("0+", (await ToolCluster.RunLineAsync("groups list", own.BootstrapServers, "", true)).Output);
+
         Task<ToolRun> InOwnAsync(string line, string input = "") =>
             ToolCluster.RunLineAsync($"{line} --timeout-ms 1m", own.BootstrapServers, input);
     }
@@ -63,6 +71,69 @@ public sealed class DailyWorkTests(ToolCluster cluster)
         ToolRun run = await RunAsync($"consume {one} {other} --from-beginning -e{group}");
 
         Assert.Equal(["1", "2"], run.Rows.Select(row => row[0]).Order());
+    }
+
+    [Theory]
+    [InlineData("old-deleted", "retention.ms=1d", 1)]
+    [InlineData("old-kept", "retention.ms=-1", 0)]
+    [InlineData("old-compacted", "cleanup.policy=compact", 0)]
+    [InlineData("old-stamped", "message.timestamp.type=LogAppendTime", 0)]
+    public async Task Produce_TimestampsInSeconds_WarnsOnceIfTheyExpire(string topic, string config, int warnings)
+    {
+        const string Line = """{"key": "k", "value": 1, "timestamp": 1790000000}""";
+        await RunAsync($"topics create {topic} -c {config}");
+
+        ToolRun run = await RunAsync($"produce {topic} -q -f json --timeout-ms 1m", $"{Line}\n{Line}");
+
+        Assert.Equal((0, warnings), (run.Code, run.Error.Split("1970-01-21").Length - 1));
+    }
+
+    [Fact]
+    public async Task Since_InEachCommand_FindsTheSameRecord()
+    {
+        await RunAsync("topics create since-when -c retention.ms=-1");
+        await RunAsync("produce since-when -f json", "{\"value\": 1, \"timestamp\": 5}\n{\"value\": 2}");
+
+        Assert.Equal("2\n", (await RunAsync("consume since-when --since yesterday -e")).Output);
+        Assert.Contains("1", (await RunAsync("partitions offsets since-when --since yesterday")).Rows[0]);
+        ToolRun byAge = await RunAsync("groups reset-offsets late since-when --by-duration 1d");
+        Assert.Contains("'1d' means ", byAge.Error);
+        Assert.Equal(byAge.Rows, (await RunAsync("groups reset-offsets late since-when --since yesterday")).Rows);
+        Assert.Equal("since-when", Assert.Single((await RunAsync("topics list WHEN si*e")).Rows)[0]);
+    }
+
+    [Fact]
+    public async Task Unregister_RunningBroker_AsksOnATerminal()
+    {
+        ToolRun run = await ToolCluster.RunLineAsync(
+            "cluster unregister 2 --timeout-ms 1m", cluster.Bootstrap, "n\n", onTerminal: true);
+
+        Assert.Matches("(?s)Broker 2 is running.*nothing was changed", run.Error);
+    }
+
+    [Fact]
+    public async Task Events_WithAResult_SayHowFarBackTheyReach()
+    {
+        await cluster.CreateTopicAsync("remembered");
+
+        Assert.Contains("events: node ", (await RunAsync("events --topic remembered")).Error);
+    }
+
+    [Fact]
+    public async Task Restore_DeletedTopic_GivesACommandThatRestoresIt()
+    {
+        await using KafkaTestCluster own = await KafkaTestCluster.StartAsync();
+        string folder = Directory.CreateTempSubdirectory().FullName, backup = $"backup create {folder}";
+        foreach (string line in (string[])["produce gone", "produce kept", backup, "topics delete gone", backup])
+        {
+            await ToolCluster.RunLineAsync(line, own.BootstrapServers, "tea");
+        }
+
+        ToolRun run = await ToolCluster.RunLineAsync($"restore {folder} --topics gone --execute", own.BootstrapServers);
+        run = await ToolCluster.RunLineAsync(run.Error.Split("hint: kraftsharp ")[1].Trim().Replace("'", ""), "");
+
+        Directory.Delete(folder, recursive: true);
+        Assert.Contains("restored 1 topic", run.Error + run.Output);
     }
 
     [Fact]

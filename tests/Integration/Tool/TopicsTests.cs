@@ -127,7 +127,7 @@ public sealed class TopicsTests(ToolCluster cluster)
     }
 
     [Theory]
-    [InlineData(80)]
+    [InlineData(90)]
     [InlineData(120)]
     public async Task Terminal_TableFitsAndHasColours(int width)
     {
@@ -144,7 +144,7 @@ public sealed class TopicsTests(ToolCluster cluster)
 
     /// <summary>A table that does not fit loses its borders, without splitting numbers or words.</summary>
     [Theory]
-    [InlineData(58, "╭")]
+    [InlineData(85, "╭")]
     [InlineData(45, "partition  leader")]
     public async Task Terminal_IsNarrow_BreaksNoWord(int width, string expected)
     {
@@ -155,7 +155,7 @@ public sealed class TopicsTests(ToolCluster cluster)
         string text = TerminalText.WithoutColours(run.Output);
         Assert.Contains(expected, text, StringComparison.Ordinal);
         Assert.All(
-            (string[])["partition", "leader", "epoch", "replicas", "offline"],
+            (string[])["partition", "leader", "epoch", "replicas", "offset", "size"],
             word => Assert.Contains(word, text, StringComparison.Ordinal));
         Assert.All(text.Split('\n'), line => Assert.True(line.Length <= width, line));
     }

@@ -33,6 +33,15 @@ public sealed class TimeTextTests
         TimeText.Describe(TimeText.Parse(text, Now, Berlin), Now, Berlin));
 
     [Theory]
+    [InlineData("Yesterday", "2026-12-27 00:00:00 +01:00")]
+    [InlineData("today", "2026-12-28 00:00:00 +01:00")]
+    [InlineData("yesterday 14:00Z", "2026-12-27 15:00:00 +01:00")]
+    [InlineData("now", "2026-12-28 13:10:00 +01:00")]
+    public void Parse_NamedDay_IsOneOfThisMachine(string text, string time) =>
+        Assert.StartsWith(time, TimeText.Describe(TimeText.Parse(text, Now, Berlin), Now, Berlin));
+
+    [Theory]
+    [InlineData("yesterday 14:00", "zone")]
     [InlineData("2026-12-28 05:52:58", "'2026-12-28 05:52:58 +01:00' for this machine's zone")]
     [InlineData("2026-07-01", "'2026-07-01 00:00:00 +02:00'")]
     [InlineData("2026-07-01 10:00 CET", "zone")]

@@ -26,7 +26,9 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
             records = null;
         }
 
-        call.Review(TopicEffects.OfDeletion(topic.Name, records));
+        // Only a preview is worth a description of all groups.
+        call.Review(
+            [.. TopicEffects.OfDeletion(topic.Name, records), .. call.IsDryRun ? await UseOfAsync(topic.Name) : []]);
     }
 
     /// <param name="changes">Changes that the cluster has validated.</param>
@@ -99,4 +101,22 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
 
     private NodeFacts Facts(params IEnumerable<string> keys) =>
         new LocalFacts(services.Node, services.Logins.Security).For(call.Caller.User, keys);
+
+    private async Task<IEnumerable<Effect>> UseOfAsync(string topic)
+    {
+        try
+        {
+            return TopicEffects.OfUse(topic, await ReadersAsync().WaitAsync(CountTimeout, services.Time), []);
+        }
+        catch (Exception error) when (error is AdminHttpException or TimeoutException)
+        {
+            return [Effect.Notice("Its readers are unknown, because not all groups could be described.")];
+        }
+
+        async Task<IEnumerable<string>> ReadersAsync() =>
+            from members in await services.GroupSampler.MembersAsync(
+                (await services.Groups.ListAsync()).Where(one => call.Caller.MayDescribeGroup(one.Id)))
+            where members.Any(member => member.Assignment.Any(one => one.Topic == topic))
+            select members.Key;
+    }
 }

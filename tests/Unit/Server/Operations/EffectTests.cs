@@ -15,8 +15,8 @@ public sealed class EffectTests
     [InlineData("", "log.retenion.ms", "Nothing", "Did you mean 'log.retention.ms'?")]
     [InlineData("", "kraftsharp.old", null, "")]
     [InlineData("", "listener.name.in.plain.sasl.jaas.config=x", null, "")]
-    [InlineData("t", "retenion.ms", "Mistake", "Did you mean 'retention.ms'?")]
-    [InlineData("t", "log.retention.hours", "Mistake", "Did you mean 'retention.ms'?")]
+    [InlineData("t", "retenion.ms", "Nothing", "Did you mean 'retention.ms'?")]
+    [InlineData("t", "log.retention.hours", "Nothing", "Did you mean 'retention.ms'?")]
     [InlineData("t", "segment.ms", "Nothing", "is not set on topic 't'. Its value is the default of all brokers")]
     [InlineData("t", "vendor.key", "Nothing", "is not set")]
     [InlineData("t", "retention.ms=+5", "Nothing", "is already '5'")]
@@ -37,6 +37,21 @@ public sealed class EffectTests
             [change.Split('=') is [var key, var value] ? ConfigChange.Set(key, value) : ConfigChange.Delete(change)],
             new(IgnoredKeys: new Dictionary<string, string> { ["num.io.threads"] = "a reason" })));
     }
+
+    [Theory]
+    [InlineData(ConfigResourceType.Topic, "retention.hours", "24", "retention.ms=24h")]
+    [InlineData(ConfigResourceType.Topic, "retention.days", "-1", "retention.ms=-1")]
+    [InlineData(ConfigResourceType.Topic, "log.roll.hours", "2", "segment.ms=2h")]
+    [InlineData(ConfigResourceType.Topic, "retention.gb", "5", "retention.bytes=5GB")]
+    [InlineData(ConfigResourceType.Broker, "log.retention.minutes", "90", "log.retention.ms=90m")]
+    public void Suggest_KeyInAnotherUnit_KeepsTheAmount(
+        ConfigResourceType type, string key, string value, string setting) =>
+        Assert.Equal($"Did you mean '{setting}'?", ConfigEffects.Suggest(type, [(key, value)]));
+
+    [Fact]
+    public void Topic_InUse_NamesItsReadersAndWriters() => AssertOne(
+        "Loss", "the groups billing and shipping read it; the client shop just wrote to it.",
+        TopicEffects.OfUse("t", ["shipping", "billing", "billing"], ["shop"]));
 
     [Theory]
     [InlineData("user", "User:shop", "Use the user 'shop'")]

@@ -1,0 +1,74 @@
+using Spectre.Console;
+
+namespace KRaftSharp.Cli.Output;
+
+/// <summary>Lays out a list that can be long, with one line for each row. To fit, it shortens long texts and drops the
+/// report's expendable columns. The name in the first column stays whole, so that it can be copied.</summary>
+internal sealed class ListTable(Report report, int width, Func<Tone, Style> styleOf)
+{
+    private const int MinText = 22;
+    private const int MinNames = 14;
+    private const string Cut = "...";
+
+    public Paragraph Draw()
+    {
+        int[] needed = AlignedLines.WidthsOf(report);
+        int[] widths =
+            [.. needed.Select((all, i) => Math.Min(all, report.Rows[0][i].Names is null ? MinText : MinNames))];
+        List<int> kept = [.. Enumerable.Range(0, widths.Length)];
+        int[] expendable = [.. report.Expendable!.SelectMany(name => kept.Where(i => report.Columns[i] == name))];
+
+        // A name that fits in no case must not cost the other rows their columns.
+        int room = width - AlignedLines.WidthOf(kept.Except(expendable), widths) + widths[0];
+        int[] fitting = [.. report.Rows.Select(row => row[0].Text.Length).Where(length => length <= room)];
+        needed[0] = widths[0] = Math.Max(fitting.DefaultIfEmpty(room).Max(), report.Columns[0].Length);
+        List<string> dropped = [];
+        foreach (int i in expendable.TakeWhile(_ => Spare() < 0))
+        {
+            kept.Remove(i);
+            dropped.Add(report.Columns[i]);
+        }
+
+        while (Spare() > 0 && kept.FindAll(i => widths[i] < needed[i]) is [_, ..] shortened)
+        {
+            widths[shortened.MinBy(i => widths[i])]++;
+        }
+
+        // The room that is left keeps titles in one line.
+        kept.ForEach(i => widths[i] += Math.Max(0, Math.Min(report.Columns[i].Length - widths[i], Spare())));
+        AlignedLines lines = new(report, kept, widths);
+        lines.AddTitles();
+        foreach (Cell[] row in report.Rows)
+        {
+            lines.Add(i => (i == 0 ? row[i].Text : Shorten(row[i], widths[i]), styleOf(row[i].Tone)));
+        }
+
+        dropped.AddRange(kept.Exists(i => widths[i] < needed[i]) ? ["the whole texts"] : []);
+        if (dropped.Count > 0)
+        {
+            Words.Wrap($"--output tsv also shows: {string.Join(", ", dropped)}", width)
+                .ForEach(line => lines.Page.Append($"{line}\n", styleOf(Tone.Dim)));
+        }
+
+        return lines.Page;
+
+        int Spare() => width - AlignedLines.WidthOf(kept, widths);
+    }
+
+    private static string Shorten(Cell cell, int room)
+    {
+        if (cell.Text.Length <= room)
+        {
+            return cell.Text;
+        }
+
+        if (cell.Names is not { } names)
+        {
+            return cell.Text[..(room - Cut.Length)] + Cut;
+        }
+
+        // Long names tend to differ at their end.
+        string first = VisibleText.Line(names[0]) + (names.Count > 1 ? $" +{names.Count - 1}" : "");
+        return first.Length <= room ? first : Cut + first[^(room - Cut.Length)..];
+    }
+}

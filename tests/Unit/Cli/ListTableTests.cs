@@ -1,0 +1,29 @@
+using KRaftSharp.Cli.Output;
+
+namespace KRaftSharp.Tests.Unit.Cli;
+
+public sealed class ListTableTests
+{
+    private const string Name = "shop.billing.invoices.of.the.last.year";
+
+    [Theory]
+    [InlineData(100, "topic +partitions +reads", "  shop.orders.created,shop.orders.paid")]
+    [InlineData(75, "topic +partitions +reads", "  shop.orders.created +1")]
+    [InlineData(60, "topic +reads", "  ...orders.created +1")]
+    public void List_AtAnyWidth_HasOneLineForEachRow(int width, string titles, string end)
+    {
+        using StringWriter output = new();
+        Report report = new("topic", "partitions", "reads") { Expendable = ["partitions"] };
+        report.Add(Name, 3, (string[])["shop.orders.created", "shop.orders.paid"]);
+        report.Add(new string('x', 200), 1, (string[])[]);
+
+        new Screen(new() { Output = output, IsOutputTerminal = true, Width = width }, OutputFormat.Text).Show(report);
+
+        string[] lines = output.ToString().ReplaceLineEndings("\n").Split('\n');
+        Assert.Matches($"^{titles}$", lines[0]);
+        Assert.StartsWith(Name, lines[1]);
+        Assert.EndsWith(end, lines[1]);
+        Assert.StartsWith(new string('x', 200), lines[2]);
+        Assert.Equal(width < 100, lines[3].StartsWith("--output tsv", StringComparison.Ordinal));
+    }
+}

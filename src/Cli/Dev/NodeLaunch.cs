@@ -64,11 +64,14 @@ internal sealed partial class NodeLaunch
         try
         {
             JsonElement json = JsonElement.Parse(line);
-            string cause = json.TryGetProperty("exception", out JsonElement error)
+            (string time, string level, string logger, string stack) = json.TryGetProperty("ecs.version", out _)
+                ? ("@timestamp", "log.level", "log.logger", "error.stack_trace")
+                : ("time", "level", "logger", "exception");
+            string cause = json.TryGetProperty(stack, out JsonElement error)
                 ? $": {$"{error}".Split('\n')[0].TrimEnd()}"
                 : "";
-            return $"[{json.GetProperty("time")}] {json.GetProperty("level")} {json.GetProperty("message")}{cause} "
-                + $"({json.GetProperty("logger")})";
+            return $"[{json.GetProperty(time)}] {json.GetProperty(level)} {json.GetProperty("message")}{cause} "
+                + $"({json.GetProperty(logger)})";
         }
         catch (Exception error) when (error is JsonException or KeyNotFoundException)
         {

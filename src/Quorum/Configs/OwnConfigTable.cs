@@ -14,8 +14,10 @@ internal static class OwnConfigTable
             "URL-encodes the client id and secret in this node's token requests (RFC 6749, 2.3.1)."),
         new(OwnConfigs.ClusterName, ConfigType.String, null, null,
             "The name of the cluster that this node's console shows, such as production."),
-        new(OwnConfigs.LoggingFormat, ConfigType.String, "text", new ConfigValidator.OneOfIgnoringCase("text", "json"),
-            "The format of the server log: text for people, or json for one JSON object on each line."),
+        new(OwnConfigs.LoggingFormat, ConfigType.String, "text",
+            new ConfigValidator.OneOfIgnoringCase("text", "json", "ecs"),
+            "The format of the server log: text for people, json for one JSON object on each line, or ecs for JSON "
+            + "with the names of the Elastic Common Schema."),
         new(OwnConfigs.AdminListeners, ConfigType.List, "", null,
             "Addresses of the admin HTTP endpoint, as comma-separated http://host:port or "
             + "https://host:port. The endpoint is disabled by default."),

@@ -23,7 +23,8 @@ internal sealed class EarlyOutput(TextWriter output, TimeProvider time, bool isF
     /// <param name="failure">The reason why the server cannot start, or null.</param>
     public void Write(string? failure = null)
     {
-        if (!LineLoggerFactory.MeansJson(Format))
+        LogFormat format = LineLoggerFactory.FormatOf(Format);
+        if (format == LogFormat.Text)
         {
             _warnings.ForEach(warning => output.WriteLine(Mark(LogLevel.Warning, warning.Prefix + warning.Text)));
             output.Write(failure is null ? "" : Mark(LogLevel.Critical, Prefix + failure) + output.NewLine);
@@ -31,7 +32,7 @@ internal sealed class EarlyOutput(TextWriter output, TimeProvider time, bool isF
         }
 
         using LineLoggerFactory loggers =
-            new(output, new LogLevels(), time) { IsJson = true, IsForJournal = isForJournal };
+            new(output, new LogLevels(), time) { Format = format, IsForJournal = isForJournal };
         ILogger logger = loggers.CreateLogger(ServerRun.LoggerName);
         _warnings.ForEach(warning => HostingLogMessages.ConfigWarning(logger, warning.Text));
         if (failure is not null)

@@ -13,8 +13,9 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
     private readonly ConcurrentDictionary<int, RepeatedLines> _repeats = new();
     private long _lostLines;
 
-    /// <summary>True to write each message as one JSON object, with its values as properties.</summary>
-    public bool IsJson { get; init; }
+    public LogFormat Format { get; init; }
+
+    internal bool IsJson => Format != LogFormat.Text;
 
     internal bool IsForJournal { get; init; }
 
@@ -37,15 +38,25 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
         }
     }
 
-    /// <summary>Returns true if a value of kraftsharp.logging.format asks for JSON.</summary>
-    internal static bool MeansJson(string? format) => "json".Equals(format?.Trim(), StringComparison.OrdinalIgnoreCase);
+    /// <summary>Reads a value of kraftsharp.logging.format. An invalid one is reported as text.</summary>
+    internal static LogFormat FormatOf(string? value) => value?.Trim().ToLowerInvariant() switch
+    {
+        "json" => LogFormat.Json,
+        "ecs" => LogFormat.Ecs,
+        _ => LogFormat.Text,
+    };
 
     private LineBurst BurstOf(EventId id, string category) => _bursts.GetOrAdd(
         id.Id, _ => new LineBurst(time, summary => Write(LogLevel.Information, category, id, summary)));
 
-    private string Format(LogLine line)
+    private string Print(LogLine line)
     {
-        string text = IsJson ? line.ToJson() : line.ToText();
+        string text = Format switch
+        {
+            LogFormat.Json => line.ToJson(),
+            LogFormat.Ecs => line.ToEcs(),
+            _ => line.ToText(),
+        };
         return IsForJournal ? Journal.Mark(line.Level, text) : text;
     }
 
@@ -53,7 +64,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
         LogLevel level, string category, EventId id, string message, Exception? error = null,
         IReadOnlyList<KeyValuePair<string, object?>>? values = null)
     {
-        string line = Format(new LogLine(time.GetLocalNow(), level, category, id.Id, message, error, values));
+        string line = Print(new LogLine(time.GetLocalNow(), level, category, id.Id, message, error, values));
         lock (_lock)
         {
             try
@@ -62,7 +73,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
                 {
                     // The failed write can have left a part of its line.
                     output.WriteLine();
-                    output.WriteLine(Format(new LogLine(
+                    output.WriteLine(Print(new LogLine(
                         time.GetLocalNow(), LogLevel.Warning, ServerRun.LoggerName, 0,
                         $"{_lostLines} log messages were lost: the server log could not be written")));
                 }

@@ -5,17 +5,19 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Events;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>One message of the log output, and its two formats.</summary>
+/// <summary>One message of the log output, and its formats.</summary>
 /// <remarks>Messages and exceptions hold text from clients, which must not be able to begin a line.</remarks>
 internal readonly record struct LogLine(
     DateTimeOffset Time, LogLevel Level, string Logger, int EventId, string Message, Exception? Error = null,
     IReadOnlyList<KeyValuePair<string, object?>>? Values = null)
 {
     private const string Indent = "   ";
+    private const string EcsVersion = "8.11.0";
 
     private static readonly string[] OwnNames = ["time", "level", "logger", "event_id", "message", "exception"];
 
@@ -54,10 +56,8 @@ internal readonly record struct LogLine(
                 json.WriteString("exception", Error.ToString());
             }
 
-            foreach ((string key, object? value) in (Values ?? [])
-                .Where(one => one is { Key: not "{OriginalFormat}", Value: not null }).DistinctBy(one => one.Key))
+            foreach ((string name, object? value) in NamedValues())
             {
-                string name = JsonNamingPolicy.SnakeCaseLower.ConvertName(key);
                 json.WritePropertyName(OwnNames.Contains(name) ? $"{name}_value" : name);
                 Write(json, value);
             }
@@ -67,6 +67,73 @@ internal readonly record struct LogLine(
 
         return Encoding.UTF8.GetString(bytes.WrittenSpan);
     }
+
+    /// <summary>Writes the names of the Elastic Common Schema, and the message's values under one key.</summary>
+    /// <remarks>Those are all text: an index gives a name one type, and two messages can differ in it.</remarks>
+    public string ToEcs()
+    {
+        ArrayBufferWriter<byte> bytes = new(512);
+        using (Utf8JsonWriter json = new(bytes, Options))
+        {
+            json.WriteStartObject();
+            json.WriteString(
+                "@timestamp", Time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
+            json.WriteString("log.level", LogLevels.NameOf(Level));
+            json.WriteString("message", Message);
+            json.WriteString("ecs.version", EcsVersion);
+            json.WriteString("log.logger", Logger);
+            json.WriteString("service.type", "kraftsharp");
+            json.WriteString("event.code", TextOf(EventId));
+            if (Error is not null)
+            {
+                json.WriteString("error.type", Error.GetType().FullName);
+                json.WriteString("error.message", Error.Message);
+                json.WriteString("error.stack_trace", Error.ToString());
+            }
+
+            foreach ((string name, object? value) in Logger == EventLog.Category ? NamedValues() : [])
+            {
+                if (EcsNameInEvent(name) is { } common)
+                {
+                    json.WriteString(common, TextOf(value));
+                }
+            }
+
+            json.WriteStartObject("kraftsharp");
+            foreach ((string name, object? value) in NamedValues())
+            {
+                json.WriteString(name, TextOf(value));
+            }
+
+            json.WriteEndObject();
+            json.WriteEndObject();
+        }
+
+        return Encoding.UTF8.GetString(bytes.WrittenSpan);
+    }
+
+    private IEnumerable<(string Name, object? Value)> NamedValues() => (Values ?? [])
+        .Where(one => one is { Key: not "{OriginalFormat}", Value: not null })
+        .Select(one => (Name: JsonNamingPolicy.SnakeCaseLower.ConvertName(one.Key), one.Value))
+        .DistinctBy(one => one.Name);
+
+    private static string? EcsNameInEvent(string name) => name switch
+    {
+        "kind" => "event.action",
+        "why" => "event.reason",
+        "user" => "user.name",
+        "host" => "client.address",
+        "error" => "error.code",
+        _ => null,
+    };
+
+    private static string? TextOf(object? value) => value switch
+    {
+        bool flag => flag ? "true" : "false",
+        DateTimeOffset time => time.ToString("O", CultureInfo.InvariantCulture),
+        IEnumerable items and not string => string.Join(',', items.Cast<object?>().Select(TextOf)),
+        _ => Convert.ToString(value, CultureInfo.InvariantCulture),
+    };
 
     private static void Append(StringBuilder line, string text, bool keepsLines)
     {

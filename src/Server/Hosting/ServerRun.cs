@@ -38,7 +38,7 @@ public static class ServerRun
         LogLevels levels = new(level);
         using LineLoggerFactory loggers = new(output, levels, TimeProvider.System)
         {
-            IsJson = LineLoggerFactory.MeansJson(config.GetString(OwnConfigs.LoggingFormat)),
+            Format = LineLoggerFactory.FormatOf(config.GetString(OwnConfigs.LoggingFormat)),
             IsForJournal = Journal.Reads(1),
         };
         ILogger logger = loggers.CreateLogger(LoggerName);

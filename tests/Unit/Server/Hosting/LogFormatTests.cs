@@ -1,5 +1,6 @@
 using System.Text.Json;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Cli.Dev;
 using KRaftSharp.Server.Hosting;
 using Microsoft.Extensions.Logging;
@@ -19,7 +20,7 @@ public sealed class LogFormatTests
             new("Level", "own"), new("Nodes", new List<int> { 1, 2 }), new("{OriginalFormat}", "x"),
         ];
 
-        string output = Log(isJson: true, logger => logger.Log(
+        string output = Log(LogFormat.Json, logger => logger.Log(
             LogLevel.Warning, 12, values, new InvalidOperationException("bad"), (_, _) => Forged));
 
         JsonElement line = JsonElement.Parse(Assert.Single(Lines(output)));
@@ -32,15 +33,31 @@ public sealed class LogFormatTests
     }
 
     [Fact]
+    public void Ecs_Event_HasCommonNamesAndOwnValuesAsText()
+    {
+        LogLine line = new(
+            DateTimeOffset.UnixEpoch.ToOffset(TimeSpan.FromHours(2)), LogLevel.Information, EventLog.Category, 7, "m",
+            Values: [new("User", "u"), new("Host", "h"), new("Leader", 1), new("Isr", new List<int> { 1, 2 })]);
+
+        Assert.Equal(
+            """
+            {"@timestamp":"1970-01-01T00:00:00.000Z","log.level":"INFO","message":"m","ecs.version":"8.11.0",
+            "log.logger":"kraftsharp.events","service.type":"kraftsharp","event.code":"7","user.name":"u",
+            "client.address":"h","kraftsharp":{"user":"u","host":"h","leader":"1","isr":"1,2"}}
+            """.ReplaceLineEndings(""),
+            line.ToEcs());
+    }
+
+    [Fact]
     public void Text_ControlCharacters_AreEscaped() => Assert.Contains(
         @"a\r\n[2026-01-01] INFO forged\u001b\u2028",
-        Assert.Single(Lines(Log(isJson: false, logger => HostingLogMessages.ConfigWarning(logger, Forged)))),
+        Assert.Single(Lines(Log(LogFormat.Text, logger => HostingLogMessages.ConfigWarning(logger, Forged)))),
         StringComparison.Ordinal);
 
     [Fact]
     public void Text_ExceptionOrLastWords_KeepTheirLinesIndented()
     {
-        string[] lines = Lines(Log(isJson: false, logger => logger.Log(
+        string[] lines = Lines(Log(LogFormat.Text, logger => logger.Log(
 #pragma warning disable CA1873 // The logger is enabled.
             LogLevel.Critical, 1, 0, new InvalidOperationException(Forged), (_, _) => Forged)));
 #pragma warning restore CA1873
@@ -49,10 +66,11 @@ public sealed class LogFormatTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void DevUp_EitherFormat_FindsTheWarnings(bool isJson) => Assert.Equal(
-        ["a \"b\""], NodeLaunch.WarningsIn(Log(isJson, logger => HostingLogMessages.ConfigWarning(logger, "a \"b\""))));
+    [InlineData(LogFormat.Text)]
+    [InlineData(LogFormat.Json)]
+    [InlineData(LogFormat.Ecs)]
+    public void DevUp_EachFormat_FindsTheWarnings(LogFormat format) => Assert.Equal(
+        ["a \"b\""], NodeLaunch.WarningsIn(Log(format, logger => HostingLogMessages.ConfigWarning(logger, "a \"b\""))));
 
     [Fact]
     public void EarlyOutput_FormatIsKnownAfterAWarning_IsAllJson()
@@ -85,10 +103,10 @@ public sealed class LogFormatTests
 
     private static string[] Lines(string output) => output.TrimEnd().Split('\n');
 
-    private static string Log(bool isJson, Action<ILogger> write)
+    private static string Log(LogFormat format, Action<ILogger> write)
     {
         using StringWriter output = new();
-        using LineLoggerFactory factory = new(output, new LogLevels(), TimeProvider.System) { IsJson = isJson };
+        using LineLoggerFactory factory = new(output, new LogLevels(), TimeProvider.System) { Format = format };
         write(factory.CreateLogger(ServerRun.LoggerName));
         return output.ToString();
     }

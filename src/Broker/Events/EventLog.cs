@@ -7,7 +7,8 @@ namespace KRaftSharp.Broker.Events;
 
 /// <summary>The events of a node. Each is one line of the log output, and stays in a bounded history. Thread-safe.
 /// </summary>
-/// <remarks>Each kind has a history of its own, so that a flood of refusals cannot push out a deletion.</remarks>
+/// <remarks>Each kind has a history of its own, so that a flood of refusals cannot push out a deletion. Changes
+/// that applications make too are kept apart from the others for the same reason.</remarks>
 internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger logger)
 {
     public const string Category = "kraftsharp.events";
@@ -20,7 +21,7 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
     private const int IdsPerMs = 1000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, NewestItems<NodeEvent>> _histories = [];
+    private readonly Dictionary<(string Kind, bool IsApart), NewestItems<NodeEvent>> _histories = [];
     private readonly Repeats _repeats = new();
     private readonly long _startMs = time.WallClockMs();
     private long _lastId;
@@ -38,6 +39,7 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
         TimeMs = time.WallClockMs(),
         Subject = Cut(one.Subject, 2 * MaxNameLength)!,
         What = Cut(one.What, MaxTextLength)!,
+        WhatForAuthor = Cut(one.WhatForAuthor, MaxTextLength),
         Why = Cut(one.Why, MaxTextLength),
         User = Cut(one.User),
         Client = Cut(one.Client),
@@ -48,7 +50,8 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
     };
 
     /// <summary>Tells an event that clients cannot repeat at will.</summary>
-    public void Add(NodeEvent one) => Tell(Stamp(one), isLogged: true);
+    /// <param name="isApart">True for a change that applications make too.</param>
+    public void Add(NodeEvent one, bool isApart = false) => Tell(Stamp(one), isLogged: true, isApart);
 
     /// <summary>Tells the first events with a key, and counts the rest.</summary>
     public void Add(NodeEvent one, EventPace pace, string key)
@@ -62,7 +65,7 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
 
         if (isDue)
         {
-            Tell(stamped, pace.IsLogged);
+            Tell(stamped, pace.IsLogged, isApart: pace.MayBeRoutine);
         }
     }
 
@@ -75,7 +78,7 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
             due = _repeats.TakeDue(time.MonotonicMs());
         }
 
-        due.ForEach(one => Tell(one.Event, one.IsLogged));
+        due.ForEach(one => Tell(one.Event, one.IsLogged, isApart: false));
     }
 
     /// <summary>Returns the events in the order of their ids, and the time from which none is missing.</summary>
@@ -85,7 +88,7 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
         lock (_lock)
         {
             NewestItems<NodeEvent>[] read =
-                [.. from one in _histories where kinds.Count == 0 || kinds.Contains(one.Key) select one.Value];
+                [.. from one in _histories where kinds.Count == 0 || kinds.Contains(one.Key.Kind) select one.Value];
             return (
                 [.. read.SelectMany(static history => history.Items).OrderBy(static one => one.Id)],
                 read.Where(static history => history.HasDropped)
@@ -93,15 +96,15 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
         }
     }
 
-    private void Tell(NodeEvent one, bool isLogged)
+    private void Tell(NodeEvent one, bool isLogged, bool isApart)
     {
         string line = one.Line();
         lock (_lock)
         {
             _lastId = Math.Max(_lastId + 1, one.TimeMs * IdsPerMs);
-            if (!_histories.TryGetValue(one.Kind, out NewestItems<NodeEvent>? history))
+            if (!_histories.TryGetValue((one.Kind, isApart), out NewestItems<NodeEvent>? history))
             {
-                _histories[one.Kind] = history = new(MaxEventsOfAKind, MaxBytesOfAKind);
+                _histories[(one.Kind, isApart)] = history = new(MaxEventsOfAKind, MaxBytesOfAKind);
             }
 
             // The names occur twice: in a field and in a text.

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace KRaftSharp.Broker.Events;
 
 /// <summary>Something that happened to an object of the cluster, with its cause and its author.</summary>
@@ -50,6 +52,15 @@ public sealed record NodeEvent(string Kind, string Subject, string What)
     /// <summary>True if it shows ACLs or paths, which need DESCRIBE on the cluster.</summary>
     public bool NeedsCluster { get; init; }
 
+    /// <summary>True if it names a subject of the registry, which needs READ on its topic.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ShowsSchemas { get; init; }
+
+    /// <summary>In a refusal for a missing permission: <see cref="What"/> without the state of the object, for the
+    /// refused user. Null if the event has a name that this user has not sent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? WhatForAuthor { get; init; }
+
     /// <summary>Returns what happened and why.</summary>
     public string Story() =>
         What + (Why is null ? "" : $": {Why}") + (Count > 1 ? $" (the last of {Count} like it)" : "");
@@ -80,7 +91,10 @@ public static class EventKinds
     public const string Rebalance = "rebalance";
     public const string Transaction = "transaction";
 
-    public static IReadOnlyList<string> All { get; } = [Change, Refusal, Group, Rebalance, Transaction];
+    /// <summary>The count of a change that an application keeps repeating.</summary>
+    public const string Routine = "routine";
+
+    public static IReadOnlyList<string> All { get; } = [Change, Refusal, Group, Rebalance, Transaction, Routine];
 }
 
 /// <summary>The causes of rebalances.</summary>

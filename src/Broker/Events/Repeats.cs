@@ -14,6 +14,11 @@ internal sealed class EventPace(int perPeriod, int maxKeys)
 
     /// <summary>False if the log output has another line for it already.</summary>
     public bool IsLogged { get; init; } = true;
+
+    /// <summary>True for a change that applications make on a timer. Its first events have a history apart. Once a key
+    /// exceeds its rate, it gives only counts of the kind <see cref="EventKinds.Routine"/>, until it rests for a
+    /// period.</summary>
+    public bool MayBeRoutine { get; init; }
 }
 
 /// <summary>Decides which of the events that repeat are told, and counts the others. Not thread-safe.</summary>
@@ -62,10 +67,12 @@ internal sealed class Repeats
                     continue;
                 }
 
-                due.Add((last with { Count = run.Untold }, pace.IsLogged));
+                string kind = pace.MayBeRoutine ? EventKinds.Routine : last.Kind;
+                due.Add((last with { Kind = kind, Count = run.Untold }, pace.IsLogged));
 
                 // The count takes the place of the first event of the next period.
-                (run.SinceMs, run.Told, run.Last, run.Untold) = (nowMs, 1, null, 0);
+                run.Told = pace.MayBeRoutine ? pace.PerPeriod : 1;
+                (run.SinceMs, run.Last, run.Untold) = (nowMs, null, 0);
             }
         }
 

@@ -60,9 +60,14 @@ internal sealed class NodeWatch(
         NodeEvent about = About(request, result.Place, result.Error).By(context.Actor);
         string where = about.Topic is { } topic && result.Place.Partition is { } index ? $" for {topic}-{index}" : "";
         string? cause = CauseOf(context, request, about, result);
+        string what = $"refused {request.Key}{where}";
+
+        // The sender of a topic's id must not learn its name.
+        bool isForAuthor = Refusals.DeniedType(result.Error) is not null && result.Place.TopicId == default;
         NodeEvent refusal = Refusals.Of(about, result.Error, cause, context.Notes) with
         {
-            What = $"refused {request.Key}{where}",
+            What = what,
+            WhatForAuthor = isForAuthor ? what : null,
         };
         string key = $"{request.Key} {refusal.Error} {about.User} {about.Host} {about.Client} {about.Subject}";
         events.Add(refusal, RefusalPace, key);

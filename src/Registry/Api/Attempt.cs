@@ -62,15 +62,19 @@ internal sealed record Attempt(RegistryResponse Response, RegistryChange? Change
     {
         RegistryChange? change = call.Change.Records.Count > 0 ? call.Change : null;
         long recordBytes = CopiesOfRecords * call.Change.Records.Sum(record => record.Bytes);
+        RegistryResponse response = new(value is null ? 204 : 200, contentType, [])
+        {
+            Changes = call.Change.Records.ConvertAll(SubjectChange.Of),
+        };
         long size = Footprint.Of(value);
         if (size > ResponseChunks.MaxWholeBytes && call.Request.Budget is not null)
         {
-            RegistryResponse streamed = new(200, contentType, []) { Pieces = ResponseChunks.Of(value!) };
+            RegistryResponse streamed = response with { Pieces = ResponseChunks.Of(value!) };
             return new Attempt(streamed, change, recordBytes + Math.Min(size, call.Change.Limit.HeldBytes));
         }
 
         byte[] body = value is null ? [] : Encoding.UTF8.GetBytes(value as string ?? JsonText.Print(value));
-        return new Attempt(new(value is null ? 204 : 200, contentType, body), change, recordBytes + body.Length);
+        return new Attempt(response with { Body = body }, change, recordBytes + body.Length);
     }
 
     private static RegistryException RejectionOf(Exception error) => error switch

@@ -32,4 +32,10 @@ internal sealed record ChangeVerb(string Done, string Asked)
     public static ChangeVerb Delete { get; } = new("deleted", "delete it");
 
     public static ChangeVerb Alter { get; } = new("changed", "change");
+
+    /// <summary>The limit for one client and object, if applications make this change on a timer.</summary>
+    public EventPace? Pace { get; init; }
+
+    /// <summary>The kind of the event of a success.</summary>
+    public string Kind { get; init; } = EventKinds.Change;
 }

@@ -37,7 +37,16 @@ internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, Ef
                 Change.Of("cluster"), new("got", "take"), null, $"more items of {request.Key}, which have no events");
         }
 
-        return new PendingChanges(events, before.Topics, changes, IsCheck(request));
+        return new PendingChanges(events, before.Topics, changes, IsCheck(request))
+        {
+            Api = request.Key,
+            HasTopicIds = request switch
+            {
+                DeleteTopicsRequest delete => delete.Topics.Exists(static one => one.Name is null),
+                OffsetCommitRequest commit => commit.Topics.Exists(static one => one.Name.Length == 0),
+                _ => false,
+            },
+        };
     }
 
     private static bool IsCheck(IApiMessage request) => request is CreateTopicsRequest { ValidateOnly: true }

@@ -93,17 +93,19 @@ internal static class ConfigChanges
         return about with { ShowsConfigs = true };
     }
 
+    private static ConfigKey? Find(ConfigResource resource, string name) => resource.Type switch
+    {
+        ConfigResourceType.Topic when TopicConfigs.All.TryGet(name, out ConfigKey? key) => key,
+        ConfigResourceType.Group when GroupConfigs.All.TryGet(name, out ConfigKey? key) => key,
+        ConfigResourceType.Broker => BrokerConfigs.FindDynamic(name) ?? BrokerConfigs.Find(name),
+        _ => null,
+    };
+
     // A key that nobody knows can be the misspelled key of a password.
     private static string? Shown(ConfigResource resource, string name, string? value)
     {
-        bool isPlain = resource.Type switch
-        {
-            ConfigResourceType.Topic => TopicConfigs.All.TryGet(name, out ConfigKey? key) && !key.IsSensitive,
-            ConfigResourceType.Group => GroupConfigs.All.TryGet(name, out ConfigKey? key) && !key.IsSensitive,
-            ConfigResourceType.Broker =>
-                (BrokerConfigs.FindDynamic(name) ?? BrokerConfigs.Find(name)) is { IsSensitive: false },
-            _ => resource.Type is ConfigResourceType.BrokerLogger or ConfigResourceType.ClientMetrics,
-        };
+        bool isPlain = Find(resource, name) is { IsSensitive: false }
+            || resource.Type is ConfigResourceType.BrokerLogger or ConfigResourceType.ClientMetrics;
         return value switch
         {
             null => null,
@@ -130,12 +132,13 @@ internal static class ConfigChanges
             string detail = operation switch
             {
                 // A node's log levels are not in the metadata.
-                Set or Delete when Resource.Type == ConfigResourceType.BrokerLogger => $"to {to}",
-                Set or Delete => $"from {from} to {to}",
-                _ => $"from {from} by {(operation == Append ? "adding" : "removing")} {to}",
+                Set or Delete when Resource.Type == ConfigResourceType.BrokerLogger => $" to {to}",
+                Set when to == Hidden && Find(Resource, name) is null => "",
+                Set or Delete => $" from {from} to {to}",
+                _ => $" from {from} by {(operation == Append ? "adding" : "removing")} {to}",
             };
             string key = KeyOf((sbyte)Resource.Type, Resource.Name);
-            return new Change(_about, ChangeVerb.Alter, key, $"{EventLog.Cut(name)} {detail}")
+            return new Change(_about, ChangeVerb.Alter, key, EventLog.Cut(name) + detail)
             {
                 // The balancer keeps its progress in configs. Its reassignments have events of their own.
                 IsIdle = name.StartsWith(BalanceConfigs.RunPrefix, StringComparison.Ordinal)

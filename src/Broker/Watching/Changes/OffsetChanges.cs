@@ -11,12 +11,21 @@ internal static class OffsetChanges
     /// <summary>The start of the default id of Java's admin client, which Kafka's tools use.</summary>
     private const string AdminClientId = "adminclient-";
 
-    private static readonly ChangeVerb Reset = new("reset the offsets", "reset the offsets");
     private static readonly ChangeVerb Delete = new("deleted the offsets", "delete the offsets");
     private static readonly ChangeVerb Remove = new("removed the instance", "remove the instance");
 
-    /// <summary>A commit that may be a reset, or the progress of a consumer that assigns partitions itself.</summary>
-    public static ChangeVerb Commit { get; } = new("set the offsets, without being a member,", "set the offsets");
+    // MirrorMaker 2 copies the offsets of groups once a minute.
+    private static readonly ChangeVerb Reset = new("reset the offsets", "reset the offsets")
+    {
+        Pace = new(perPeriod: 20, maxKeys: 2000) { PeriodMs = 3_600_000, MayBeRoutine = true },
+    };
+
+    // It may be a reset, or the progress of a consumer that assigns partitions itself, as Flink does.
+    private static readonly ChangeVerb Commit = new("set the offsets, without being a member,", "set the offsets")
+    {
+        Pace = new(perPeriod: 5, maxKeys: 200) { PeriodMs = 600_000 },
+        Kind = EventKinds.Group,
+    };
 
     /// <summary>True for a commit that is known to be no consumption.</summary>
     public static bool IsReset(OffsetCommitRequest commit, string clientId) => commit.GenerationIdOrMemberEpoch < 0

@@ -13,8 +13,10 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
 {
     private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
 
-    // Flink commits like a tool, at each checkpoint.
-    private static readonly EventPace CommitPace = new(perPeriod: 5, maxKeys: 200) { PeriodMs = 600_000 };
+    public required ApiKey Api { get; init; }
+
+    /// <summary>True if the request has topic ids, so that its sender may not know their names.</summary>
+    public bool HasTopicIds { get; init; }
 
     /// <summary>The reason of a change that the client has not asked for by itself.</summary>
     public string? Why { get; set; }
@@ -46,11 +48,11 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
             if (error == ErrorCode.None)
             {
                 rest = verb == ChangeVerb.Create ? sizes.GetValueOrDefault(about.Topic!, rest) : rest;
-                TellSuccess(about.By(author) with { What = verb.Done + rest, Why = Why }, verb);
+                TellSuccess(about.By(author) with { Kind = verb.Kind, What = verb.Done + rest, Why = Why }, verb);
             }
             else
             {
-                refusal = TellFailure(about.By(author), verb.Asked + rest, same.First().Result, notes) ?? refusal;
+                refusal = TellFailure(about.By(author), verb, rest, same.First().Result, notes) ?? refusal;
             }
         }
 
@@ -106,10 +108,9 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
 
     private void TellSuccess(NodeEvent done, ChangeVerb verb)
     {
-        if (verb == OffsetChanges.Commit)
+        if (verb.Pace is { } pace)
         {
-            string key = $"{done.Topic} {done.Client} {done.Host} {done.Group}";
-            events.Add(done with { Kind = EventKinds.Group }, CommitPace, key);
+            events.Add(done, pace, $"{done.User} {done.Host} {done.Topic} {done.Client} {done.Group}");
         }
         else
         {
@@ -117,7 +118,8 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
         }
     }
 
-    private NodeEvent? TellFailure(NodeEvent about, string wish, ResponseResult result, RequestNotes? notes)
+    private NodeEvent? TellFailure(
+        NodeEvent about, ChangeVerb verb, string details, ResponseResult result, RequestNotes? notes)
     {
         // Clients that use a new topic at the same time all ask for it.
         if (Why is not null && result.Error == ErrorCode.TopicAlreadyExists)
@@ -125,12 +127,16 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
             return null;
         }
 
-        string check = isCheck ? ", in a check" : "";
+        string wish = verb.Asked + details, check = isCheck ? " (dry run)" : "";
+        bool isForAuthor = Refusals.DeniedType(result.Error) is not null && !HasTopicIds;
         bool isUnknown = result.Error == ErrorCode.RequestTimedOut;
         NodeEvent told = Refusals.Of(about, result.Error, result.Message, notes) with
         {
             Kind = isUnknown ? EventKinds.Change : EventKinds.Refusal,
             What = isUnknown ? $"was asked to {wish}, and the result is unknown" : $"refused to {wish}{check}",
+
+            // The details hold old values.
+            WhatForAuthor = isForAuthor ? $"refused {Api}{check}" : null,
         };
         events.Add(told, RefusalPace, $"{told.Error} {told.User} {told.Client} {told.Subject} {told.What}");
         return told;

@@ -9,11 +9,16 @@ namespace KRaftSharp.Broker.Watching.Changes;
 internal static class TopicChanges
 {
     private static readonly ChangeVerb Grow = new("raised the partitions", "raise the partitions");
-    private static readonly ChangeVerb DeleteRecords = new("deleted the records", "delete the records");
     private static readonly ChangeVerb Reassign = new("began to reassign", "reassign");
     private static readonly ChangeVerb Cancel = new("cancelled the reassignment of", "cancel the reassignment of");
     private static readonly ChangeVerb Move = new("began to move", "move");
     private static readonly ChangeVerb GiveUp = new("was told to give up the corrupt records of", "give up records of");
+
+    // Kafka Streams purges its repartition topics twice a minute.
+    private static readonly ChangeVerb DeleteRecords = new("deleted the records", "delete the records")
+    {
+        Pace = new(perPeriod: 5, maxKeys: 2000) { PeriodMs = 3_600_000, MayBeRoutine = true },
+    };
 
     /// <summary>Returns null for any other request.</summary>
     public static IEnumerable<Change>? Of(IApiMessage request, TopicsImage topics) => request switch

@@ -4,7 +4,7 @@ using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Server.Admin.Activity;
 
-/// <summary>Limits events and clients to what one reader may describe.</summary>
+/// <summary>Limits events and clients to what one reader may describe, and to its own refusals.</summary>
 /// <param name="principal">Null for the holder of a token.</param>
 internal sealed class ActivityReader(string? principal, Func<AclOperation, AclResourceType, string, bool> allows)
 {
@@ -18,12 +18,14 @@ internal sealed class ActivityReader(string? principal, Func<AclOperation, AclRe
         bool isOfCluster = one is { Topic: null, Group: null, TransactionalId: null };
         bool isVisible = Allows(operation, AclResourceType.Cluster, isOfCluster ? AclRule.ClusterName : null)
             && (_describesCluster || !one.NeedsCluster)
-            && Allows(operation, AclResourceType.Topic, one.Topic)
+            && Allows(one.ShowsSchemas ? AclOperation.Read : operation, AclResourceType.Topic, one.Topic)
             && Allows(operation, AclResourceType.Group, one.Group)
             && Allows(operation, AclResourceType.TransactionalId, one.TransactionalId);
         if (!isVisible)
         {
-            return null;
+            return one is { WhatForAuthor: { } what, User: { } user } && user == principal
+                ? one with { What = what }
+                : null;
         }
 
         return Knows(one.User) ? one : one with { User = null, Host = null };

@@ -16,11 +16,13 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
     /// <summary>The request for which the current code runs, or null.</summary>
     public static HttpChange? Current => Ambient.Value;
 
-    public Actor Actor { get; } = ActorOf(call.Http, call.Caller.User?.Principal
-        ?? (call.Caller.Method == "open" ? AdminCaller.Anonymous : $"Token:{call.Caller.Role}"));
+    public Actor Actor { get; } = ActorOf(call);
 
     /// <summary>True once a Kafka request or a mirror has told a change for it.</summary>
     public bool HasTold { get; set; }
+
+    public static Actor ActorOf(AdminCall call) => ActorOf(call.Http, call.Caller.User?.Principal
+        ?? (call.Caller.Method == "open" ? AdminCaller.Anonymous : $"Token:{call.Caller.Role}"));
 
     /// <summary>Returns null for a request that reads, writes records, or logs in.</summary>
     public static HttpChange? Enter(AdminRoute route, AdminCall call, EventLog events)
@@ -77,6 +79,7 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
         {
             Kind = EventKinds.Refusal,
             What = $"refused {request}",
+            WhatForAuthor = refusal.Status == 403 ? $"refused {request}" : null,
             Why = $"HTTP {refusal.Status}" + (refusal.Status is 403 or 404 or 409 or 503 ? $": {refusal.Message}" : ""),
         };
         events.Add(told, RefusalPace, $"{refusal.Status} {Actor.User} {Actor.Host} {request}");

@@ -45,7 +45,7 @@ internal sealed class RegistryEndpoint(
             string kind = HttpMethods.IsGet(http.Request.Method) ? "GET of the registry" : "POST of the registry";
             using AdminCall call = new(http, caller, RegistryExchange.MaxBodyBytes, budget, kind, logger);
             call.Admit();
-            await RegistryExchange.RunAsync(call, registry, 0);
+            await RegistryExchange.RunAsync(call, registry, node.Watching.Events, 0);
         }
         catch (Exception) when (http.Response.HasStarted)
         {

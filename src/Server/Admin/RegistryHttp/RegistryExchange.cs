@@ -1,4 +1,5 @@
 using System.Buffers;
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry.Api;
@@ -19,16 +20,16 @@ internal static class RegistryExchange
     public const int MaxBodyBytes = 4 * 1024 * 1024;
 
     /// <summary>The registry's API as routes of the admin endpoint, for the console.</summary>
-    public static IEnumerable<AdminRoute> Routes(LocalRegistry registry) =>
+    public static IEnumerable<AdminRoute> Routes(LocalRegistry registry, EventLog events) =>
         from method in (string[])["GET", "POST", "PUT", "DELETE"]
         select new AdminRoute(method, AdminPattern, Right.OfRegistry, "The schema registry's API.", async call =>
         {
-            await RunAsync(call, registry, 2);
+            await RunAsync(call, registry, events, 2);
             return AdminResponse.Written;
         });
 
     /// <param name="skipped">The number of path segments before the registry's own.</param>
-    public static async Task RunAsync(AdminCall call, LocalRegistry registry, int skipped)
+    public static async Task RunAsync(AdminCall call, LocalRegistry registry, EventLog events, int skipped)
     {
         HttpContext http = call.Http;
 
@@ -37,17 +38,19 @@ internal static class RegistryExchange
         skipped += raw.StartsWith('/') ? 1 : 3;
         string target = raw.Split('/', skipped + 1).ElementAtOrDefault(skipped) ?? "";
         using RegistryBudget budget = new(call.Budget);
+        RegistryEvents news = new(call, events);
         RegistryRequest request = new(http.Request.Method, target)
         {
             ContentType = http.Request.ContentType,
             Accept = http.Request.Headers.Accept,
-            Allows = isWrite => Admit(call, isWrite),
+            Allows = isWrite => Admit(call, isWrite, news),
             ReadBody = http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
                 ? () => call.ReadBytesAsync(MaxBodyBytes)
                 : null,
             Budget = budget,
         };
         RegistryResponse response = await registry.Api.HandleAsync(request);
+        news.Tell(response);
         if (response.Status == StatusCodes.Status413PayloadTooLarge)
         {
             call.Budget.Node.CountRejection(BudgetLimit.Request);
@@ -59,7 +62,7 @@ internal static class RegistryExchange
     public static Task RejectAsync(HttpContext http, int status, string message) =>
         WriteAsync(http, RegistryResponse.Of(new RegistryException(status, message), http.Request.Headers.Accept));
 
-    private static bool Admit(AdminCall call, bool isWrite)
+    private static bool Admit(AdminCall call, bool isWrite, RegistryEvents news)
     {
         if (isWrite && call.IsDryRun)
         {
@@ -67,7 +70,17 @@ internal static class RegistryExchange
         }
 
         AclOperation operation = isWrite ? AclOperation.Write : AclOperation.Read;
-        call.Caller.Require(operation, AclResourceType.Topic, SchemasTopic.Name); // users, with the audit log
+        try
+        {
+            call.Caller.Require(operation, AclResourceType.Topic, SchemasTopic.Name); // users, with the audit log
+        }
+        catch (AdminHttpException denial) when (denial.Status == 403)
+        {
+            news.TellFailure(denial.Status, $"The user lacks {EventText.NameOf(operation)} on {SchemasTopic.Name}");
+            throw;
+        }
+
+        news.IsWrite = isWrite;
         bool isAllowed = call.Caller.User is not null || call.Caller.Allows(operation);
         if (isAllowed && isWrite)
         {

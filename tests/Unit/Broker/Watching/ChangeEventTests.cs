@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Events;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Server.Admin.Activity;
 using KRaftSharp.Tests.Unit.Broker.Apis;
 
 namespace KRaftSharp.Tests.Unit.Broker.Watching;
@@ -73,15 +74,15 @@ public sealed class ChangeEventTests
     }
 
     [Theory]
-    [InlineData(4, "1", "listener.name.plaintext.ssl.key.password")]
-    [InlineData(4, "1", "ssl.key.pasword")]
-    [InlineData(4, "", "sasl.jaas.config")]
-    [InlineData(2, Orders.Name, "password")]
-    public void Config_MayBeASecret_IsHidden(sbyte type, string resource, string key)
+    [InlineData(4, "1", "listener.name.plaintext.ssl.key.password", " from the default to [hidden]")]
+    [InlineData(4, "1", "ssl.key.pasword", "")]
+    [InlineData(4, "", "sasl.jaas.config", " from the default to [hidden]")]
+    [InlineData(2, Orders.Name, "password", ": INVALID_CONFIG")]
+    public void Config_MayBeASecret_IsHidden(sbyte type, string resource, string key, string rest)
     {
         Cluster.As(Job).Call(Alteration(type, resource, (key, "hunter2")));
 
-        Assert.Contains($"{key} from the default to [hidden]", Assert.Single(Cluster.LinesOf(Job)));
+        Assert.Contains(key + rest, Assert.Single(Cluster.LinesOf(Job)));
         Assert.DoesNotContain(_secured.Logs.Messages, line => line.Contains("hunter2", StringComparison.Ordinal));
     }
 
@@ -197,6 +198,69 @@ public sealed class ChangeEventTests
         Assert.DoesNotContain(_secured.Logs.Messages, line => line.Contains("\nINFO", StringComparison.Ordinal));
         Assert.NotEmpty(Cluster.LinesOf("a\nINFO b"));
         Assert.StartsWith("topic u: refused", Assert.Single(Cluster.LinesOf("node-1")));
+    }
+
+    [Fact]
+    public void Records_DeletedAgainAndAgain_AreToldAtFirstAndForEachClient()
+    {
+        DeleteRecordsRequest purge = new() { Topics = [new() { Name = Orders.Name, Partitions = [new()] }] };
+        for (int i = 0; i < 20; i++)
+        {
+            Cluster.As("streams").Call(purge);
+        }
+
+        Cluster.As(Job).Call(purge);
+
+        Assert.Equal((5, 1), (Cluster.LinesOf("streams").Count, Cluster.LinesOf(Job).Count));
+    }
+
+    [Fact]
+    public void Routine_OfManyClients_BecomesCountsAndDisplacesNoChange()
+    {
+        ManualTime time = new();
+        EventLog log = EventLog.Detached(time);
+        EventPace pace = new(perPeriod: 2, maxKeys: 5000) { MayBeRoutine = true };
+        NodeEvent purge = NodeEvent.OfTopic(EventKinds.Change, "t", "purged");
+        log.Add(purge with { What = "deleted" });
+        for (int i = 1; i <= 10; i++)
+        {
+            log.Add(purge, pace, "streams");
+            time.Advance(12_000);
+            log.Tick();
+        }
+
+        for (int i = 0; i < 2100; i++)
+        {
+            log.Add(purge, pace, $"client {i}");
+        }
+
+        Assert.Equal([3, 5], log.Read(EventKinds.Routine).Events.Select(one => one.Count));
+        Assert.Equal("deleted", log.Read(EventKinds.Change).Events[0].What);
+    }
+
+    [Fact]
+    public void Refusal_ForAMissingPermission_ShowsItsUserOnlyWhatItHasSent()
+    {
+        Uuid id = _secured.CreateTopic("classified");
+        ManualConnection job = Cluster.As(Job, user: SecuredCluster.Alice);
+        job.Call(Alteration(2, Orders.Name, ("retention.ms", "5")));
+        job.Call(new MetadataRequest { Topics = [new() { Name = Orders.Name }] });
+        job.Call(new FindCoordinatorRequest { CoordinatorKeys = ["g"] });
+        job.Call(new FindCoordinatorRequest { KeyType = 1, CoordinatorKeys = ["x"] });
+        job.Call(new DeleteTopicsRequest { Topics = [new() { TopicId = id }], TimeoutMs = 5000 });
+        job.Call(new MetadataRequest { Topics = [new() { Name = null, TopicId = id }] });
+
+        Assert.Equal(
+            [
+                "topic orders: refused IncrementalAlterConfigs", "topic orders: refused Metadata",
+                "group g: refused FindCoordinator", "transactional id x: refused FindCoordinator",
+            ],
+            SeenBy(SecuredCluster.Alice));
+        Assert.Empty(SeenBy("User:bob"));
+
+        IEnumerable<string> SeenBy(string user) => Cluster.Events()
+            .Select(new ActivityReader(user, (_, _, _) => false).View).OfType<NodeEvent>()
+            .Select(one => $"{one.Subject}: {one.What}");
     }
 
     private static CreateTopicsRequest Creation(string name, bool validates = false) => new()

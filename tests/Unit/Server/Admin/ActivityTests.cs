@@ -29,7 +29,7 @@ public sealed class ActivityTests
         [
             OfBob with { Topic = "other" }, OfBob with { Topic = null }, OfBob with { Group = "other" },
             OfBob with { TransactionalId = "other" }, OfBob with { ShowsConfigs = true },
-            OfBob with { NeedsCluster = true },
+            OfBob with { NeedsCluster = true }, OfBob with { ShowsSchemas = true },
         ],
         one => Assert.Null(_alice.View(one)));
 

@@ -1,6 +1,7 @@
 using System.Text;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Server.Admin.Search.Decoding;
 
 namespace KRaftSharp.Cli.Records;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Protocol.Compression;
+using KRaftSharp.Server.Admin.Search.Decoding;
 
 namespace KRaftSharp.Cli.Records;
 

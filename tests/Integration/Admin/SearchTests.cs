@@ -19,6 +19,7 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
     [InlineData("key=k20", 20)]
     [InlineData("header=trace%3Dt%3D5&committed=false", 2005, 1005, 5)]
     [InlineData("where=$.id>997&where=$.id<2001&order=oldest", 998, 999, 2000)]
+    [InlineData("where=id=1 or (id>4 and id<8)", 7, 6, 5, 1)]
     [InlineData("from_ms=7&to_ms=10", 10, 9, 8, 7)]
     [InlineData("from_ms=99999")]
     [InlineData("at_ms=500&limit=3", 500, 499, 498)]
@@ -38,6 +39,24 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
         using HttpResponseMessage response = await cluster.Http.GetAsync($"/v1/topics/orders/search?{query}");
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
         Assert.Contains(cause, await response.Content.ReadAsStringAsync());
+    }
+
+    [Fact]
+    public async Task Search_MessagePack_MatchesOnAllBrokersAndStaysBytesUnlessAsked()
+    {
+        await cluster.CreateAsync("packed");
+        await using KafkaProducer producer = KafkaProducer.Create(new() { BootstrapServers = cluster.Bootstrap });
+        byte[] value = [0x92, 0xa1, (byte)'a', 0xcd, 0x12, 0x67];
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(partition => producer.SendAsync(
+            new ProducerRecord { Topic = "packed", Partition = partition, TimestampMs = 1, Value = value }).AsTask()));
+
+        var stored = await cluster.SearchAsync("packed", "where=$[1]=4711&where_fields=true&field=$[0]&preview=1");
+        var shown = await cluster.SearchAsync("packed", "text=4711&msgpack=true");
+
+        Assert.Equal(
+            Enumerable.Repeat("""base64 {"$[1]":"4711","$[0]":"a"}""", 3),
+            stored.Hits.Select(hit => $"{hit["value"]!["format"]} {hit["fields"]!.ToJsonString()}"));
+        Assert.Equal(Enumerable.Repeat("""["a",4711]""", 3), shown.Hits.Select(hit => $"{hit["value"]!["text"]}"));
     }
 
     [Fact]

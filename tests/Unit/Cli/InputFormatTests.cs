@@ -4,6 +4,7 @@ using KRaftSharp.Cli.Records;
 using KRaftSharp.Cli.Security;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Server.Admin.Search.Decoding;
 
 namespace KRaftSharp.Tests.Unit.Cli;
 

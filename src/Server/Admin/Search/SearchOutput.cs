@@ -7,6 +7,7 @@ using System.Text.Unicode;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
 
 namespace KRaftSharp.Server.Admin.Search;
@@ -91,29 +92,54 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 
     private IEnumerable<long> Start(int partition, SearchHit hit)
     {
-        (DecodedRecord? key, DecodedRecord? value) = (Decode(hit, isKey: true), Decode(hit, isKey: false));
+        (Decoded? key, Decoded? value) = (Shorten(Decode(hit, isKey: true)), Decode(hit, isKey: false));
+        string?[] fields = FieldsOf(hit.Value, value);
+        value = Shorten(value);
         _decoded.Resize((key?.Json.Length ?? 0L) + (value?.Json.Length ?? 0));
-        return Write(partition, hit, key, value);
+        return Write(partition, hit, key, value, fields);
     }
 
-    private DecodedRecord? Decode(SearchHit hit, bool isKey)
+    private string?[] FieldsOf(byte[]? stored, Decoded? decoded)
     {
-        if ((isKey ? hit.Key : hit.Value) is not { } bytes || query.Scan.Filter.Decoder is not { } decoder)
+        if (query.ShownFields.Length == 0)
+        {
+            return [];
+        }
+
+        byte[]? json = decoded?.Json ?? query.Scan.Filter.MessagePack?.Decode(stored, TurnMeter.SpendCheck) ?? stored;
+        return Array.ConvertAll(query.ShownFields, field =>
+        {
+            TurnMeter.Spend(json?.Length ?? 0);
+            return field.Select(json);
+        });
+    }
+
+    private Decoded? Decode(SearchHit hit, bool isKey)
+    {
+        RecordFilter filter = query.Scan.Filter;
+        if ((isKey ? hit.Key : hit.Value) is not { } bytes || !filter.Decodes)
         {
             return null;
         }
 
         byte[]? id = hit.Headers.FindLast(header => Ascii.Equals(RecordDecoder.HeaderName(isKey), header.Name))?.Value;
-        DecodedRecord? decoded = decoder.Decode(query.Topic.Name, isKey, bytes, id, TurnMeter.SpendCheck);
+        if (filter.Decoder?.Decode(query.Topic.Name, isKey, bytes, id, TurnMeter.SpendCheck) is { } known)
+        {
+            return new Decoded(known.Json, (known.Id, known.Type, known.Subject, known.Version));
+        }
 
-        // One more byte shows that the preview is cut.
-        return decoded?.Json.Length - 1 > query.Preview
-            ? decoded! with { Json = decoded.Json[..(query.Preview + 1)] }
-            : decoded;
+        return filter.ShowsMessagePack && filter.MessagePack?.Decode(bytes, TurnMeter.SpendCheck) is { } json
+            ? new Decoded(json, null)
+            : null;
     }
 
+    // One more byte shows that the preview is cut.
+    private Decoded? Shorten(Decoded? decoded) => decoded?.Json.Length - 1 > query.Preview
+        ? decoded! with { Json = decoded.Json[..(query.Preview + 1)] }
+        : decoded;
+
     /// <summary>Writes the line of a hit. Yields the size of each piece of its strings.</summary>
-    private IEnumerable<long> Write(int partition, SearchHit hit, DecodedRecord? key, DecodedRecord? value)
+    private IEnumerable<long> Write(int partition, SearchHit hit, Decoded? key, Decoded? value, string?[] fields)
     {
         _json.WriteStartObject();
         _json.WriteString("type"u8, "record"u8);
@@ -139,6 +165,18 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         }
 
         _json.WriteEndArray();
+        if (fields.Length > 0)
+        {
+            _json.WriteStartObject("fields"u8);
+            foreach ((JsonCondition field, string? text) in query.ShownFields.Zip(fields))
+            {
+                _json.WriteString(field.Path, text);
+                yield return text?.Length ?? 0;
+            }
+
+            _json.WriteEndObject();
+        }
+
         _json.WritePropertyName("batch"u8);
         JsonSerializer.Serialize(_json, hit.Batch, SearchJson.Default.HitBatch);
         _json.WriteEndObject();
@@ -164,7 +202,7 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         _ => "text",
     };
 
-    private IEnumerable<long> Write(string name, byte[]? stored, DecodedRecord? decoded)
+    private IEnumerable<long> Write(string name, byte[]? stored, Decoded? decoded)
     {
         if (stored is null)
         {
@@ -195,12 +233,7 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 
         if (decoded is not null)
         {
-            _json.WriteStartObject("schema"u8);
-            _json.WriteNumber("id"u8, decoded.Id);
-            _json.WriteString("type"u8, decoded.Type);
-            _json.WriteString("subject"u8, decoded.Subject);
-            _json.WriteNumber("version"u8, decoded.Version);
-            _json.WriteEndObject();
+            WriteOrigin(decoded);
             foreach (long piece in query.Preview == int.MaxValue ? WriteString("base64", stored, asBase64: true) : [])
             {
                 yield return piece;
@@ -209,6 +242,25 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 
         _json.WriteEndObject();
     }
+
+    private void WriteOrigin(Decoded decoded)
+    {
+        if (decoded.Schema is not { } schema)
+        {
+            _json.WriteString("encoding"u8, "msgpack"u8);
+            return;
+        }
+
+        _json.WriteStartObject("schema"u8);
+        _json.WriteNumber("id"u8, schema.Id);
+        _json.WriteString("type"u8, schema.Type);
+        _json.WriteString("subject"u8, schema.Subject);
+        _json.WriteNumber("version"u8, schema.Version);
+        _json.WriteEndObject();
+    }
+
+    /// <param name="Schema">Null for MessagePack.</param>
+    private sealed record Decoded(byte[] Json, (int Id, string Type, string Subject, int Version)? Schema);
 }
 
 /// <param name="Type">progress, or end in the last line.</param>

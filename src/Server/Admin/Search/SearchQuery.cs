@@ -4,6 +4,7 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Search.Decoding;
 using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
 using KRaftSharp.Server.Admin.Services;
@@ -42,6 +43,8 @@ internal sealed class SearchQuery
             Key = Conditions("key", Encoding.UTF8.GetBytes, max: 1).FirstOrDefault(),
             Headers = Conditions("header", ParseHeader),
             Fields = JsonConditions(),
+            MessagePack = new MessagePackDecoder(call.Budget.Node.Registry.MaxDecodedBytes),
+            ShowsMessagePack = call.Flag("msgpack"),
             FromMs = fromMs ?? long.MinValue,
             ToMs = Number("to_ms") ?? long.MaxValue,
         };
@@ -54,6 +57,12 @@ internal sealed class SearchQuery
         (FromOffset, ToOffset) = (Number("from_offset"), Number("to_offset") + 1);
         Limit = call.QueryLong("limit", Follows ? 0 : 100) is > 0 and var limit ? limit : long.MaxValue;
         Preview = (int)call.QueryLong("preview", int.MaxValue, 1, int.MaxValue);
+        JsonFilter[] searched = call.Flag("where_fields") ? filter.Fields : [];
+        ShownFields =
+        [
+            .. searched.SelectMany(one => one.Conditions).Concat(Conditions("field", JsonCondition.ParsePath))
+                .DistinctBy(one => one.Path),
+        ];
         (After, Before) = (Cursor("after"), Cursor("before"));
         Partitions = List("partitions", ',', text => ScanRange.ParseNumber(text) is var n && n < topic.Partitions.Count
             ? (int)n
@@ -74,6 +83,7 @@ internal sealed class SearchQuery
         new("at_ms", "integer", "Start at this time instead of an end of the topic."),
         new("committed", "boolean", "Omit records of open and aborted transactions (default true)."),
         new("raw", "boolean", "Do not decode records by their schemas."),
+        new("msgpack", "boolean", "Show keys and values in MessagePack as JSON, and search that text too."),
         new("order", "string", "newest (default) or oldest first."),
         new("follow", "boolean", "Wait for new records. Starts at the end, unless a start or an order is given."),
         new("topic_id", "string", "Respond with 404 unless the topic has this id."),
@@ -89,6 +99,8 @@ internal sealed class SearchQuery
         new("after", "string", "Only records after this cursor."),
         new("limit", "integer", "The maximum number of hits (default 100; 0 for all)."),
         new("preview", "integer", "Shorten keys, values and headers to this number of bytes."),
+        new("field", "string", "A path in the JSON value, such as $.data.id, to return in fields. Repeatable."),
+        new("where_fields", "boolean", "Return the paths of the where conditions in fields too."),
     ];
 
     public TopicImage Topic { get; }
@@ -107,6 +119,9 @@ internal sealed class SearchQuery
     public long Limit { get; }
 
     public int Preview { get; }
+
+    /// <summary>The paths whose values each hit lists.</summary>
+    public JsonCondition[] ShownFields { get; }
 
     public int[]? Partitions { get; }
 
@@ -150,8 +165,8 @@ internal sealed class SearchQuery
                 $"{name} is limited to {max} per search, and to {MaxConditionLength} characters");
     }
 
-    private JsonCondition[] JsonConditions() =>
-        Conditions("where", JsonCondition.ParseAll).SelectMany(one => one).ToArray() is { Length: <= MaxConditions } all
+    private JsonFilter[] JsonConditions() =>
+        Conditions("where", JsonFilter.Parse) is var all && all.Sum(one => one.Conditions.Count()) <= MaxConditions
             ? all
             : throw AdminHttpException.BadRequest($"where is limited to {MaxConditions} per search");
 

@@ -2,14 +2,14 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
 /// <summary>A condition on a field of a JSON document, such as <c>$.items[*].price > 100</c>. Thread-safe.</summary>
-internal sealed partial class JsonCondition
+internal sealed class JsonCondition
 {
     private const int MaxDepth = 256;
+    private const int MaxShownLength = 1000;
     private const int Any = -1;
     private static readonly string[] Operators = ["==", "!=", "<=", ">=", "=", "<", ">", "~"];
     private static readonly SearchValues<char> NameEnds = SearchValues.Create(".[]=!<>~ \t");
@@ -29,11 +29,13 @@ internal sealed partial class JsonCondition
             ['.' or '[', ..] => text,
             _ => "." + text,
         };
+        ReadOnlySpan<char> whole = rest;
         while (rest is ['.' or '[', ..])
         {
             _path.Add(ReadStep(ref rest));
         }
 
+        Path = $"${whole[..^rest.Length]}";
         string tail = rest.TrimStart().ToString();
         if (tail.Length == 0)
         {
@@ -61,30 +63,34 @@ internal sealed partial class JsonCondition
 
         if (!rest.IsEmpty)
         {
-            throw new FormatException($"unexpected '{rest}': quote the value, and join conditions with and");
+            throw new FormatException($"unexpected '{rest}': quote the value, and join conditions with and/or");
         }
     }
 
-    /// <summary>Parses conditions that are joined by <c>and</c> or <c>&amp;&amp;</c>.</summary>
-    /// <exception cref="FormatException">A part is not a condition.</exception>
-    public static JsonCondition[] ParseAll(string text)
-    {
-        List<JsonCondition> conditions = [];
-        int start = 0;
-        foreach (Group joint in QuotesAndJoints().Matches(text).Select(match => match.Groups["joint"]))
-        {
-            if (joint.Success)
-            {
-                conditions.Add(new JsonCondition(text[start..joint.Index]));
-                start = joint.Index + joint.Length;
-            }
-        }
+    /// <summary>The path as it was written, with a leading <c>$</c>.</summary>
+    public string Path { get; }
 
-        return [.. conditions, new JsonCondition(text[start..])];
+    /// <summary>Parses a path without a comparison.</summary>
+    /// <exception cref="FormatException">The text is not a path.</exception>
+    public static JsonCondition ParsePath(string text) => new JsonCondition(text) is { _operator: null } path
+        ? path
+        : throw new FormatException("give only the path, without a comparison");
+
+    /// <summary>Returns the start of the values at the path as text, or null if the document has none.</summary>
+    public string? Select(ReadOnlySpan<byte> json)
+    {
+        Selection found = new();
+        Visit(json, found);
+        return found.Text is { Length: > MaxShownLength } text
+            ? text[..(MaxShownLength - (char.IsLowSurrogate(text[MaxShownLength]) ? 1 : 0))] + "..."
+            : found.Text;
     }
 
     /// <summary>Checks a document. A missing field, and bytes that are not JSON, never match.</summary>
-    public bool IsMatch(ReadOnlySpan<byte> json)
+    public bool IsMatch(ReadOnlySpan<byte> json) => Visit(json, null);
+
+    /// <param name="found">If set, it takes the values at the path, and nothing is compared.</param>
+    private bool Visit(ReadOnlySpan<byte> json, Selection? found)
     {
         json = (json.StartsWith(Encoding.UTF8.Preamble) ? json[3..] : json).TrimStart(" \t\r\n"u8);
         if (_path.Count > 0 && json is not [(byte)'{' or (byte)'[', ..])
@@ -95,7 +101,7 @@ internal sealed partial class JsonCondition
         try
         {
             Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = MaxDepth });
-            return reader.Read() && IsMatch(ref reader, 0, isOnlyCandidate: true);
+            return reader.Read() && Visit(ref reader, json, found, 0, isOnlyCandidate: true);
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -104,8 +110,15 @@ internal sealed partial class JsonCondition
     }
 
     /// <param name="isOnlyCandidate">True if no wildcard precedes, so that the rest need not be read.</param>
-    private bool IsMatch(ref Utf8JsonReader reader, int depth, bool isOnlyCandidate)
+    private bool Visit(
+        ref Utf8JsonReader reader, ReadOnlySpan<byte> json, Selection? found, int depth, bool isOnlyCandidate)
     {
+        if (depth == _path.Count && found is not null)
+        {
+            found.Add(ref reader, json);
+            return found.Text?.Length > MaxShownLength;
+        }
+
         if (depth == _path.Count)
         {
             return _operator is null || (reader.ValueIsEscaped && reader.TokenType == JsonTokenType.String
@@ -125,7 +138,8 @@ internal sealed partial class JsonCondition
         {
             if (index == Any || (isObject ? reader.ValueTextEquals(name) : i == index))
             {
-                bool isMatch = (!isObject || reader.Read()) && IsMatch(ref reader, depth + 1, isOnlyCandidate);
+                bool isMatch = (!isObject || reader.Read())
+                    && Visit(ref reader, json, found, depth + 1, isOnlyCandidate);
                 if (isMatch || isOnlyCandidate)
                 {
                     return isMatch;
@@ -166,12 +180,6 @@ internal sealed partial class JsonCondition
             _ => order == 0,
         };
     }
-
-    // A quote opens a string only at the start of a name or value. After an operator, "and" is a value.
-    [GeneratedRegex(
-        """(?<=^|[\s.\[=<>~])(?:"(?:[^"\\]|\\.)*"?|'[^']*'?)|[=<>~]\s*and\b|(?<joint>&&|(?<=\s)and(?=\s))""",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex QuotesAndJoints();
 
     private static (byte[]? Name, int Index) ReadStep(ref ReadOnlySpan<char> rest)
     {
@@ -218,6 +226,26 @@ internal sealed partial class JsonCondition
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             throw new FormatException("a string has an invalid escape; use single quotes for literal text", error);
+        }
+    }
+
+    private sealed class Selection
+    {
+        // Enough for the shown characters, even if each is an escape.
+        private const int MaxBytes = 8 * MaxShownLength;
+
+        public string? Text { get; private set; }
+
+        public void Add(ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
+        {
+            int start = (int)reader.TokenStartIndex;
+            reader.Skip();
+            bool isString = reader.TokenType == JsonTokenType.String;
+            ReadOnlySpan<byte> value = isString ? reader.ValueSpan : json[start..(int)reader.BytesConsumed];
+            string shown = isString && value.Length <= MaxBytes
+                ? reader.GetString()!
+                : Encoding.UTF8.GetString(value[..Math.Min(value.Length, MaxBytes)]);
+            Text = Text is null ? shown : $"{Text}, {shown}";
         }
     }
 }

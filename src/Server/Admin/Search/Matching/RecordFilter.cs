@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Registry;
+using KRaftSharp.Server.Admin.Search.Decoding;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
@@ -14,7 +15,7 @@ internal sealed record RecordFilter(string Topic)
     /// <summary>The required headers. A null value matches every value.</summary>
     public (byte[] Name, byte[]? Value)[] Headers { get; init; } = [];
 
-    public JsonCondition[] Fields { get; init; } = [];
+    public JsonFilter[] Fields { get; init; } = [];
 
     public long FromMs { get; init; } = long.MinValue;
 
@@ -23,8 +24,17 @@ internal sealed record RecordFilter(string Topic)
     /// <summary>If set, keys and values with a schema are matched as JSON.</summary>
     public RecordDecoder? Decoder { get; init; }
 
+    /// <summary>If set, <see cref="Fields"/> also match values in MessagePack.</summary>
+    public MessagePackDecoder? MessagePack { get; init; }
+
+    /// <summary>True if hits show MessagePack as JSON, so that the key and the patterns must match that too.</summary>
+    public bool ShowsMessagePack { get; init; }
+
+    /// <summary>True if a record can match although its stored bytes do not.</summary>
+    public bool Decodes => Decoder is not null || ShowsMessagePack;
+
     /// <summary>Checks the bytes of a whole batch at once, which is much faster than parsing its records.</summary>
-    /// <returns>False if only records with a schema can match.</returns>
+    /// <returns>False if only decoded records can match.</returns>
     public bool MayMatch(ReadOnlySpan<byte> payload)
     {
         bool mayMatch = Key is null || payload.IndexOf(Key) >= 0;
@@ -64,10 +74,16 @@ internal sealed record RecordFilter(string Topic)
         foreach (TextPattern pattern in Patterns)
         {
             isMatch = isMatch && ((record.HasValue && pattern.IsIn(value)) || (record.HasKey && pattern.IsIn(key))
-                || IsInHeaders(pattern, record));
+                || IsInHeaders(pattern, record) || IsInPacked(pattern, record.Key, keyJson)
+                || IsInPacked(pattern, record.Value, valueJson));
         }
 
-        foreach (JsonCondition condition in Fields)
+        if (isMatch && Fields.Length > 0 && valueJson is null && MessagePack?.Decode(value, check) is { } unpacked)
+        {
+            value = unpacked;
+        }
+
+        foreach (JsonFilter condition in Fields)
         {
             isMatch = isMatch && condition.IsMatch(value);
         }
@@ -75,7 +91,14 @@ internal sealed record RecordFilter(string Topic)
         return isMatch;
     }
 
-    private byte[]? Decode(in RecordView record, bool isKey, Action? check)
+    // JSON escapes some characters, and other bytes can look like MessagePack by chance.
+    private static bool IsInPacked(TextPattern pattern, ReadOnlySpan<byte> stored, byte[]? json) =>
+        json is not null && MessagePackFrame.IsLikely(stored) && pattern.IsIn(stored);
+
+    private byte[]? Decode(in RecordView record, bool isKey, Action? check) => DecodeBySchema(record, isKey, check)
+        ?? (ShowsMessagePack ? MessagePack?.Decode(isKey ? record.Key : record.Value, check) : null);
+
+    private byte[]? DecodeBySchema(in RecordView record, bool isKey, Action? check)
     {
         if (Decoder is null || !(isKey ? record.HasKey : record.HasValue))
         {

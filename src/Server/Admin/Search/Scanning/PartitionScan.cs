@@ -86,7 +86,7 @@ internal sealed class PartitionScan
             Result.ReachedMs = batch.MaxTimestamp;
             RecordBatchView records = Decompress(batch, thread);
             bool mayMatch = records.Compression != CompressionCodec.None || _options.Filter.MayMatch(records.Payload);
-            if ((mayMatch || _options.Filter.Decoder is not null) && FindMatches(batch, records, mayMatch, thread))
+            if ((mayMatch || _options.Filter.Decodes) && FindMatches(batch, records, mayMatch, thread))
             {
                 CopyMatches(batch, records, thread);
             }

@@ -25,34 +25,57 @@ public sealed class JsonConditionTests
     [InlineData("$..a", "a field name is missing")]
     [InlineData("$.a[1", "closing ]")]
     [InlineData("$.a = 'x", "closing quote")]
-    [InlineData("$.a = 1 or $.b = 2", "join conditions with and")]
+    [InlineData("$.a = 1 xor $.b = 2", "join conditions with and")]
+    [InlineData("($.a = 1 or $.b = 2", "closing )")]
+    [InlineData("(((((((((((((((((a", "limited to 16")]
     [InlineData("$.a is 1", "expected one of")]
     public void Parse_Malformed_NamesTheCause(string text, string cause) =>
-        Assert.Contains(cause, Assert.Throws<FormatException>(() => new JsonCondition(text)).Message);
+        Assert.Contains(cause, Assert.Throws<FormatException>(() => JsonFilter.Parse(text)).Message);
 
     [Theory]
     [InlineData("$.total > 100 and $.customer.id = 17", true, true)]
     [InlineData("total>100&&customer.id=18 AND none", true, false, true)]
     [InlineData("$.long != 'a and b' && $['x && y'] and $.long != \"\\\" and \"", true, false, true)]
     [InlineData("$.long != and and $.long != O'Neil and $.and", true, true, false)]
-    public void ParseAll_JoinedConditions_SplitsOutsideQuotes(string text, params bool[] expected) => Assert.Equal(
-        expected, JsonCondition.ParseAll(text).Select(one => one.IsMatch(Encoding.UTF8.GetBytes(Order))));
+    public void Parse_JoinedConditions_SplitsOutsideQuotes(string text, params bool[] expected) => Assert.Equal(
+        expected, JsonFilter.Parse(text).Conditions.Select(one => one.IsMatch(Encoding.UTF8.GetBytes(Order))));
+
+    [Theory]
+    [InlineData(true, "x or id", "id OR x and y", "x and y || id", "(x or long = 42) and (id)", "id and(x or (id))")]
+    [InlineData(true, "long != or", "long != a||b", "long != f(x)", "(long != ')') and ('a.b' = true)")]
+    [InlineData(false, "x or y", "(id or x) and y", "x and (y or id)", "long = 'x or id'")]
+    public void Filter_Alternatives_BindLessThanAnd(bool expected, params string[] filters) => Assert.All(
+        filters, text => Assert.Equal(expected, JsonFilter.Parse(text).IsMatch(Encoding.UTF8.GetBytes(Order))));
+
+    [Theory]
+    [InlineData("id", "9007199254740993")]
+    [InlineData("$.customer.name", "Zoë A")]
+    [InlineData("$.items[*].sku", "a, b")]
+    [InlineData("$.skip.*", "5, [{}]")]
+    [InlineData("$.none", "null")]
+    [InlineData("$.missing", null)]
+    public void Select_Path_GivesItsExactText(string path, string? expected) =>
+        Assert.Equal(expected, JsonCondition.ParsePath(path).Select(Encoding.UTF8.GetBytes(Order)));
 
     [Fact]
     public void ParseAndMatch_RandomInput_ThrowOnlyFormatErrorsWhileParsing()
     {
         Random random = new(1);
         string[] parts =
-            ["$", ".", "[", "]", "*", "\"", "'", "\\", "\\ud800", "=", ">", " ", "1", "e", "-", ".*", "id", "&&"];
+        [
+            "$", ".", "[", "]", "*", "\"", "'", "\\", "\\ud800", "=", ">", " ", "1", "e", "-", ".*", "id", "&&",
+            " or ", "(", ")",
+        ];
         for (int i = 0; i < 5000; i++)
         {
             JsonCondition condition = new("$.*.* ~ q");
             string text = string.Concat(random.GetItems(parts, random.Next(7)));
-            Exception? error = Record.Exception(() => condition = JsonCondition.ParseAll(text)[0]);
+            Exception? error = Record.Exception(() => condition = JsonFilter.Parse(text).Conditions.First());
             Assert.True(error is null or FormatException, text);
             byte[] json = Encoding.UTF8.GetBytes(Order);
             json[random.Next(json.Length)] = (byte)random.Next(256);
             condition.IsMatch(json);
+            condition.Select(json);
         }
     }
 

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using KRaftSharp.Cli.Records;
+using KRaftSharp.Server.Admin.Search.Decoding;
 
-namespace KRaftSharp.Tests.Unit.Cli;
+namespace KRaftSharp.Tests.Unit.Server.Admin.Search;
 
 public sealed class MessagePackJsonTests
 {

@@ -2,10 +2,10 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using KRaftSharp.Cli.Input;
+using KRaftSharp.Protocol.Primitives;
 using MessagePack;
 
-namespace KRaftSharp.Cli.Records;
+namespace KRaftSharp.Server.Admin.Search.Decoding;
 
 /// <summary>Converts between MessagePack and JSON.</summary>
 /// <remarks>Binary values become base64, extensions <c>{"type": 5, "base64": "..."}</c>, and timestamps ISO 8601 text.
@@ -15,14 +15,15 @@ internal static class MessagePackJson
     // Limits recursion, because record contents are untrusted.
     private const int MaxDepth = 64;
 
+    /// <param name="check">Gets the size of the JSON so far, before each value. It may throw to end the work.</param>
     /// <exception cref="FormatException">The bytes are not exactly one MessagePack value.</exception>
-    public static void Write(Utf8JsonWriter json, ReadOnlySpan<byte> bytes)
+    public static void Write(Utf8JsonWriter json, ReadOnlySpan<byte> bytes, Action<long>? check = null)
     {
         byte[] copy = bytes.ToArray();
         try
         {
             MessagePackReader reader = new(copy);
-            Write(json, ref reader, MaxDepth);
+            Write(json, ref reader, MaxDepth, check);
             if (!reader.End)
             {
                 throw new FormatException("more bytes follow the MessagePack value");
@@ -53,13 +54,14 @@ internal static class MessagePackJson
         }
     }
 
-    private static void Write(Utf8JsonWriter json, ref MessagePackReader reader, int depth)
+    private static void Write(Utf8JsonWriter json, ref MessagePackReader reader, int depth, Action<long>? check)
     {
         if (depth == 0)
         {
             throw new FormatException($"the MessagePack value is deeper than {MaxDepth}");
         }
 
+        check?.Invoke(json.BytesCommitted + json.BytesPending);
         switch (reader.NextMessagePackType)
         {
             case MessagePackType.Nil:
@@ -88,7 +90,7 @@ internal static class MessagePackJson
                 json.WriteStartArray();
                 for (int left = reader.ReadArrayHeader(); left > 0; left--)
                 {
-                    Write(json, ref reader, depth - 1);
+                    Write(json, ref reader, depth - 1, check);
                 }
 
                 json.WriteEndArray();
@@ -97,8 +99,8 @@ internal static class MessagePackJson
                 json.WriteStartObject();
                 for (int left = reader.ReadMapHeader(); left > 0; left--)
                 {
-                    json.WritePropertyName(ReadName(ref reader, depth - 1));
-                    Write(json, ref reader, depth - 1);
+                    json.WritePropertyName(ReadName(ref reader, depth - 1, check));
+                    Write(json, ref reader, depth - 1, check);
                 }
 
                 json.WriteEndObject();
@@ -146,7 +148,7 @@ internal static class MessagePackJson
         json.WriteEndObject();
     }
 
-    private static string ReadName(ref MessagePackReader reader, int depth)
+    private static string ReadName(ref MessagePackReader reader, int depth, Action<long>? check)
     {
         if (reader.NextMessagePackType == MessagePackType.String)
         {
@@ -156,7 +158,7 @@ internal static class MessagePackJson
         using MemoryStream name = new();
         using (Utf8JsonWriter json = new(name))
         {
-            Write(json, ref reader, depth);
+            Write(json, ref reader, depth, check);
         }
 
         return Encoding.UTF8.GetString(name.ToArray());
@@ -197,7 +199,7 @@ internal static class MessagePackJson
                 double number = double.Parse(text, CultureInfo.InvariantCulture);
                 writer.Write(double.IsFinite(number) && text.AsSpan().ContainsAny('.', 'e', 'E')
                     ? number
-                    : throw new FormatException($"MessagePack cannot hold the number {TextFile.Excerpt(text)}"));
+                    : throw new FormatException($"MessagePack cannot hold the number {ForeignText.OneLine(text, 80)}"));
                 break;
             case JsonValueKind.True or JsonValueKind.False:
                 writer.Write(element.GetBoolean());

@@ -1,0 +1,86 @@
+using System.Text.RegularExpressions;
+
+namespace KRaftSharp.Server.Admin.Search.Matching;
+
+/// <summary>JSON conditions that are joined by <c>and</c>, <c>or</c> and parentheses. Thread-safe.</summary>
+internal sealed partial class JsonFilter
+{
+    private const int MaxDepth = 16;
+
+    // Either one condition, or alternatives whose parts must all match.
+    private readonly JsonCondition? _condition;
+    private readonly List<List<JsonFilter>> _alternatives;
+
+    private JsonFilter(JsonCondition? condition = null) =>
+        (_condition, _alternatives) = (condition, condition is null ? [[]] : []);
+
+    public IEnumerable<JsonCondition> Conditions => _condition is null
+        ? _alternatives.SelectMany(parts => parts).SelectMany(part => part.Conditions)
+        : [_condition];
+
+    /// <exception cref="FormatException">A part is not a condition, or a parenthesis is not closed.</exception>
+    public static JsonFilter Parse(string text)
+    {
+        Stack<JsonFilter> open = new([new JsonFilter()]);
+        int start = 0;
+        foreach (Match joint in QuotesAndJoints().Matches(text).Where(match => match.Groups["joint"].Success))
+        {
+            AddPart(open, text.AsSpan(start..joint.Index).Trim());
+            start = joint.Index + joint.Length;
+            if (joint.Groups["or"].Success)
+            {
+                open.Peek()._alternatives.Add([]);
+            }
+        }
+
+        AddPart(open, text.AsSpan(start).Trim());
+        return open.Count == 1 ? open.Pop() : throw new FormatException("a closing ) is missing");
+    }
+
+    public bool IsMatch(ReadOnlySpan<byte> json)
+    {
+        foreach (List<JsonFilter> parts in _alternatives)
+        {
+            bool isMatch = true;
+            foreach (JsonFilter part in parts)
+            {
+                isMatch = isMatch && part.IsMatch(json);
+            }
+
+            if (isMatch)
+            {
+                return true;
+            }
+        }
+
+        return _condition?.IsMatch(json) == true;
+    }
+
+    private static void AddPart(Stack<JsonFilter> open, ReadOnlySpan<char> part)
+    {
+        for (; part is ['(', ..]; part = part[1..].TrimStart())
+        {
+            JsonFilter inner = open.Count <= MaxDepth
+                ? new()
+                : throw new FormatException($"parentheses are limited to {MaxDepth} levels");
+            open.Peek()._alternatives[^1].Add(inner);
+            open.Push(inner);
+        }
+
+        // A parenthesis that closes nothing belongs to the value.
+        List<JsonFilter> parts = open.Peek()._alternatives[^1];
+        for (; open.Count > 1 && part is [.., ')']; part = part[..^1].TrimEnd())
+        {
+            open.Pop();
+        }
+
+        parts.Add(new JsonFilter(new JsonCondition(part.ToString())));
+    }
+
+    // A quote opens a string only at the start of a name or value. After an operator, "and" and "or" are values.
+    [GeneratedRegex(
+        """(?<=^|[\s.\[(=<>~])(?:"(?:[^"\\]|\\.)*"?|'[^']*'?)|[=<>~]\s*(?:and|or)\b"""
+        + """|(?<joint>&&|(?<=\s)(?:and|(?<or>or|\|\|))(?=[\s(]))""",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex QuotesAndJoints();
+}

@@ -37,7 +37,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
     }
 
     [Theory]
-    [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups balance operations")]
+    [InlineData(ColorScheme.Light, 1280, "cluster topics ~ ~/partitions/0 groups balance operations events")]
     [InlineData(ColorScheme.Light, 1024, "cluster/1/connections groups")]
     [InlineData(ColorScheme.Dark, 360, "cluster topics?layout=map ~?record=0-0 ~/configs?show=set groups/@ metadata")]
     public async Task Pages_EachThemeAndWidth_AreAccessibleAndFit(ColorScheme scheme, int width, string addresses)
@@ -47,8 +47,8 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await console.CreateAsync(topic, Orders(3));
         await using ConsolePage page = await console.OpenAsync("cluster");
         await page.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
-        await page.Page.SetViewportSizeAsync(width, 740);
         await page.ClickAsync("Explain");
+        await page.Page.SetViewportSizeAsync(width, 740);
         foreach (string address in addresses.Split(' '))
         {
             await page.GoAsync(address.Replace("~", $"topics/{topic}").Replace("@", console.Busy));
@@ -97,6 +97,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
 
         await page.ShowsAsync("This topic does not exist");
         await page.Expect("main :is(button, .tabs):visible").ToHaveCountAsync(0);
+        await page.AuditAsync("unknown topic");
     }
 
     [Fact]
@@ -129,6 +130,8 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
             await page.ShowsAsync($"listed-{first}", FirstRow);
         }
 
+        await page.FillAsync("Filter topics", "large l*ted");
+        await page.Expect("main .status").ToHaveTextAsync("1 matching topic");
         await page.GoAsync("topics?sort=rate");
         await page.ShowsAsync(console.Busy, FirstRow);
         await page.GoAsync("topics?show=unhealthy&filter=listed");

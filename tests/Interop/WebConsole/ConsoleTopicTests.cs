@@ -53,6 +53,37 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
     }
 
     [Fact]
+    public async Task Records_InAnEnvelope_ShowTheirFieldsAndStepAcrossPages()
+    {
+        Require.All(Installed.Chromium);
+        const string Titles = ".records th:nth-child(n+5)";
+        await console.CreateAsync("console-events", Enumerable.Range(0, 52).Select(i => Record(
+            $"k{i}",
+            $$"""{"specversion":"1.0","type":"paid","data":{"pad":"{{new string('x', 3000)}}","n":{{i}} } }""")));
+        await using ConsolePage page = await console.OpenAsync("topics/console-events");
+        await page.Expect(Titles).ToHaveTextAsync(["type", "data", "Bytes"]);
+        await page.BeginAsync("Columns");
+        await page.Field("$.data").UncheckAsync();
+        await page.Field("$.data.n").CheckAsync();
+        await page.ClickAsync("Show");
+        await page.Expect(Titles).ToHaveTextAsync(["type", "data.n", "Bytes"]);
+
+        await page.Page.Locator(".records a").Last.ClickAsync();
+        await page.ClickAsync("Next");
+        await page.ShowsAsync("k1paid1", "tr:has([aria-current])");
+        await page.ClickAsync("Previous");
+        await page.ShowsAsync("\"n\": 2", "dialog");
+        await page.AuditAsync("record beside the list");
+
+        await page.GoAsync("topics/console-events?by=where&q=data.n=7+or+data.n=9");
+        await page.ClickAsync("Save search");
+        await page.GoAsync("topics/console-events");
+        await page.Page.Locator(".saved a").ClickAsync();
+        await page.Expect(".records td:nth-child(5)").ToHaveTextAsync(["9", "7"]);
+        await page.Expect(Titles).ToHaveTextAsync(["data.n", "type", "Bytes"]);
+    }
+
+    [Fact]
     public async Task Topic_FromCreationToDeletion_KeepsWhatWasTyped()
     {
         Require.All(Installed.Chromium);
@@ -114,7 +145,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
     {
         Require.All(Installed.Chromium);
         Message<byte[], byte[]> binary = Record("a\r\nb", "", "h=1\n2");
-        binary.Value = [0, 255, 10];
+        binary.Value = [0x92, 255, 10]; // MessagePack, which the page shows as JSON
         binary.Headers.Add("none", null);
         await console.CreateAsync("console-export", Record("007", Exact), Record("=1+1", "a,\"b\""), binary, new());
         await console.CreateAsync("console-import");
@@ -138,7 +169,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         string copy = await ExportAsync("produce.jsonl");
         Assert.StartsWith(original.Replace("console-export", "console-import"), copy);
         Assert.EndsWith("""
-            "key":"a\r\nb","valueBase64":"AP8K","headers":[{"key":"h","value":"1\n2"},{"key":"none","value":null}]}
+            "key":"a\r\nb","valueBase64":"kv8K","headers":[{"key":"h","value":"1\n2"},{"key":"none","value":null}]}
             """, copy.TrimEnd());
     }
 
@@ -182,6 +213,8 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.SubmitAsync("value:", "dialog [role=alert]");
         await page.FillAsync("Value", """{"id":9007199254740993,"n":3}""");
         await page.SubmitAsync("""AVRO {"id":9007199254740993,"n":3}""", ".records");
+        await page.GoAsync("events?filter=subject+console-avro");
+        await page.ShowsAsync("subject console-avro-value: registered version 2", "main");
     }
 
     [Fact]

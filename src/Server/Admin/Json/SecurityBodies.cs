@@ -8,7 +8,7 @@ namespace KRaftSharp.Server.Admin.Json;
 internal sealed record SessionData(
     string? Principal, string Role, string Method, bool LoginRequired, bool AcceptsPassword, bool AcceptsToken,
     bool Authorizer, IReadOnlyList<string> ClusterOperations, string? ClusterId, int Node, string? ClusterName,
-    string? Version);
+    string? Version, bool HasTiering);
 
 /// <param name="Token">An admin token, instead of the other two.</param>
 internal sealed record LoginBody(string? Username = null, string? Password = null, string? Token = null);

@@ -36,6 +36,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                 .. Paging,
                 new("internal", "boolean", "Include internal topics."),
                 new("unhealthy", "boolean", "Only topics with an offline, under-replicated or corrupt partition."),
+                new("has_records", "boolean", "Leave out the topics that are known to be empty."),
             ],
         },
         new("GET", "/v1/lists/groups", Right.PerItem, "A page of groups with lag, rate and time to catch up.",
@@ -73,10 +74,13 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         Func<string, bool> isWanted = NameFilter(call);
         bool showsInternal = call.Flag("internal") || call.Query("name") is not null;
         bool showsHealthy = !call.Flag("unhealthy");
+        bool showsEmpty = !call.Flag("has_records") || nodes.Any(node => node.Topics is null);
         (int total, int offset, TopicImage[] page) = Page(
             call,
             call.Caller.VisibleTopics(image)
                 .Where(topic => isWanted(topic.Name) && (showsInternal || !InternalTopics.Contains(topic.Name)))
+                .Where(topic => showsEmpty || parts[topic.Name].Any(part => part.Records > 0)
+                    || topic.Partitions.Values.Any(one => !one.HasLeader))
                 .Where(topic => showsHealthy || parts[topic.Name].Any(part => part.Damaged > 0)
                     || topic.Partitions.Values.Any(one => !one.HasLeader || one.IsUnderReplicated())),
             new()

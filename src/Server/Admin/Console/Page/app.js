@@ -11,7 +11,6 @@ import { groupPage } from './pages/group.js';
 import { groupsPage } from './pages/groups.js';
 import { loginPage } from './pages/login.js';
 import { metadataPage } from './pages/metadata.js';
-import { operationsPage } from './pages/operations.js';
 import { schemasPage, subjectPage } from './pages/schemas.js';
 import { topicPage } from './pages/topic.js';
 import { topicsPage } from './pages/topics.js';
@@ -21,15 +20,15 @@ import { transactionsPage } from './pages/transactions.js';
 const mirrorsPage = (view, name) => [heading(name ?? 'Mirrors', name && link('#/mirrors', 'Mirrors')),
   view.lazy(async () => (await import('./pages/mirrors.js')).mirrorsPage(view, name))];
 
-const activityPage = (view, title, page) =>
-  [heading(title), view.lazy(async () => (await import('./pages/activity.js'))[page](view))];
+const activityPage = (view, title, page, tab) =>
+  [heading(title), view.lazy(async () => (await import('./pages/activity.js'))[page](view, tab))];
 
 // The title, the icon, the page, and the page of one item.
 const PAGES = new Map(Object.entries({
   cluster: ['Cluster', 'M2 2h12v5H2zM2 9h12v5H2zM4.5 4.5h1M4.5 11.5h1', clusterPage, brokerPage],
   topics: ['Topics', 'M2 4h12M2 8h8M2 12h10', topicsPage, topicPage],
   groups: ['Groups', 'M6 2h4v4H6zM2 10h4v4H2zM10 10h4v4h-4zM4 10l4-4 4 4', groupsPage, groupPage],
-  clients: ['Clients', 'M3 3h10v7H3zM1 13h14', view => activityPage(view, 'Clients', 'clientsPage')],
+  clients: ['Clients', 'M3 3h10v7H3zM1 13h14', (view, tab) => activityPage(view, 'Clients', 'clientsPage', tab)],
   events: ['Events', 'M1 8h3l2-5 4 10 2-5h3', view => activityPage(view, 'Events', 'eventsPage')],
   schemas: ['Schemas', 'M6 2H4v4L2 8l2 2v4h2M10 2h2v4l2 2-2 2v4h-2', schemasPage, subjectPage],
   transactions: ['Transactions', 'M2 5h12l-3-3M14 11H2l3 3', transactionsPage],
@@ -40,20 +39,28 @@ const PAGES = new Map(Object.entries({
     view.lazy(async () => (await import('./pages/security.js')).securityPage(view, ...rest))]],
   balance: ['Balance', 'M3 14V6M8 14V3M13 14V8M1 14h14',
     view => [heading('Balance'), view.lazy(async () => (await import('./pages/balance.js')).balancePage(view))]],
-  operations: ['Operations', 'M2 5h12M2 11h12M6 3v4M10 9v4', operationsPage],
+  operations: ['Dead letters', 'M2 3h12v10H2zM2 4l6 5 6-5', view => [heading('Dead letters'),
+    view.lazy(async () => (await import('./pages/operations.js')).deadLettersPage(view))]],
   metadata: ['Metadata log', 'M3 2h10v12H3zM6 6h4M6 10h4', metadataPage],
 }));
+const MENU = {
+  Monitoring: ['cluster', 'events', 'metadata'],
+  Data: ['topics', 'schemas', 'operations'],
+  Applications: ['groups', 'clients', 'transactions'],
+  Administration: ['balance', 'mirrors', 'backups', 'security'],
+};
 const root = document.documentElement;
 let view = null;
 
 const isLoggedIn = () => session.role && session.role !== 'none';
 const notFound = () => [heading('Page not found'), empty('Check the address.')];
 
-/** Translates the addresses of release 0.1. */
-function redirect({ path, query: { group, topic, partition } }) {
+/** Translates the addresses of earlier releases. */
+function redirect({ path, query: { group, topic, partition, filter } }) {
   if (path === '#/groups' && group) return url`#/groups/${group}`;
   if (path === '#/records') return withQuery(url`#/topics/${topic ?? ''}`, { partitions: partition });
-  return path === '#/actions' && '#/operations';
+  if (path === '#/security/quotas') return withQuery('#/clients/quotas', { filter });
+  return path === '#/actions' && '#/balance';
 }
 
 function segments(path) {
@@ -69,14 +76,18 @@ function show() {
   emit('navigated');
   view = new View(location.hash);
   if (redirect(view)) return location.replace(redirect(view));
-  const offered = [...PAGES].filter(([name]) =>
+  const offered = [...PAGES.keys()].filter(name =>
     isLoggedIn() && (allows('DESCRIBE') || !['cluster', 'balance', 'mirrors', 'backups', 'metadata'].includes(name)));
-  const [current = offered[0]?.[0], ...rest] = segments(view.path);
+  const [current = offered[0], ...rest] = segments(view.path);
   const [, , page = notFound, itemPage = page] = PAGES.get(current) ?? [];
   $('main').replaceChildren(h('div', isLoggedIn() ? (rest.length ? itemPage : page)(view, ...rest) : loginPage(start)));
-  fill($('nav'), offered.map(([name, [title, d]]) =>
-    h('a', { href: `#/${name}`, 'aria-current': name === current && 'page' },
-    h('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' }, h('path', { d })), title)));
+  const entry = name => offered.includes(name)
+    && h('a', { href: `#/${name}`, 'aria-current': name === current && 'page' },
+      h('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' }, h('path', { d: PAGES.get(name)[1] })),
+      PAGES.get(name)[0]);
+  fill($('nav'), offered.length > 0 && Object.entries(MENU).map(([title, names]) =>
+    h('div', { role: 'group', 'aria-label': title }, h('small', { 'aria-hidden': 'true' }, title), names.map(entry))));
+  Object.assign($('menu'), { hidden: !offered.length, ariaExpanded: false });
   document.title = [document.querySelector('h1').textContent, session.cluster_name, 'KRaftSharp']
     .filter(Boolean).join(' · ');
 }
@@ -97,7 +108,7 @@ async function start() {
   showOutage();
   root.classList.remove('disconnected');
   fill($('about'), session.cluster_name && h('b', session.cluster_name), session.cluster_id && [
-    h('small.soft.wide', { title: 'The cluster id' }, session.cluster_id),
+    h('small.soft', { title: 'The cluster id' }, session.cluster_id),
     h('small.soft.wide', `Version ${session.version}`)]);
   fill($('identity'), h('span', { title: session.cluster_id }, `Node ${session.node}`),
     isLoggedIn() && session.login_required && h('span', session.principal ?? session.role),
@@ -127,6 +138,7 @@ $('theme').onclick = () => {
   const theme = root.dataset.theme ?? (matchMedia('(prefers-color-scheme: dark)').matches && 'dark');
   setPreference('theme', theme === 'dark' ? 'light' : 'dark');
 };
+$('menu').onclick = () => { $('menu').ariaExpanded = $('menu').ariaExpanded !== 'true'; };
 $('skip').onclick = event => {
   event.preventDefault();
   $('main').focus();

@@ -74,7 +74,8 @@ internal sealed class SessionRoutes(AdminServices services)
             caller.OperationsOn(AclResourceType.Cluster, AdminCaller.ClusterName),
             caller.Role == AdminRole.None ? null : services.ClusterId, services.Node.Config.NodeId,
             caller.Role == AdminRole.None ? null : services.Node.Config.GetString(OwnConfigs.ClusterName),
-            caller.Role == AdminRole.None ? null : Version),
+            caller.Role == AdminRole.None ? null : Version,
+            caller.Role != AdminRole.None && services.Node.Config.GetBool(TieringKeys.Enable)),
         SecurityJson.Default.SessionData);
 
     private ValueTask<AdminResponse> Check(AdminCall call)

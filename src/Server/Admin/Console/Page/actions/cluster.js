@@ -20,8 +20,13 @@ function partitionsDone(rows) {
   return `Changed ${plural(rows.length, 'partition')}.`;
 }
 
+/** Joins the details of the form "subject: sentence" that have the same sentence. */
+const mergeDetails = details => [...Map.groupBy(details, line => line.replace(/^\S+(?=: )/, ''))]
+  .map(([sentence, same]) => same.slice(0, 2).map(line => line.slice(0, -sentence.length)).join(', ')
+    + (same.length > 2 ? ' and others' : '') + sentence);
+
 export const reasonText = ({ message, examples, details }) => [message,
-  details ? details.map(line => h('div', soft(line)))
+  details ? mergeDetails(details).map(line => h('div', soft(line)))
     : soft(examples.length > 0 && ': ', examples.slice(0, 3).join(', '), examples.length > 3 && ', …')];
 
 export const healthReasons = health =>

@@ -71,7 +71,7 @@ export const exportRecords = (topic, query) => ({
     const [error] = progress.errors;
     if (error) throw new Error(`Partition ${error.partition} could not be read: ${error.message}`);
     if (query.order === 'newest') records.reverse();
-    const undecoded = data => raw && data?.schema ? { format: 'base64', text: data.base64 } : data;
+    const undecoded = data => raw && (data?.schema || data?.encoding) ? { format: 'base64', text: data.base64 } : data;
     save(`${topic}.${format}`, format === 'csv'
       ? ['\ufeffpartition,offset,timestamp,key,value,headers,key_format,value_format', ...records.map(csvLine)]
         .map(line => `${line}\r\n`)

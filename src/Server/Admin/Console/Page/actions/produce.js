@@ -20,8 +20,9 @@ function part(name, label, record, latest) {
   const frame = data?.schema?.type === 'PROTOBUF' && storedBytes(idHeader?.value ?? data);
   const isDecoded = data?.schema && !(frame && frame[frame[0] ? 17 : 5]);
   const schema = isDecoded ? data.schema : latest, formatName = `${name}Format`;
-  const format = isDecoded || (!record && schema) ? 'SCHEMA' : data?.schema || data?.format === 'base64' ? 'BINARY'
-    : data === null && name === 'value' ? 'NULL' : 'STRING';
+  const format = isDecoded || (!record && schema) ? 'SCHEMA'
+    : data?.schema || data?.encoding || data?.format === 'base64' ? 'BINARY'
+      : data === null && name === 'value' ? 'NULL' : 'STRING';
   // A text area normalizes line ends.
   const text = format === 'BINARY' ? stored(data)
     : data?.text.replace(/\r\n?/g, '\n') ?? (!record && latest?.example || '');
@@ -59,7 +60,7 @@ export async function produce(topic, record) {
   const all = await get(REGISTRY + url`/schemas?latestOnly=true&subjectPrefix=${topic}-`, signal).catch(() => []);
   const schemas = await Promise.all(all.filter(({ subject }) => /^-(key|value)$/.test(subject.slice(topic.length)))
     .map(schema => withExample(schema, signal).catch(() => schema)));
-  if (document.querySelector('dialog[open]')) return; // after a double click
+  if (document.querySelector('dialog:modal')) return; // after a double click
   const [key, value] = [['key', 'Key'], ['value', 'Value']].map(([name, label]) =>
     part(name, label, record, schemas.find(schema => schema.subject === `${topic}-${name}`)));
   const headerOf = line => {

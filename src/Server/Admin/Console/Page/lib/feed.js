@@ -1,6 +1,6 @@
 import { search } from './api.js';
 
-const PAGE = { limit: 50, preview: 400 }, TAIL_INTERVAL = 500;
+const PAGE = { limit: 50, preview: 2000 }, TAIL_INTERVAL = 500;
 
 /** One page of records, or the live tail of a topic. A cursor has one offset for each partition. */
 export class Feed {

@@ -37,7 +37,7 @@ export const utf8 = text => new TextEncoder().encode(text);
 
 /** The stored bytes of a key, a value or a header value from the search route. */
 export const storedBytes = data =>
-  data.schema || data.format === 'base64' ? fromBase64(data.base64 ?? data.text) : utf8(data.text);
+  data.schema || data.encoding || data.format === 'base64' ? fromBase64(data.base64 ?? data.text) : utf8(data.text);
 export const hex = data => Array.from(data, byte => byte.toString(16).padStart(2, '0')).join(' ');
 
 export const hexDump = data => Array.from({ length: Math.ceil(data.length / 16) }, (_, line) => {

@@ -18,8 +18,8 @@ import { empty, hint, link, note, pill, section, soft, table, toolbar, topicLink
  *   nodes: Source[] }} Events */
 
 const KINDS = [['', 'All kinds'], ['change', 'Changes'], ['refusal', 'Refusals'], ['rebalance', 'Rebalances'],
-  ['group', 'Members and offsets'], ['transaction', 'Transactions']];
-const MAX_EVENTS = 1000, MAX_REBALANCES = 8, MAX_LINKS = 4;
+  ['group', 'Members and offsets'], ['transaction', 'Transactions'], ['routine', 'Routines of applications']];
+const MAX_EVENTS = 1000, MAX_REBALANCES = 8, MAX_LINKS = 4, FOLD_MS = 300_000;
 
 /** @param {View} view */
 const queryOf = view => /** @type {Record<string, string | undefined>} */ (view.query);
@@ -56,16 +56,49 @@ const eventRow = event => h('li', { 'data-key': `${event.node} ${event.id}` },
     event.client !== null && h('small.author', link(withQuery('#/clients', { filter: event.client }), event.client),
       ' ', soft(originOf(event)))));
 
+/** Puts the ordinary joins, leaves and rebalances of a group within a few minutes into one row.
+ * @param {NodeEvent[]} events The newest is first. */
+function fold(events) {
+  /** @type {NodeEvent[][]} */
+  const rows = [];
+  /** @type {Map<string | null, NodeEvent[]>} */
+  const open = new Map();
+  for (const event of events.toReversed()) {
+    const isOrdinary = ['joined', 'left'].includes(event.cause ?? '') && !storyOf(event).includes(' was removed');
+    const last = open.get(event.group);
+    const row = isOrdinary && last && event.time_ms - last[0].time_ms < FOLD_MS ? last : [];
+    if (row.push(event) === 1) rows.push(row);
+    if (isOrdinary) open.set(event.group, row);
+    else open.delete(event.group);
+  }
+  return rows.map(row => row.reverse()).reverse().sort((a, b) => b[0].time_ms - a[0].time_ms);
+}
+
+/** @param {NodeEvent[]} events The newest is first. */
+function foldedRow(events) {
+  const [newest] = events, oldest = events[events.length - 1];
+  const moves = ['joined', 'left'].flatMap(cause => {
+    const names = new Set(events.filter(one => one.cause === cause).map(one => one.client || 'a member'));
+    return names.size ? `${firstOf([...names], 3)} ${cause}` : [];
+  });
+  return events.length === 1 ? eventRow(newest) : h('li', { 'data-key': `${oldest.node} ${oldest.id}` },
+    h('time', dateTime(newest.time_ms)),
+    h('details', h('summary', h('b', newest.subject), `: ${moves.join('; ')} `, soft(`(${events.length} events)`)),
+      h('ol.log', events.map(eventRow))));
+}
+
 /** Lists events, newest first.
- * @param {View} view @param {{ topic?: string }} filter */
+ * @param {View} view @param {{ topic?: string, group?: string }} filter */
 export const eventList = (view, filter) => polled(view,
   () => get(withQuery('/v1/activity/events', { ...filter, kind: queryOf(view).show, limit: MAX_EVENTS }), view.signal),
   (/** @type {Events} */ { events, omitted, nodes }) => {
-    const rows = events.filter(event =>
+    const shown = events.filter(event =>
       view.matches(`${event.subject} ${storyOf(event)} ${event.client ?? ''} ${originOf(event)}`)).reverse();
+    const rows = queryOf(view).show || filter.group ? shown.map(event => [event]) : fold(shown);
     const offset = offsetOf(view), since = Math.max(0, ...nodes.map(node => node.since_ms ?? 0));
     return [missing(nodes, 'events'),
-      !rows.length ? noRows(view, 'No events yet.') : h('ol.log', rows.slice(offset, offset + PAGE_SIZE).map(eventRow)),
+      !rows.length ? noRows(view, 'No events yet.')
+        : h('ol.log', rows.slice(offset, offset + PAGE_SIZE).map(foldedRow)),
       pager(view, rows.length),
       h('p', h('small', soft(omitted > 0 ? `These are the newest ${exact(MAX_EVENTS)}. The CLI shows more.`
         : `All events since ${dateTime(since)}. The server log of the nodes has the earlier ones.`)))];
@@ -74,7 +107,9 @@ export const eventList = (view, filter) => polled(view,
 /** @param {View} view */
 export const eventsPage = view => [
   hint('What has happened on all nodes, why, and who did it.'),
-  toolbar(view.filter('Filter the events'), view.select('Kind', 'show', KINDS)), eventList(view, {}),
+  toolbar(view.filter('Filter the events'), view.select('Kind', 'show', KINDS),
+    queryOf(view).group && h('p', `Only of group ${queryOf(view).group}. `, link('#/events', 'Show all'))),
+  eventList(view, { group: queryOf(view).group }),
 ];
 
 /** @param {Use[]} uses @param {(name: string) => Element} linkOf */
@@ -113,11 +148,14 @@ export const clientList = (view, topic) => polled(view,
       (/** @type {Client} */ one) => `${one.client} ${originOf(one)}`)];
   });
 
-/** @param {View} view */
-export const clientsPage = view => [
-  hint('The applications that are connected, and the last ones that have left.'),
-  toolbar(view.filter('Filter by id, user, host or topic')), clientList(view),
-];
+/** @param {View} view @param {string} [tab] */
+export const clientsPage = (view, tab) => view.tabs('#/clients', tab, {
+  Applications: () => [
+    hint('The applications that are connected, and the last ones that have left.'),
+    toolbar(view.filter('Filter by id, user, host or topic')), clientList(view),
+  ],
+  Quotas: () => view.lazy(async () => (await import('./security.js')).quotas(view)),
+});
 
 /** @type {[string, (event: NodeEvent) => unknown, string?][]} */
 const REBALANCE_COLUMNS = [
@@ -130,7 +168,7 @@ const REBALANCE_COLUMNS = [
  * @param {View} view @param {string} group @param {{ ms: number, text: string, tone: string }[]} marks
  *   Receives all of them, for the charts. */
 export const rebalanceSection = (view, group, marks) => section(
-  ['Rebalances', link(withQuery('#/events', { filter: `group ${group} ` }), 'All events')],
+  ['Rebalances', link(withQuery('#/events', { group }), 'All events')],
   hint('A group rebalances when a member joins or leaves. Its members can stop reading meanwhile.'),
   polled(view, () => get(withQuery('/v1/activity/events', { group, kind: 'group,rebalance', limit: 0 }), view.signal),
     (/** @type {Events} */ { events, verdicts, nodes }) => {

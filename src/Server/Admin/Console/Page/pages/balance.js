@@ -5,6 +5,7 @@ import { byteRate, bytes, dateTime, duration, exact, partitionName, plural } fro
 import { actionButton, openAction } from '../ui/dialogs.js';
 import { field, integer } from '../ui/forms.js';
 import { colour, dot, empty, figures, hint, link, meter, note, pill, section, soft, table } from '../ui/widgets.js';
+import { placementSections } from './operations.js';
 
 /** @typedef {{ bytes: number, replicas: number, leaders: number }} Load */
 /** @typedef {{ id: number, is_fenced: boolean, is_cordoned: boolean, before: Load, after: Load }} Broker */
@@ -157,5 +158,6 @@ export function balancePage(view) {
     hint('A cluster is even if each broker is within 10 % of the mean in bytes, replicas and preferred leaders.'),
     view.panel(() => get('/v1/balance/plan'), evenness, polled(10_000)),
     view.panel(() => get('/v1/balance'), activity, polled(1000)),
+    placementSections(view),
   ];
 }

@@ -1,6 +1,6 @@
 // The findings of the health, each with its effects below it.
 import { h } from '../lib/dom.js';
-import { dateTime } from '../lib/format.js';
+import { dateTime, plural } from '../lib/format.js';
 import { link, note, soft } from '../ui/widgets.js';
 import { healthReasons, reasonText } from '../actions/cluster.js';
 
@@ -22,6 +22,12 @@ function downBrokers({ outage, unreachable = [] }, brokers) {
   return !outage && lines.length > 0 && lines.every(Boolean) ? lines : null;
 }
 
+/** The worst effect in one line, which opens to all. @param {Reason[]} effects */
+const effectList = effects => h('details',
+  h('summary', `As a result: ${(effects.find(({ status }) => status === 'Red') ?? effects[0]).message}`,
+    effects.length > 1 && soft(` (and ${plural(effects.length - 1, 'more effect')})`)),
+  h('ul', effects.map(effect => h('li', reasonText(effect)))));
+
 /** @param {Health} health @param {Broker[]} brokers */
 export const findings = (health, brokers) => health.reasons.filter(reason => !reason.cause).map(reason => {
   const down = reason.code === 'unreachable-nodes' ? downBrokers(health, brokers) : null;
@@ -29,7 +35,7 @@ export const findings = (health, brokers) => health.reasons.filter(reason => !re
   if (!down && !effects.length) return healthReasons({ reasons: [reason] });
   const listed = effects.filter(({ code }) => !down || code !== 'fenced-brokers');
   return note(down || effects.some(({ status }) => status === 'Red') ? 'bad' : 'warn', down ?? reasonText(reason),
-    listed.length > 0 && [h('div', 'As a result:'), h('ul', listed.map(effect => h('li', reasonText(effect))))],
+    listed.length > 0 && effectList(listed),
     h('div', link('#/topics?show=unhealthy', 'Show the affected topics'),
       soft(' · In the manual: “A node is down” in docs/troubleshoot/symptoms.md')));
 });

@@ -26,6 +26,7 @@ function payload(title, data) {
       copyButton(`Copy ${title.toLowerCase()}`, () => FORMATS[format](data))],
     schema && h('p', pill(schema.type, 'accent'), ' ', link(url`#/schemas/${schema.subject}?version=${schema.version}`,
       `${schema.subject}, version ${schema.version}, id ${schema.id}`)),
+    data.encoding && h('p', pill('MessagePack', 'accent')),
     h(format === 'Hex' ? 'div.hex' : 'div', (format === 'JSON' ? jsonCode : code)(FORMATS[format](data)))));
   show(hasJson ? 'JSON' : data.format === 'base64' ? 'Hex' : 'Text');
   return element;
@@ -53,20 +54,49 @@ function details(view, topic, record, close) {
       ['Leader epoch', batch.leader_epoch])));
 }
 
-/** Opens the record with the id "partition-offset". */
-export async function openRecord(view, topic, id) {
-  const [partitions, offset = 0] = id.split('-'), body = h('div', empty('Loading…'));
-  const dialog = openDialog(`Partition ${partitions}, offset ${offset}`, 'drawer', body);
-  dialog.setAttribute('closedby', 'any');
-  dialog.addEventListener('close', () => view.set({ record: null }));
-  view.set({ record: id });
+async function read(view, topic, id, signal, close) {
+  const [partitions, offset = 0] = id.split('-'), { raw } = view.query;
   try {
     const { records: [record], progress } = await search(topic,
-      { partitions, from_offset: offset, to_offset: offset, committed: 'false', raw: view.query.raw }, dialog.signal);
-    body.replaceChildren(record ? details(view, topic, record, () => dialog.close()) : note('warn',
-      progress.errors[0]?.message
-        ?? 'There is no record at this offset. Retention or compaction may have removed it.'));
+      { partitions, from_offset: offset, to_offset: offset, committed: 'false', raw, msgpack: !raw }, signal);
+    return record ? details(view, topic, record, close) : note('warn', progress.errors[0]?.message
+      ?? 'There is no record at this offset. Retention or compaction may have removed it.');
   } catch (error) {
-    body.replaceChildren(note('bad', error.message));
+    return note('bad', error.message);
   }
+}
+
+/** Opens the panel for records, beside the list if the window has room. `move` gets -1 or 1.
+ *  `show` takes the id "partition-offset", and `enable` a function that says if a move is possible. */
+export function openPanel(view, topic, move, onclose) {
+  const body = h('div', empty('Loading…')), isBeside = matchMedia('(min-width: 1200px)').matches;
+  const steps = [['Previous', -1, 'ArrowLeft'], ['Next', 1, 'ArrowRight']].map(([text, step, key]) =>
+    ({ step, key, element: button(text, () => move(step), 'small', { 'aria-keyshortcuts': key }) }));
+  const dialog = openDialog('Record', isBeside ? 'drawer.beside' : 'drawer', body), title = dialog.querySelector('h2');
+  let request;
+  title.ariaLive = 'polite';
+  title.after(...steps.map(({ element }) => element));
+  if (!isBeside) dialog.setAttribute('closedby', 'any');
+  dialog.addEventListener('close', onclose);
+  addEventListener('keydown', ({ key, target, altKey, metaKey, shiftKey }) => {
+    const isElsewhere = target.closest('form') || document.querySelector(':modal:not(.drawer)');
+    if (altKey || metaKey || shiftKey || isElsewhere) return;
+    if (key === 'Escape') dialog.close();
+    if (!target.matches('pre, .scroll')) steps.find(one => one.key === key)?.element.click();
+  }, { signal: dialog.signal });
+  return {
+    // A disabled button would lose the focus.
+    enable: canMove => steps.forEach(({ step, element }) => { element.ariaDisabled = !canMove(step); }),
+    async show(id) {
+      request?.abort();
+      request = new AbortController();
+      const signal = AbortSignal.any([request.signal, dialog.signal]);
+      title.textContent = dialog.ariaLabel = `Partition ${id.replace('-', ', offset ')}`;
+      body.inert = true;
+      const content = await read(view, topic, id, signal, () => dialog.close());
+      if (signal.aborted) return;
+      body.replaceChildren(content);
+      body.inert = false;
+    },
+  };
 }

@@ -2,17 +2,20 @@
 import { fill, h } from '../lib/dom.js';
 import { Feed } from '../lib/feed.js';
 import { byteRate, bytes, duration, firstOf, fromBase64, hex, plural, timestamp } from '../lib/format.js';
+import { recall, remember } from '../lib/remembered.js';
 import { changeButton, openAction } from '../ui/dialogs.js';
 import { field, fieldSet, lines, list } from '../ui/forms.js';
+import { showSaved } from '../ui/saved.js';
 import { button, empty, hint, meter, note, options, pill, soft, table, toolbar } from '../ui/widgets.js';
+import { HEADER, VALUE, chooseColumns, envelopeColumns, isPath } from '../actions/columns.js';
 import { exportRecords } from '../actions/export.js';
 import { deadLetterReason, openReplay } from '../actions/topics.js';
-import { openRecord } from './record.js';
+import { openPanel } from './record.js';
 
 const MODES = [
   ['text', 'Text', 'Search keys, values and headers, or $.total > 100'], ['regex', 'Regex', 'order-\\d+'],
   ['key', 'Key', 'The exact key'], ['header', 'Header', 'name or name=value'],
-  ['where', 'JSON field', '$.customer.id = 17 and $.total > 100'],
+  ['where', 'JSON field', '$.customer.id = 17 and ($.total > 100 or $.express = true)'],
 ];
 const FILTERS = [
   field('from_ms', 'From time', { type: 'time' }), field('to_ms', 'To time', { type: 'time' }),
@@ -21,8 +24,9 @@ const FILTERS = [
   field('header', 'Headers, one per line', { rows: 1 }), field('where', 'JSON conditions, one per line', { rows: 1 }),
   field('ignore_case', 'Ignore case', { type: 'checkbox' }),
   field('uncommitted', 'Open and aborted transactions', { type: 'checkbox' }),
-  field('raw', 'Do not decode by schema', { type: 'checkbox' }),
+  field('raw', 'Do not decode schemas and MessagePack', { type: 'checkbox' }),
 ];
+const SHORT_TEXT = 20;
 const FIRST_PAGE = { before: null, after: null };
 
 const idOf = record => `${record.partition}-${record.offset}`;
@@ -33,15 +37,24 @@ function searchQuery({ query }) {
   const { uncommitted, ...result } = Object.fromEntries(FILTERS.map(({ name }) => [name, query[name]]));
   const [mode] = MODES.find(([name]) => name === query.by) ?? MODES[0];
   Object.assign(result, { header: lines(query.header), where: lines(query.where), order: query.order ?? 'newest',
-    partitions: list(query.partitions).join(), committed: uncommitted && 'false' });
+    partitions: list(query.partitions).join(), committed: uncommitted && 'false', msgpack: !query.raw });
   return { ...result, [mode]: [result[mode], query.q].flat() };
 }
 
 export function recordsTab(view, topic) {
   const status = h('div.status'), messages = h('div'), rows = h('div.records.cards'), footer = h('div.pager');
-  const feed = new Feed(topic, draw), load = () => feed.load(searchQuery(view), view.query);
+  const feed = new Feed(topic, draw), saved = h('span.saved');
+  let panel, suggested;
+  const columns = () => view.query.columns ? lines(view.query.columns) : suggested ?? [VALUE];
+  const load = () =>
+    feed.load({ ...searchQuery(view), field: columns().filter(isPath), where_fields: true }, view.query);
   const go = changes => {
     view.set({ ...FIRST_PAGE, ...changes }, true);
+    return load();
+  };
+  const setColumns = chosen => {
+    remember('columns', topic, chosen);
+    view.set({ columns: chosen.join('\n') });
     load();
   };
   const stop = () => {
@@ -49,12 +62,41 @@ export function recordsTab(view, topic) {
     view.set({ live: null });
     draw();
   };
-  const open = record => {
+  const currentLink = () => rows.querySelector('[aria-current]');
+  const open = id => {
+    panel ??= openPanel(view, topic, move, () => {
+      if (!document.querySelector(':modal')) currentLink()?.focus();
+      panel = null;
+      view.set({ record: null });
+      draw();
+    });
+    view.set({ record: id });
+    panel.show(id);
+    draw();
+    currentLink()?.scrollIntoView({ block: 'nearest' });
+  };
+  const choose = record => {
     if (view.query.live) stop();
-    openRecord(view, topic, idOf(record));
+    open(idOf(record));
   };
   const tail = button('', () => view.query.live ? stop() : go({ live: true, order: null }), 'tail');
   const form = searchForm(view, go, tail, button('Export', () => openAction(exportRecords(topic, searchQuery(view)))));
+
+  /** Returns the `record` above or below the open one, or the `page` that has it. */
+  function neighbour(step) {
+    const at = feed.records.findIndex(record => idOf(record) === view.query.record), record = feed.records[at + step];
+    if (at < 0) return null;
+    if (record) return { record };
+    const page = (step > 0) === (view.query.order === 'oldest') ? { after: feed.newer } : { before: feed.older };
+    return !feed.isSearching && (page.after || page.before) ? { page } : null;
+  }
+
+  async function move(step) {
+    const { record, page } = neighbour(step) ?? {}, from = view.query.record;
+    if (page) await go({ ...page, live: null });
+    const next = page ? feed.records.at(step > 0 ? 0 : -1) : record;
+    if (next && view.query.record === from && !view.signal.aborted) choose(next);
+  }
 
   function caseHint() {
     const { text, regex, ignore_case } = searchQuery(view), ignore = () => {
@@ -67,6 +109,10 @@ export function recordsTab(view, topic) {
 
   function draw() {
     const { live, order, before, after, q } = view.query, { records, progress, isSearching } = feed;
+    if (!view.query.columns && suggested === undefined && records.length) {
+      suggested = envelopeColumns(records);
+      if (suggested?.some(isPath)) return void load();
+    }
     const step = (text, cursor, name) =>
       button(text, () => go({ [name]: cursor, live: null }), 'small', { disabled: !cursor || isSearching });
     const steps = () => [step('Newer', !live && feed.newer, 'after'), step('Older', feed.older, 'before')];
@@ -75,9 +121,13 @@ export function recordsTab(view, topic) {
     fill(tail, live ? 'Pause' : 'Live tail');
     fill(status, h('span.soft', { role: 'status', 'aria-busy': String(isSearching) }, statusText(feed, live)),
       h('span', isSearching && [meter(progress?.scanned_bytes / progress?.total_bytes), button('Stop', stop, 'small')]),
-      h('div.row', hasLetters && changeButton('Replay dead letters', () => openReplay(topic), 'small'), steps()));
+      saved, h('div.row', hasLetters && changeButton('Replay dead letters', () => openReplay(topic), 'small'),
+        button('Columns', () => chooseColumns(topic, feed.records, columns(), setColumns), 'small'), steps()));
+    showSaved(saved, view.path, topic,
+      Object.fromEntries(['q', 'by', ...FILTERS.map(({ name }) => name)].map(name => [name, view.query[name]])));
+    panel?.enable(neighbour);
     fill(messages, warnings(feed));
-    fill(rows, records.length ? recordTable(view, records, open, hasLetters && topic)
+    fill(rows, records.length ? recordTable(view, records, columns(), choose, hasLetters && topic)
       : progress?.type === 'end' && !progress.errors.length && empty(
         before || after ? 'No more records in this direction.'
         : q || activeFilters(view).length ? ['No record matches.', caseHint()]
@@ -87,8 +137,9 @@ export function recordsTab(view, topic) {
 
   view.signal.addEventListener('abort', () => feed.stop());
   view.on('records', load);
+  if (!view.query.columns) view.set({ columns: recall('columns', topic).join('\n') });
   load();
-  if (view.query.record) queueMicrotask(() => openRecord(view, topic, view.query.record));
+  if (view.query.record) queueMicrotask(() => open(view.query.record));
   return [hint('Each leader searches its own partitions, and sends only the matching records.'),
     form, status, messages, rows, footer];
 }
@@ -148,28 +199,66 @@ const warnings = ({ error, progress }) => [
     firstOf(progress.errors.map(({ partition, message }) => `Partition ${partition}: ${message}`), 3)),
 ];
 
-function preview(data, needle) {
+function preview(data, needle, share = 1) {
   if (!data?.size) return soft(data ? 'empty' : 'null');
   if (data.format === 'base64') return [pill('hex'), ' ', hex(fromBase64(data.text))];
-  const visible = Math.max(24, (innerWidth - 850) / 8); // an estimate of the characters that fit before a match
+  // An estimate of the characters that fit before a match.
+  const visible = Math.max(24, (innerWidth - 850) / 8) * share;
+  const type = data.encoding ? 'MessagePack' : data.schema?.type;
   const at = needle ? data.text.indexOf(needle) : -1;
   const start = at > visible ? Math.min(at - visible / 2, data.text.length - visible) : 0;
-  return [data.schema && [pill(data.schema.type, 'accent'), ' '], start > 0 && '…',
+  return [type && [pill(type, 'accent'), ' '], start > 0 && '…',
     at < 0 ? data.text : [data.text.slice(start, at), h('mark', needle), data.text.slice(at + needle.length)],
     data.is_cut && '…'];
 }
 
-function recordTable(view, records, open, deadLetterTopic) {
-  const needle = !view.query.by && view.query.q;
+/** The searched and the chosen columns, each as [title, data of a record]. A missing field is undefined. */
+function dataColumns(view, records, chosen, needle) {
+  const headers = new Set([...searchQuery(view).header.filter(Boolean).map(text => text.split('=')[0]),
+    ...chosen.filter(name => name.startsWith(HEADER)).map(name => name.slice(HEADER.length))]);
+  const textOf = text => text === null ? undefined : { text, size: text.length };
+  const hidesMatch = ({ value, fields = {} }) =>
+    value?.text.includes(needle) && !Object.values(fields).some(text => text?.includes(needle));
+  const isBlank = ({ value, fields }) => value && fields && Object.values(fields).every(text => text === null);
+  const needsValue = (needle && records.some(hidesMatch)) || (!view.query.columns && records.some(isBlank));
+  return [
+    ...[...headers].map(name => [name, record => record.headers.findLast(one => one.name === name)?.value]),
+    ...Object.keys(records[0].fields ?? {}).map(path =>
+      [path.replace(/^\$\./, ''), record => record.value && textOf(record.fields[path])]),
+    ...chosen.includes(VALUE) || needsValue ? [['Value', record => record.value]] : [],
+  ];
+}
+
+/** Leaves out the start that long texts share, up to a separator, because a narrow column would show only that. */
+function withoutCommonStart(records, dataOf) {
+  const texts = records.map(dataOf).filter(data => data && data.format !== 'base64').map(data => data.text);
+  let start = texts.some(text => text.length > SHORT_TEXT) ? /^[\w.:/-]*/.exec(texts[0])[0] : '';
+  while (!texts.every(text => text.startsWith(start))) start = start.slice(0, -1);
+  const { length } = /^(?:[a-z/].*[./])?/i.exec(start)[0];
+  return data => length && data?.text.length > length && data.format !== 'base64'
+    ? { ...data, text: `…${data.text.slice(length)}` } : data;
+}
+
+function recordTable(view, records, chosen, open, deadLetterTopic) {
+  const needle = !view.query.by && view.query.q, columns = dataColumns(view, records, chosen, needle);
+  const column = ([title, dataOf], i) => {
+    const isLast = i === columns.length - 1, shorten = isLast ? data => data : withoutCommonStart(records, dataOf);
+    const cell = data => h('span', { 'data-label': title !== 'Value' && title, title: !isLast && data?.text },
+      data === undefined ? soft('–') : preview(shorten(data), needle, 1 / columns.length));
+    const name = (title || '""').split(/(?<=\.)/).map(part => [part, h('wbr')]);
+    return [h('span.path', name), record => cell(dataOf(record)), isLast ? 'mono.clip.value' : 'mono.clip'];
+  };
+  const time = ms => timestamp(ms).split(/(\d\d:\d\d:\S+)/)
+    .map((part, i, parts) => parts.length > 1 && i !== 1 ? h('span.day', part) : part);
   // A plain click reaches the row. With a modifier key, the browser opens the link.
   const onclick = event => event.ctrlKey || event.metaKey ? event.stopPropagation() : event.preventDefault();
   return table('Records', [
-    ['Time', record =>
-      h('a', { href: view.address({ record: idOf(record), live: null }), onclick }, timestamp(record.timestamp_ms))],
+    ['Time', record => h('a', { href: view.address({ record: idOf(record), live: null }), onclick,
+      'aria-current': idOf(record) === view.query.record && 'true' }, time(record.timestamp_ms))],
     ['Partition', record => record.partition, 'num.partition'], ['Offset', record => record.offset, 'num.offset'],
     ['Key', record => preview(record.key, needle), 'mono.clip'],
     deadLetterTopic && ['Reason', record => deadLetterReason(deadLetterTopic, record), 'wrap.reason'],
-    ['Value', record => preview(record.value, needle), 'mono.clip.value'],
+    ...columns.map(column),
     ['Bytes', record => record.value?.size, 'num.soft.extra'],
   ], records, { key: idOf, onclick: open });
 }

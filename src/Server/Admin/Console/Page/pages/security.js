@@ -62,7 +62,7 @@ const tokens = view => [
 const quotaLines = quota => actions.QUOTAS.filter(([name]) => quota.values[name] != null)
   .map(([name, title]) => h('div.soft.narrow', `${title}: ${exact(quota.values[name])}`));
 
-const quotas = view => [
+export const quotas = view => [
   hint('A quota applies on each broker. A client that exceeds it is throttled.'),
   list(view, 'quotas', () => get('/v1/quotas'), quota => actions.entityText(quota.entity),
     actionButton('Add quota', actions.setQuota(), 'primary'), [
@@ -73,4 +73,4 @@ const quotas = view => [
 ];
 
 export const securityPage = (view, tab) =>
-  view.tabs('#/security', tab, { Users: users, ACLs: acls, Tokens: tokens, Quotas: quotas });
+  view.tabs('#/security', tab, { Users: users, ACLs: acls, Tokens: tokens });

@@ -1,6 +1,6 @@
 // The page of one topic: its figures, actions and tabs.
 import { fill, h } from '../lib/dom.js';
-import { allows, get, url } from '../lib/api.js';
+import { allows, get, session, url } from '../lib/api.js';
 import { byteRate, bytes, exact, plural, rate } from '../lib/format.js';
 import { setTopicName } from '../lib/sentences.js';
 import { seriesSection } from '../ui/charts.js';
@@ -13,7 +13,6 @@ import { configsTab } from './configs.js';
 import { groupList } from './groups.js';
 import { recordLog } from './metadata.js';
 import { partitionDetail, partitionsTab } from './partition.js';
-import { recordsTab } from './records.js';
 import { copyState, topicState } from './topics.js';
 
 // Keeps the figures on screen while another tab of the same topic loads.
@@ -70,13 +69,17 @@ export function topicPage(view, topic, tab, partition) {
 
 const topicTabs = (view, topic, tab, partition) =>
   view.tabs(url`#/topics/${topic}`, tab, {
-    Records: () => recordsTab(view, topic),
+    Records: () => view.lazy(async () => {
+      const { recordsTab } = await import('./records.js');
+      return !view.signal.aborted && recordsTab(view, topic);
+    }),
     Partitions: () => partition ? partitionDetail(view, topic, Number(partition)) : partitionsTab(view, topic),
     Groups: () => groupList(view, topic),
     Clients: () => [hint('The recent writers and readers of this topic, and the clients that it has refused.'),
       view.lazy(async () => (await import('./activity.js')).clientList(view, topic))],
     Configs: () => configsTab(view, 'topic', topic),
-    Tiering: () => view.lazy(async () => (await import('./tiering.js')).tieringTab(view, topic)),
+    Tiering: (session.has_tiering || tab === 'tiering')
+      && (() => view.lazy(async () => (await import('./tiering.js')).tieringTab(view, topic))),
     Charts: () => seriesSection(view, url`/v1/topics/${topic}/history`, [['Records in', 'records_in', rate],
       ['Size', 'size_bytes', bytes], ['Bytes in', 'bytes_in', byteRate], ['Bytes out', 'bytes_out', byteRate]]),
     Events: () => [hint('Who has changed this topic, and whom it has refused.'),
@@ -84,6 +87,6 @@ const topicTabs = (view, topic, tab, partition) =>
       view.lazy(async () => (await import('./activity.js')).eventList(view, { topic }))],
     Story: allows('DESCRIBE') && (() => [
       hint('The changes of settings, leaders and in-sync replicas that this node remembers, newest first.'),
-      toolbar(view.filter('Filter the history')), recordLog(view, () => loadStory(topic)),
+      toolbar(view.filter('Filter the records')), recordLog(view, () => loadStory(topic)),
     ]),
   });

@@ -1,10 +1,10 @@
 // The list of topics, as a table or as a map of partitions.
 import { h } from '../lib/dom.js';
 import { get, url } from '../lib/api.js';
-import { byteRate, bytes, count, exact, rate } from '../lib/format.js';
+import { byteRate, bytes, count, exact, plural, rate } from '../lib/format.js';
 import { actionButton } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, noRows, pager, sortedTable } from '../ui/lists.js';
-import { colour, heading, hint, link, pill, table, toolbar, topicLink } from '../ui/widgets.js';
+import { colour, heading, hint, link, pill, table, toolbar, topicLine, topicLink } from '../ui/widgets.js';
 import { createTopic } from '../actions/topics.js';
 import { replicaDot } from './partition.js';
 
@@ -16,8 +16,10 @@ export const topicState = topic => topic.offline ? pill(`${topic.offline} offlin
     : topic.damaged ? pill(`${topic.damaged} corrupt`, 'bad')
       : topic.under_replicated > 0 && pill(`${topic.under_replicated} under-replicated`, 'warn');
 export const copyState = topic => topic?.read_only && pill(topic.mirror ? 'Read-only copy' : 'Restoring', 'accent');
-const title = topic => [topicLink(topic.name), ' ', topic.is_internal && pill('Internal'), copyState(topic),
-  topicState(topic)];
+const pills = topic => [topic.is_internal && pill('Internal'), copyState(topic), topicState(topic)];
+const title = topic => [topicLink(topic.name), ' ', pills(topic)];
+const total = ({ query }, page) => h('p.status.soft', { role: 'status' },
+  plural(page.total, `${query.filter ? 'matching ' : ''}${query.show === 'unhealthy' ? 'unhealthy ' : ''}topic`));
 
 export function topicsPage(view) {
   async function load() {
@@ -32,21 +34,22 @@ export function topicsPage(view) {
   return [
     heading('Topics', null, actionButton('Create topic', createTopic(), 'primary')),
     hint('A topic is a named stream of records, split into partitions. Its lag is that of its slowest group.'),
+    hint('Each word of the filter must occur in the name, and * stands for any text.'),
     toolbar(view.filter('Filter topics'),
       view.select('Show', 'show', [['', 'User topics'], ['all', 'With internal topics'], ['unhealthy', 'Unhealthy']]),
       view.select('Layout', 'layout', [['', 'Table'], ['map', 'Partition map']])),
-    view.panel(load, page => page.isMap ? map(view, page) : sortedTable(view, 'Topics', [
-      ['Name', title, 'grow', 'name'],
+    view.panel(load, page => [total(view, page), page.isMap ? map(view, page) : sortedTable(view, 'Topics', [
+      ['Name', topic => h('div', topicLine(topic.name, page.items), pills(topic)), 'line', 'name'],
       ['Partitions', topic => exact(topic.partitions), 'num.wide', 'partitions'],
       ['Replicas', topic => topic.replication_factor, 'num.extra'],
-      ['Retention', topic => topic.retention ?? '–', 'clip.wide'],
+      ['Retention', topic => topic.retention ?? '–', 'clip.extra'],
       ['Records', topic => exact(topic.records), 'num.wide', 'records'],
       ['Size', topic => bytes(topic.size_bytes), 'num', 'size'],
       page.items.some(topic => topic.is_tiered) && ['Remote', topic => bytes(topic.remote_bytes), 'num.wide'],
       ['Rate', topic => rate(topic.records_in), 'num', 'rate'],
-      ['In', topic => byteRate(topic.bytes_in), 'num.extra'], ['Out', topic => byteRate(topic.bytes_out), 'num.extra'],
-      ['Groups', topic => exact(topic.groups), 'num.wide'], ['Lag', topic => exact(topic.lag), 'num', 'lag'],
-    ], page, NO_TOPICS), { every: 2000, watch: [...LIST_QUERY, 'layout'] }),
+      ['In', topic => byteRate(topic.bytes_in), 'num.spare'], ['Out', topic => byteRate(topic.bytes_out), 'num.spare'],
+      ['Groups', topic => exact(topic.groups), 'num.spare'], ['Lag', topic => exact(topic.lag), 'num', 'lag'],
+    ], page, NO_TOPICS)], { every: 2000, watch: [...LIST_QUERY, 'layout'] }),
   ];
 }
 

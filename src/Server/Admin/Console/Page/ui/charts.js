@@ -8,7 +8,7 @@ import { dot, empty, hint, section } from './widgets.js';
 const RANGES = [[15, 'Last 15 minutes'], ['', 'Last hour'], [360, 'Last 6 hours'], [1440, 'Last 24 hours']];
 const MIN_POINTS = 13;
 
-export const historySection = (view, path, render) => section(['History', view.select('Time range', 'minutes', RANGES)],
+export const historySection = (view, path, render) => section(['Charts', view.select('Time range', 'minutes', RANGES)],
   hint('Each broker keeps 24 hours in memory: its own figures, and those of its 100 busiest topics and groups.'),
   view.panel(() => get(`${path}?minutes=${Number(view.query.minutes) || 60}`), render,
     { every: 10_000, watch: ['minutes'], events: ['marks'] }));

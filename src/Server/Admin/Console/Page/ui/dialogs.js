@@ -12,7 +12,7 @@ const USE_FORCE = / ?Use force=true.*$/;
 const quote = text => /^[\w.:@%=,/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 const shell = words => code(words.flat(2).filter(word => word !== undefined).map(String).map(quote).join(' '));
 
-/** Opens a modal dialog. Its `signal` aborts when it closes. */
+/** Opens a dialog, which is modal unless its style ends in "beside". Its `signal` aborts when it closes. */
 export function openDialog(title, style, ...content) {
   const lifetime = new AbortController();
   const onclose = () => {
@@ -23,7 +23,8 @@ export function openDialog(title, style, ...content) {
     h('div.heading', h('h2', title), button('×', () => dialog.close(), 'close', { 'aria-label': 'Close' })), content);
   on('navigated', onclose, lifetime.signal);
   document.body.append(dialog);
-  dialog.showModal();
+  if (style.endsWith('beside')) dialog.show();
+  else dialog.showModal();
   dialog.querySelector(':is(input, textarea, select):enabled')?.focus();
   return Object.assign(dialog, { signal: lifetime.signal });
 }

@@ -3,7 +3,7 @@ import { on, withQuery } from '../lib/api.js';
 import { empty, note, options } from './widgets.js';
 
 /** The labels of tabs whose addresses have another word. @type {Record<string, string>} */
-const TAB_LABELS = { Configs: 'Settings', Story: 'History' };
+const TAB_LABELS = { Configs: 'Settings', Story: 'Metadata log' };
 
 /** One visit of a page. Its state is the query of the address, and its timers end with it. */
 export class View {
@@ -79,7 +79,18 @@ export class View {
     return h('input', { type: 'search', 'aria-label': label, placeholder: label, value: this.query.filter, oninput });
   }
 
-  matches(text) { return text.toLowerCase().includes((this.query.filter ?? '').trim().toLowerCase()); }
+  /** The rule of the brokers' lists: each word must occur, in any case, and * stands for any text. */
+  matches(text) {
+    const lower = text.toLowerCase();
+    return (this.query.filter ?? '').toLowerCase().split(/\s+/).every(word => {
+      let end = 0;
+      return word.split('*').every(part => {
+        const at = lower.indexOf(part, end);
+        end = at + part.length;
+        return at >= 0;
+      });
+    });
+  }
 
   select(label, name, choices) {
     const onchange = ({ target }) => this.set({ [name]: target.value, page: null });

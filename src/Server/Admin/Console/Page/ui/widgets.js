@@ -24,6 +24,13 @@ export const note = (tone, ...content) => h(`div.note.${tone}`, { role: tone ===
 export const empty = (...text) => h('p.empty', text);
 export const link = (href, ...text) => h('a', { href }, text);
 export const topicLink = name => link(url`#/topics/${name}`, name);
+/** A topic's link for one line. A name without room loses only the start that it shares with most of the `rows`. */
+export function topicLine(name, rows) {
+  const start = [...name.matchAll(/[._-](?=.)/g)].map(({ index }) => name.slice(0, index + 1))
+    .findLast(text => rows.filter(row => row.name.startsWith(text)).length > Math.max(1, rows.length / 2)) ?? '';
+  return h('a.ends', { href: url`#/topics/${name}`, title: name, 'aria-label': name },
+    h('span', start), h('span', name.slice(start.length)));
+}
 export const colour = id => `c${Math.abs(id - 1) % 6}`;
 export const dot = tone => h(`i.dot.${tone}`);
 export const nodeTag = id => h('span.nowrap', dot(colour(id)), id);

@@ -42,7 +42,6 @@ export const createTopic = () => ({
 
 export const growTopic = topic => ({
   title: `Add partitions to ${topic}`,
-  about: 'Existing keys can map to other partitions afterwards. Partitions cannot be removed.',
   fields: [field('total', 'New number of partitions', { type: 'integer' })],
   request: ({ total }) => ['PATCH', url`~/topics/${topic}`, { partitions_count: total }],
   command: ({ total }) => ['topics', 'alter', topic, '--partitions', total],

@@ -26,7 +26,7 @@ public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFi
     private TestSecurity Security => node.Cluster.Security;
 
     [Fact]
-    public async Task Events_OfAWrongPasswordAndADeniedDeletion_AreSeenOnlyWithTheRight()
+    public async Task Events_OfAWrongPasswordAndADeniedDeletion_AreSeenWithTheRightOrByTheirUser()
     {
         var login = await Security.CreateUserAsync("curious");
         using HttpClient user = node.Connect(login), admin = node.Connect(Security.Admin), stranger = node.Connect();
@@ -38,14 +38,16 @@ public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFi
 
         Assert.Contains("refused to authenticate", seen, StringComparison.Ordinal);
         Assert.Contains("User:curious needs DELETE on Topic classified", seen, StringComparison.Ordinal);
-        Assert.DoesNotContain(
-            "refused", await node.ExpectAsync(200, user, "GET /v1/activity/events"), StringComparison.Ordinal);
+        string own = await node.ExpectAsync(200, user, "GET /v1/activity/events");
+        Assert.Contains("User:curious needs DELETE", own, StringComparison.Ordinal);
+        Assert.DoesNotContain("refused to authenticate", own, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task EveryRoute_NoLoginOrNoAcl_RevealsAndChangesNothing()
     {
         using HttpClient stranger = node.Connect(), user = node.Connect(await Security.CreateUserAsync("empty"));
+        using HttpClient idle = node.Connect(await Security.CreateUserAsync("bystander"));
         using HttpClient admin = node.Connect(Security.Admin);
         await node.ExpectAsync(
             200, admin, "POST /v1/groups/classified/offsets:reset {'to':'earliest','topics':['classified']}");
@@ -60,7 +62,9 @@ public sealed class UserAccessTests(SecureFixture node) : IClassFixture<SecureFi
                 int expected = method == "GET" && ForEveryUser.Contains(path) ? 200
                     : template.Contains("{token_id}") ? 404 : 403;
                 await node.ExpectAsync(401, stranger, line);
-                string text = await node.ExpectAsync(expected, user, line);
+
+                // The user's own refusals repeat the names that it has sent.
+                string text = await node.ExpectAsync(expected, path == "/v1/activity/events" ? idle : user, line);
                 Assert.True(path.Contains("classified") || !text.Contains("classified"), $"{line}: {text}");
                 if (method == "GET" && path is not ("/v1/events" or "/v1/groups/classified/wait"))
                 {

@@ -40,7 +40,7 @@ internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, Ef
         return new PendingChanges(events, before.Topics, changes, IsCheck(request))
         {
             Api = request.Key,
-            HasTopicIds = request switch
+            HasUnsentNames = request switch
             {
                 DeleteTopicsRequest delete => delete.Topics.Exists(static one => one.Name is null),
                 OffsetCommitRequest commit => commit.Topics.Exists(static one => one.Name.Length == 0),

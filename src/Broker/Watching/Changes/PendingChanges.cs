@@ -15,8 +15,8 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
 
     public required ApiKey Api { get; init; }
 
-    /// <summary>True if the request has topic ids, so that its sender may not know their names.</summary>
-    public bool HasTopicIds { get; init; }
+    /// <summary>True if the author may not know the names: it has sent ids, or a route has chosen them.</summary>
+    public bool HasUnsentNames { get; set; }
 
     /// <summary>The reason of a change that the client has not asked for by itself.</summary>
     public string? Why { get; set; }
@@ -128,7 +128,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
         }
 
         string wish = verb.Asked + details, check = isCheck ? " (dry run)" : "";
-        bool isForAuthor = Refusals.DeniedType(result.Error) is not null && !HasTopicIds;
+        bool isForAuthor = Refusals.DeniedType(result.Error) is not null && !HasUnsentNames;
         bool isUnknown = result.Error == ErrorCode.RequestTimedOut;
         NodeEvent told = Refusals.Of(about, result.Error, result.Message, notes) with
         {

@@ -76,6 +76,7 @@ internal sealed class KafkaGateway(
         TimeSpan timeout = Image.Cluster.Broker(broker) is { IsFenced: false } ? RequestTimeout : FencedTimeout;
         Actor author = HttpChange.Current?.Actor ?? new(null, null, ClientTraffic.IdOf(nodeId));
         PendingChanges? pending = changes.Begin(request, author.Client);
+        pending?.HasUnsentNames = true;
         using RpcResult response = await (AdminCaller.CurrentUser is { } user
             ? users.SendAsync(user, channel, request, maxVersion, timeout)
             : channel.SendAsync(request, maxVersion, timeout));

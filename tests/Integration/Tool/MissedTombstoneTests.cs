@@ -1,3 +1,4 @@
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Testing;
 
@@ -19,12 +20,16 @@ public sealed class MissedTombstoneTests
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(Options);
         await using KafkaAdmin admin = cluster.CreateAdmin();
         TestNode[] replicas = await DeleteOnTheFirstAsync(cluster, admin);
-        await cluster.Clock.AdvanceAsync(TimeSpan.FromDays(9));
+        await AssignAsync(replicas[0].Id); // so that the cleaner waits for nobody
         await CompactToAsync(cluster, 0);
+        await AssignAsync(replicas[0].Id, replicas[1].Id);
 
         await HandOverAsync(admin, replicas[0], replicas[1]);
 
         Assert.Equal(["kept"], (await cluster.ReadAllAsync("users")).Select(record => record.Key).Distinct());
+
+        Task AssignAsync(params int[] ids) => admin.Partitions.ReassignAsync(
+            new Dictionary<TopicPartition, IReadOnlyList<int>?> { [new("users", 0)] = ids });
     }
 
     [Fact]
@@ -51,6 +56,7 @@ public sealed class MissedTombstoneTests
             Configs = new Dictionary<string, string>
             {
                 ["cleanup.policy"] = "compact",
+                ["delete.retention.ms"] = "1",
                 ["segment.ms"] = "1",
                 ["min.cleanable.dirty.ratio"] = "0",
                 ["min.insync.replicas"] = "1",

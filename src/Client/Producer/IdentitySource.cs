@@ -197,9 +197,7 @@ internal sealed class IdentitySource(
         if (_initRequest is null && nowMs >= _retryAtMs)
         {
             _initRequest = RequestAsync();
-            _ = _initRequest.ContinueWith(
-                _ => wake(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
-                TaskScheduler.Default);
+            _initRequest.ThenWake(wake);
         }
 
         nextMs = Math.Min(nextMs, Math.Max(_retryAtMs, nowMs + 1000));

@@ -255,6 +255,7 @@ internal sealed class Sender
         _wantsRefresh = false;
         _refreshAtMs = nowMs + (long)_options.RetryBackoff.TotalMilliseconds;
         _refresh = RefreshAsync();
+        _refresh.ThenWake(Wake);
     }
 
     private async Task RefreshAsync()
@@ -263,15 +264,9 @@ internal sealed class Sender
         {
             await _cluster.RefreshAsync().NoContext();
         }
-        catch (KafkaException)
+        catch (Exception error) when (error is KafkaException or ObjectDisposedException)
         {
             // Retried while batches are queued, until their deadline.
         }
-        catch (ObjectDisposedException)
-        {
-            return;
-        }
-
-        Wake();
     }
 }

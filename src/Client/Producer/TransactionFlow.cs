@@ -47,6 +47,7 @@ internal sealed class TransactionFlow(
         if (_adding is null or { IsCompleted: true } && state.PendingPartitions() is { Length: > 0 } wanted)
         {
             _adding = AddAsync(wanted);
+            _adding.ThenWake(wake);
         }
     }
 
@@ -193,10 +194,8 @@ internal sealed class TransactionFlow(
         }
         catch (ObjectDisposedException)
         {
-            return; // the producer was closed
+            // The producer was closed.
         }
-
-        wake();
     }
 
     private TxnOffsetCommitRequest OffsetCommit(

@@ -21,6 +21,10 @@ internal static class Awaits
     public static ConfiguredCancelableAsyncEnumerable<T> NoContext<T>(this IAsyncEnumerable<T> stream) =>
         stream.ConfigureAwait(IsSimulated);
 
+    /// <summary>Wakes a loop when a task has ended. A call in the task's last line would come too early: the loop could
+    /// still find it running, and sleep on.</summary>
+    public static void ThenWake(this Task task, Action wake) => task.Settled().GetAwaiter().OnCompleted(wake);
+
     /// <summary>Awaits only the completion, and ignores an exception.</summary>
     public static ConfiguredTaskAwaitable Settled(this Task task) => task.ConfigureAwait(
         ConfigureAwaitOptions.SuppressThrowing | (IsSimulated ? ConfigureAwaitOptions.ContinueOnCapturedContext : 0));

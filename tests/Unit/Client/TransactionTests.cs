@@ -1,5 +1,6 @@
 using System.Text;
 using KRaftSharp.Client;
+using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Testing;
@@ -72,6 +73,25 @@ public sealed class TransactionTests
         }
 
         Assert.All(Enumerable.Range(0, Partitions), i => Assert.Equal(wanted[i], cluster.Partitions[i].Committed));
+    }
+
+    [Fact]
+    public async Task Partition_WantedWhileAnotherIsAdded_IsAddedAtTheWakeUp()
+    {
+        ModelCluster cluster = new(1, 2, faulty: false, transactionVersion: 0);
+        cluster.Transactions.RefusesAdds = true;
+        await using ClusterClient client = new(Quick, cluster.Runtime);
+        TransactionFlow flow = null!;
+        flow = new(client, Quick, new(), () => flow.AddPendingPartitions());
+        await flow.InitAsync(default);
+        flow.State.BeginTransaction();
+        flow.State.MaySend(new(ModelCluster.Topic, 0));
+        flow.AddPendingPartitions();
+        Assert.False(flow.State.MaySend(new(ModelCluster.Topic, 1)));
+
+        cluster.Transactions.RefusesAdds = false;
+
+        await Wait.UntilAsync(() => flow.State.MaySend(new(ModelCluster.Topic, 1)));
     }
 
     /// <summary>Otherwise the late request would start a new transaction that never ends.</summary>

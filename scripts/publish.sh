@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Builds the native binary artifacts/native/kraftsharp for this machine (or: scripts/publish.sh --rid linux-arm64).
-# publish.sh COMMAND works on that binary. Each command has a --help.
-#   image   a container image that replaces apache/kafka, in artifacts/image
-#   deb     a Debian package with a systemd unit, in artifacts/deb
-# publish.sh manifests renders the files in packaging/kubernetes from the Helm chart.
+# publish.sh COMMAND makes a package. Each command has a --help.
+#   image       a container image that replaces apache/kafka, in artifacts/image
+#   deb         a Debian package with a systemd unit, in artifacts/deb
+#   manifests   the files in packaging/kubernetes, from the Helm chart
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"

@@ -57,15 +57,15 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
     public void Add(NodeEvent one, EventPace pace, string key)
     {
         NodeEvent stamped = Stamp(one);
-        bool isDue;
+        NodeEvent? due;
         lock (_lock)
         {
-            isDue = _repeats.Admits(stamped, pace, Cut(key, 4 * MaxNameLength)!, time.MonotonicMs());
+            due = _repeats.Admit(stamped, pace, Cut(key, 4 * MaxNameLength)!, time.MonotonicMs());
         }
 
-        if (isDue)
+        if (due is not null)
         {
-            Tell(stamped, pace.IsLogged, isApart: pace.MayBeRoutine);
+            Tell(due, pace.IsLogged, isApart: pace.MayBeRoutine);
         }
     }
 

@@ -26,7 +26,8 @@ internal sealed class Repeats
 {
     private readonly OrderedDictionary<EventPace, Dictionary<string, Run>> _runs = [];
 
-    public bool Admits(NodeEvent one, EventPace pace, string key, long nowMs)
+    /// <summary>Returns the event to tell now, or null if it is only counted.</summary>
+    public NodeEvent? Admit(NodeEvent one, EventPace pace, string key, long nowMs)
     {
         if (!_runs.TryGetValue(pace, out Dictionary<string, Run>? runs))
         {
@@ -45,12 +46,14 @@ internal sealed class Repeats
 
         if (run.Told < pace.PerPeriod)
         {
-            run.Told++;
-            return true;
+            // The count comes much later, and until then the history must not look complete.
+            return ++run.Told == pace.PerPeriod && pace.MayBeRoutine
+                ? one with { What = $"{one.What} (more like it are only counted, as routine)" }
+                : one;
         }
 
         (run.Last, run.Untold) = (one, run.Untold + 1);
-        return false;
+        return null;
     }
 
     /// <summary>Ends the periods that are over, and returns the last event of each with its count.</summary>

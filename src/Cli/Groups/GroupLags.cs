@@ -30,7 +30,7 @@ internal static class GroupLags
             .OrderBy(row => row.Partition.Topic, StringComparer.Ordinal).ThenBy(row => row.Partition.Partition)];
     }
 
-    /// <summary>Returns the lag of each group that has offsets.</summary>
+    /// <summary>Returns the lag of each group. Without any offset, nothing is counted.</summary>
     public static async Task<Dictionary<string, GroupLag>> TotalsAsync(
         KafkaAdmin admin, IEnumerable<GroupListing> groups, Dictionary<string, IReadOnlyList<GroupMember>> members,
         CancellationToken cancellation)
@@ -41,8 +41,8 @@ internal static class GroupLags
         return (
             from reader in readers
             let rows = rowsOf(reader).Where(row => !row.IsDeleted).ToArray()
-            where rows.Any(row => row.HasCommit)
-            select (reader.Id, GroupLag.Sum(rows.Select(row => row.Lag)))).ToDictionary();
+            let sum = GroupLag.Sum(rows.Select(row => row.Lag))
+            select (reader.Id, rows.Any(row => row.HasCommit) ? sum : sum with { Counted = null })).ToDictionary();
 
         async Task<Reader?> TryAsync(GroupListing group)
         {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -50,9 +51,15 @@ internal sealed class GroupProgress
         return progress;
     }
 
-    public Cell StateOf(string group) => Field(_rows, group, "progress_text") is { } text
-        ? Cell.Of($"{Field(_rows, group, "progress")}", $"{text}")
-        : Cell.None;
+    /// <param name="now">The lag that is shown beside it. The endpoint has judged a sample, which is older.</param>
+    public Cell StateOf(string group, GroupLag now) =>
+        ($"{Field(_rows, group, "progress")}", Field(_rows, group, "progress_text")) switch
+        {
+            (_, null) => Cell.None,
+            ("caught_up", _) when !now.IsCaughtUp(emptyLag: Field(_rows, group, "lag")?.GetInt64() ?? 0) =>
+                Cell.Of("measuring", "Measuring"),
+            var (code, text) => Cell.Of(code, $"{text}"),
+        };
 
     public Cell LastCommitOf(string group) => Ago(Field(_rows, group, "last_commit_age_ms"));
 

@@ -57,7 +57,7 @@ internal static class GroupsDescribeCommand
                 caveats.AddRange(total.Caveat() is { } caveat ? [$"{id}: {caveat}"] : []);
                 Page page = Describe(result.Value, rows, GroupLags.CellOf(total, context.Screen));
                 rebalances.AddTo(page, id);
-                pages.Add(progress.IsEmpty ? page : page.Fact("progress", progress.StateOf(id))
+                pages.Add(progress.IsEmpty ? page : page.Fact("progress", progress.StateOf(id, total))
                     .Fact("last commit", progress.LastCommitOf(id)).Fact("oldest unread", progress.OldestUnreadOf(id)));
             }
 

@@ -54,11 +54,11 @@ internal static class GroupsListCommand
         };
         foreach (GroupListing group in groups)
         {
+            GroupLag lag = lags.GetValueOrDefault(group.Id);
             report.Add(
                 group.Id, group.Type.ToString().ToLowerInvariant(), GroupStates.Of(group.State), group.Protocol,
                 group.CoordinatorId, Cell.Known(members.GetValueOrDefault(group.Id)?.Count ?? -1),
-                GroupLags.CellOf(lags.GetValueOrDefault(group.Id), screen), progress.StateOf(group.Id),
-                progress.LastCommitOf(group.Id));
+                GroupLags.CellOf(lag, screen), progress.StateOf(group.Id, lag), progress.LastCommitOf(group.Id));
         }
 
         return report;

@@ -78,10 +78,14 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
         :
         [
             $"group {Id} is {Group.State}, with {Amounts.Of(Members.Count, "member")} and "
-                + (Partitions.Count > 0 ? $"a lag of {Partitions.Sum(one => one.Lag)}" : "no known topic"),
+                + (Partitions.Count > 0 ? LagText() : "no known topic"),
             .. Some([.. Partitions.Where(one => !one.Behind.IsCaughtUp()).Select(LineOf)]),
             .. Some([.. Members.Select(LineOf)]),
         ];
+
+    private string LagText() => Partitions.Any(one => one.Range is null)
+        ? "an unknown lag"
+        : $"a lag of {Partitions.Sum(one => one.Lag)}";
 
     private static IEnumerable<string> Some(string[] lines) => lines.Length > MaxLines
         ? [.. lines[..MaxLines], $"  and {lines.Length - MaxLines} more"]

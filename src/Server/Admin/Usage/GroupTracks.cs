@@ -10,9 +10,6 @@ internal sealed class GroupTracks(TimeProvider time)
     /// <summary>The wait after which a partition is stalled. Kafka Streams commits only every 30 s.</summary>
     public const long StallMs = 60_000;
 
-    // The 30 s of Kafka Streams, and the age of a sample.
-    private const long CommitPauseMs = 35_000;
-
     // Clients commit every five seconds, so a shorter period would give erratic rates.
     private static readonly TimeSpan RatePeriod = TimeSpan.FromSeconds(19);
 
@@ -146,7 +143,7 @@ internal sealed class GroupTracks(TimeProvider time)
                     .OrderByDescending(one => one.Lag).Select(one => new StalledPartition(
                         one.Position.Partition, one.Position.Offset, one.Lag ?? 0, one.WaitsSinceMs, one.End)),
             ],
-            !_groups[key.Group].IsEmpty && tracks.All(one => nowMs - one.WaitsSinceMs < CommitPauseMs));
+            !_groups[key.Group].IsEmpty && tracks.All(one => nowMs - one.WaitsSinceMs < StallMs));
         return lag is not null && _window.Baseline(key) is var (before, seconds)
             ? usage with
             {

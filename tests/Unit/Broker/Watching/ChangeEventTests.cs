@@ -229,6 +229,7 @@ public sealed class ChangeEventTests
             log.Tick();
         }
 
+        Assert.Contains(log.Read(EventKinds.Change).Events, one => one.What.Contains("only counted"));
         for (int i = 0; i < 2100; i++)
         {
             log.Add(purge, pace, $"client {i}");

@@ -136,8 +136,8 @@ public sealed class GroupTracksTests
 
     [Fact]
     public void Members_BeforeTheirNextCommitIsDue_AreMeasured() => Assert.Equal(
-        ["Measuring", "Measuring", "Measuring", "Measuring", "No progress"],
-        Enumerable.Range(0, 5).Select(_ => Row(Sample("Stable", 7)).ProgressText).ToList());
+        [.. Enumerable.Repeat("Measuring", 6), "No progress"],
+        Enumerable.Range(0, 7).Select(_ => Row(Sample("Stable", 7)).ProgressText).ToList());
 
     private static GroupRow Row(GroupUsage usage) => GroupRow.Of(usage).Judge(0);
 

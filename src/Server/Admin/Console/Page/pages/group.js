@@ -32,7 +32,7 @@ export function groupPage(view, id) {
       if (readsNothing) return workers(group);
       const members = new Map(group.members.sort((a, b) => a.member_id.localeCompare(b.member_id))
         .map((member, i) => [member.member_id, () => [dot(colour(i + 1)), member.instance_id ?? member.client_id]]));
-      const lag = group.lags.some(isKnown) ? group.total_lag : null;
+      const lag = group.lags.some(isKnown) && group.lags.every(row => row.end !== null) ? group.total_lag : null;
       return [
         h('p.lead', groupState(group), ' ', progress(group, listed), ' ',
           soft(`A ${group.type.toLowerCase()} group on broker ${group.coordinator}`,

@@ -42,7 +42,7 @@ internal static partial class DiskErrors
 
             string other = owner == 0 ? "" : $", or run as the owner (user: \"{owner}\" in Compose)";
             return $"This process runs as user {user}, and {near} belongs to user {owner}. " + (owner == user
-                ? "Check the owner and the mode of the files there, and their SELinux label."
+                ? $"Check the owner of the files in it ('chown -R {user} DIR'), their mode and their SELinux label."
                 : $"Give user {user} the data directory ('chown -R {user} DIR', or fsGroup in Kubernetes){other}.");
         }
 

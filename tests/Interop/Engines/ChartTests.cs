@@ -35,6 +35,7 @@ public sealed class ChartTests
     [InlineData("external.type=LoadBalancer,external.hosts={a,a,b}", "a different host")]
     [InlineData("config.listeners=A://:1", "sets listeners itself")]
     [InlineData(@"config.min\.insync\.replicas=4", "replicas is only 3")]
+    [InlineData(@"tls.secret=a,config.ssl\.client\.auth=required", "no client certificate")]
     [InlineData("transition.step=1", "cannot lead from PLAINTEXT to PLAINTEXT")]
     public async Task Template_WrongValue_NamesIt(string values, string text) =>
         Assert.Matches($"(?s)^Error: .*{text}", await RenderAsync(values));

@@ -62,6 +62,12 @@ internal sealed class ReplicaProgress(int id)
             return false;
         }
 
+        // A new process can have a backlog or an empty disk. In Kafka, producers wait for it until the lag time ends.
+        if (BrokerEpoch is >= 0 && fetch.BrokerEpoch > BrokerEpoch)
+        {
+            (_lastCaughtUpMs, _lastFetchMs) = (null, null);
+        }
+
         IsStuck = fetch.FetchOffset == LogEndOffset && LogEndOffset < leaderEndOffset
             && (IsStuck || fetch.TimeMs - _lastFetchMs >= StuckMs);
 

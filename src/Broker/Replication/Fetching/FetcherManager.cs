@@ -7,7 +7,7 @@ using KRaftSharp.Protocol.Topics;
 namespace KRaftSharp.Broker.Replication.Fetching;
 
 /// <summary>Keeps up to num.replica.fetchers fetchers for each broker that this node follows, and as many for
-/// the replicas outside the ISR.</summary>
+/// the replicas that catch up.</summary>
 /// <remarks>Producers wait for the first kind. On connections of their own, they never wait for old records to be read,
 /// sent or written.</remarks>
 internal sealed class FetcherManager : IFollowedPartitions, IDisposable

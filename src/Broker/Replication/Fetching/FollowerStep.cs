@@ -181,5 +181,9 @@ internal sealed class FollowerStep(
         {
             fetched.Partition.Fitness.OnNoRoom(state);
         }
+        else if (!fetched.IsInSync && log.LogEndOffset >= data.HighWatermark)
+        {
+            fetched.Partition.Fitness.OnCaughtUp(state);
+        }
     }
 }

@@ -216,7 +216,7 @@ internal sealed class ReplicaFetcher : IDisposable
 
     /// <summary>True for a throttled partition that is not caught up while the rate is exceeded (KIP-73).</summary>
     private bool IsThrottled(FetchedPartition fetched) =>
-        _services.Throttle.Covers(fetched.Partition.TopicPartition) && !fetched.IsCaughtUp
+        _services.Throttle.Covers(fetched.Partition.TopicPartition) && !fetched.IsInSync && !fetched.IsCaughtUp
         && _services.Throttle.IsExceeded(_services.Time.MonotonicMs());
 
     private void PauseThrottled()

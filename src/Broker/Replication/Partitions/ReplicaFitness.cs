@@ -98,6 +98,17 @@ internal sealed class ReplicaFitness(Partition partition)
         }
     }
 
+    /// <summary>Moves a follower that has reached the high watermark to the fetchers of the ISR. On the strand.
+    /// </summary>
+    /// <remarks>From its next fetch on, the leader lets producers wait for it, so that it can join.</remarks>
+    public void OnCaughtUp(ReplicationState state)
+    {
+        if (_isFetching)
+        {
+            partition.Services.Fetchers.Follow(partition, state.LeaderId, state.LeaderEpoch, isInSync: true);
+        }
+    }
+
     /// <summary>On the partition's strand.</summary>
     public void StopFetching()
     {

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -56,6 +57,20 @@ public sealed class BacklogTests
         _cluster.Advance(50);
 
         Assert.Equal(Batches, produce.Result().BaseOffset);
+    }
+
+    [Theory]
+    [InlineData(7, true)]
+    [InlineData(8, false)]
+    public void Follower_WithABacklog_IsAwaitedUnlessItHasRestarted(long brokerEpoch, bool isAwaited)
+    {
+        ReplicaProgress follower = new(2);
+        FollowerFetch fetch = new() { BrokerEpoch = 7, FetchOffset = 10 };
+        follower.TryUpdate(fetch, leaderEndOffset: 10);
+
+        follower.TryUpdate(fetch with { BrokerEpoch = brokerEpoch, TimeMs = 5000 }, leaderEndOffset: 9000);
+
+        Assert.Equal(isAwaited, follower.IsCaughtUp(9000, nowMs: 5000, lagTimeMaxMs: 30_000));
     }
 
     [Fact]

@@ -23,7 +23,8 @@ internal static class Awaits
 
     /// <summary>Wakes a loop when a task has ended. A call in the task's last line would come too early: the loop could
     /// still find it running, and sleep on.</summary>
-    public static void ThenWake(this Task task, Action wake) => task.Settled().GetAwaiter().OnCompleted(wake);
+    public static void ThenWake(this Task task, Action wake) => _ = task.ContinueWith(
+        _ => wake(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 
     /// <summary>Awaits only the completion, and ignores an exception.</summary>
     public static ConfiguredTaskAwaitable Settled(this Task task) => task.ConfigureAwait(

@@ -5,7 +5,7 @@ namespace KRaftSharp.Quorum.Raft;
 public sealed class HistoryConflictException : Exception
 {
     internal const string Command = "'kraftsharp storage leave-history'";
-    internal const string Guide = "See \"Two histories\" in docs/troubleshoot/emergencies.md.";
+    internal const string Guide = "See \"Split brain\" in docs/troubleshoot/emergencies.md.";
 
     public HistoryConflictException()
     {

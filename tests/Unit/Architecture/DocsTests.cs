@@ -14,7 +14,7 @@ public sealed partial class DocsTests
     private static readonly string[] Foreign =
     [
         "AddSource", "PropertyGroup", "SendOffsetsToTransaction", "application.server", "server.properties",
-        "storage.aws.credentials.provider.class",
+        "storage.aws.credentials.provider.class", "config.properties.exclude",
         "config.providers.env.class", "listener.name.brokers.ssl.client.auth", "listener.name.quorum.ssl.client.auth",
         "InvalidPidMappingException", "application.id", "producer.override.bootstrap.servers",
         "schema.history.internal.kafka.bootstrap.servers", "signal.kafka.bootstrap.servers",

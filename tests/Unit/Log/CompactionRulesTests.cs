@@ -36,7 +36,9 @@ public sealed class CompactionRulesTests : IDisposable
 
         List<(int Epoch, long Offset, long Producer)> batches = [];
         Walk(batch => batches.Add((batch.PartitionLeaderEpoch, batch.BaseOffset, batch.ProducerId)));
-        Assert.Equal([(2, 2, -1), (3, 4, -1), (3, 5, 7)], batches);
+
+        // A round cannot know whether the first batch that is left has begun its epoch.
+        Assert.Equal([(1, 1, -1), (2, 2, -1), (3, 4, -1), (3, 5, 7)], batches);
     }
 
     [Fact]

@@ -19,6 +19,10 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
     /// <summary>Null if the owner may wait for a flush.</summary>
     public RetentionClaim? Claim { get; set; }
 
+    /// <summary>Null unless local retention takes the place of the topic's retention.</summary>
+    private TopicTieringOptions? LocalRules =>
+        log.Options.Tiering is { } tiering && (!tiering.IsCopyDisabled || log.HasRemoteRecords) ? tiering : null;
+
     public bool AdvanceLogStartOffset(long offset)
     {
         log.ThrowIfOffline();
@@ -46,12 +50,25 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         }
     }
 
+    /// <summary>Loads the segments that have expired, and the first that has not. Any thread; it waits for the disk.
+    /// </summary>
+    public void ReadAges(long nowMs)
+    {
+        (LogSegment[] segments, LogOptions options) = (log.Segments.All, log.Options);
+        long retentionMs = LocalRules?.LocalRetentionMs ?? (options.IsDeleted ? options.RetentionMs : -1);
+        int index = Math.Max(0, SegmentList.FindFloor(segments, log.StartOffset));
+        while (retentionMs >= 0 && index < segments.Length && nowMs - LocalNewestMs(segments, index) > retentionMs)
+        {
+            index++;
+        }
+    }
+
     public int ApplyRetention(long nowMs, RetentionReport? report) => Run(areAll: true, () =>
     {
         long first = log.Segments.All is [var oldest, ..] ? oldest.BaseOffset : 0;
         int count = Report(DeleteBelowLogStart(), "the log start offset ", log.StartOffset);
         LogOptions options = log.Options;
-        if (options.Tiering is { } tiering && (!tiering.IsCopyDisabled || log.HasRemoteRecords))
+        if (LocalRules is { } tiering)
         {
             (int old, int due) = CountLocal(tiering, nowMs);
             int deleted = DeleteCopied(due);
@@ -61,7 +78,7 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         }
         else if (options.IsDeleted)
         {
-            int old = CountOlder(options.RetentionMs, nowMs, index => log.Segments.All[index].NewestMs);
+            int old = CountOlder(options.RetentionMs, nowMs, static (segments, index) => segments[index].NewestMs);
             count += Report(DeleteOldest(old), "retention.ms=", options.RetentionMs);
             int excess = CountExcess(options.RetentionBytes);
             count += Report(DeleteOldest(excess), "retention.bytes=", options.RetentionBytes);
@@ -124,7 +141,7 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
     {
         string name = $"{log.OpenOptions.TopicPartition}";
         if (log.Options.RetentionMs < 0 || log.Segments.All is not [var oldest, var next, ..]
-            || oldest.MaxTimestampMs - nowMs < MaxAheadMs)
+            || !KnowsAge(oldest) || oldest.MaxTimestampMs - nowMs < MaxAheadMs)
         {
             log.OpenOptions.Conditions?.Clear(Blocked, name);
             return;
@@ -189,11 +206,14 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         return (old, Math.Max(old, CountExcess(tiering.LocalRetentionBytes)));
     }
 
-    private int CountOlder(long retentionMs, long nowMs, Func<int, long> newestMs)
+    /// <summary>False if producers would wait while the segment is read. <see cref="ReadAges"/> does that.</summary>
+    private bool KnowsAge(LogSegment segment) => Claim is null || !segment.IsDeferred;
+
+    private int CountOlder(long retentionMs, long nowMs, Func<LogSegment[], int, long> newestMs)
     {
         int count = 0;
         while (retentionMs >= 0 && count < log.Segments.All.Length && IsBelowHighWatermark(count)
-            && nowMs - newestMs(count) > retentionMs)
+            && KnowsAge(log.Segments.All[count]) && nowMs - newestMs(log.Segments.All, count) > retentionMs)
         {
             count++;
         }
@@ -216,9 +236,8 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
     }
 
     /// <summary>Replaces a time in the future by that of the roll, so that one record cannot fill the disk.</summary>
-    private long LocalNewestMs(int index)
+    private long LocalNewestMs(LogSegment[] segments, int index)
     {
-        LogSegment[] segments = log.Segments.All;
         long newestMs = segments[index].NewestMs;
         return newestMs > log.NowMs() ? segments[Math.Min(index + 1, segments.Length - 1)].CreatedMs : newestMs;
     }

@@ -332,8 +332,11 @@ public sealed class PartitionLog : IDisposable
     /// <exception cref="StorageException">The disk failed; the log is offline.</exception>
     public int ApplyRetention(long nowMs, RetentionReport? report = null) => _retention.ApplyRetention(nowMs, report);
 
+    /// <inheritdoc cref="LogRetention.ReadAges"/>
+    public void ReadAges(long nowMs) => _retention.ReadAges(nowMs);
+
     /// <summary>Lets retention delete segments in a later callback, after another thread has done its flushes.
-    /// </summary>
+    /// Retention by time then needs <see cref="ReadAges"/> before it.</summary>
     /// <param name="post">Posts to the owner's strand.</param>
     public void DeferRetention(Action<Action> post) => _retention.Claim = new RetentionClaim(_state, _flusher, post);
 

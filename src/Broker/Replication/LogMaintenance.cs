@@ -104,6 +104,7 @@ internal sealed class LogMaintenance : IDisposable
         foreach (Partition partition in partitions.TakeWhile(static one => !one.Services.Flushes.IsClosed))
         {
             PartitionLog log = partition.Log;
+            log.ReadAges(_services.Time.ExpiryClockMs());
             partition.Post(() => log.ApplyRetention(
                 _services.Time.ExpiryClockMs(), (first, last, reason) => BrokerLogMessages.RetentionDeleted(
                     _services.Logger, log.TopicPartition, "local offsets", first, last, reason)));

@@ -67,6 +67,26 @@ public sealed class BackgroundFlushTests
         Assert.Equal(4, world.Log.Segments[0].BaseOffset);
     }
 
+    [Fact]
+    public void Retention_AfterAStart_ReadsNoSegmentOnTheStrand()
+    {
+        LogWorld world = Fill(new Prng(1), []);
+        world.KillMachine(default);
+        world.Open(isClean: false, recoveryPoint: 2 * Segments);
+        (PartitionLog log, Strand strand) = (world.Log, new Strand());
+        log.UpdateOptions(log.Options with { IsDeleted = true, RetentionMs = 1 });
+        log.SetHighWatermark(log.LogEndOffset);
+        log.DeferRetention(strand.Post);
+
+        world.Do(() => strand.Post(() => log.ApplyRetention(world.NowMs)));
+        Assert.True(log.Segments[0].IsDeferred);
+
+        log.ReadAges(world.NowMs);
+        world.Do(() => strand.Post(() => log.ApplyRetention(world.NowMs)));
+        world.Wait(50);
+        Assert.Equal(2 * Segments, log.LogStartOffset);
+    }
+
     /// <summary>Writes two records with one key into each segment, so the odd offsets stay.</summary>
     private static LogWorld Fill(Prng random, List<string> alarms)
     {

@@ -45,8 +45,6 @@ internal sealed class MetadataRefresher(ClusterClient cluster)
 
         if (_refresh is { IsCompleted: false })
         {
-            // Its wake-up can arrive before the task completes.
-            nextMs = Math.Min(nextMs, nowMs + (long)options.RetryBackoff.TotalMilliseconds);
             return;
         }
 
@@ -58,10 +56,11 @@ internal sealed class MetadataRefresher(ClusterClient cluster)
 
         _isWanted = false;
         _atMs = nowMs + (long)options.RetryBackoff.TotalMilliseconds;
-        _refresh = RefreshAsync(inbox, nowMs);
+        _refresh = RefreshAsync(nowMs);
+        _refresh.ThenWake(inbox.Wake);
     }
 
-    private async Task RefreshAsync(Inbox inbox, long startMs)
+    private async Task RefreshAsync(long startMs)
     {
         try
         {
@@ -73,9 +72,7 @@ internal sealed class MetadataRefresher(ClusterClient cluster)
         }
         catch (ObjectDisposedException)
         {
-            return;
+            // The consumer is closing.
         }
-
-        inbox.Wake();
     }
 }

@@ -135,7 +135,9 @@ plant() {
   grep -vE '^(Section|Invariant|Fault|Run): ' "$1" | git apply --unidiff-zero --whitespace=nowarn -
   touch $touched
   project=$(cut -d/ -f1,2 <<<"${touched%%$'\n'*}")
-  dotnet build "$project" "${build[@]}" --no-dependencies >"$work/build.log" 2>&1 || return 1
+  # Most of a run is spent here, so the compiler leaves out the checks of comments and nullability.
+  dotnet build "$project" "${build[@]}" --no-dependencies -p:DebugType=none -p:GenerateDocumentationFile=false \
+    -p:Nullable=annotations >"$work/build.log" 2>&1 || return 1
   dll=KRaftSharp.$(basename "$project").dll
   local bin
   for bin in "${bins[@]}"; do

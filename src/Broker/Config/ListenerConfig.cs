@@ -22,6 +22,9 @@ internal sealed record ListenerConfig(NodeConfig Node, string Name)
 
     public bool UsesSasl => Protocol is "SASL_PLAINTEXT" or "SASL_SSL";
 
+    /// <summary>True with SASL or client certificates.</summary>
+    public bool HasLogins => UsesSasl || (UsesTls && GetString("ssl.client.auth") != "none");
+
     public string Prefix => $"listener.name.{Name.ToLowerInvariant()}.";
 
     public string MechanismPrefix => Mechanism is null ? Prefix : $"{Prefix}{Mechanism.ToLowerInvariant()}.";

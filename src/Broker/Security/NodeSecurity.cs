@@ -153,6 +153,13 @@ internal sealed class NodeSecurity : IDisposable
         }
     }
 
+    /// <summary>Returns the reason why peers would reject the certificate of a listener, or null.</summary>
+    public string? FindRejectedCertificate() => (
+        from tls in _tls.Values
+        let reason = tls.FindRejection()
+        where reason is not null
+        select $"Connections to listener {tls.Name} would fail: {reason}").FirstOrDefault();
+
     /// <exception cref="NodeConfigException">The keys of an identity provider cannot be loaded.</exception>
     public Task StartAsync()
     {

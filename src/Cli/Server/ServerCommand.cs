@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Configuration;
 using KRaftSharp.Server.Hosting;
@@ -30,13 +31,19 @@ internal static class ServerCommand
         {
             Description = "With --config, format new directories if this combined node is the only voter",
         };
+        Option<bool> check = new("--check")
+        {
+            Description = "Only check the settings and certificates; this uses no data, port or network",
+        };
         Command command = new("server", "Run a node; without --config, format and run a single node on port 9092")
         {
-            data, level, format,
+            data, level, format, check,
         };
         config.AddTo(command);
-        command.SetAction((arguments, _) => RunAsync(
-            arguments, config, arguments.GetValue(data), arguments.GetValue(level), arguments.GetValue(format)));
+        command.SetAction((arguments, _) => arguments.GetValue(check)
+            ? Task.FromResult(Check(arguments, config, arguments.GetValue(data)))
+            : RunAsync(
+                arguments, config, arguments.GetValue(data), arguments.GetValue(level), arguments.GetValue(format)));
         return command;
     }
 
@@ -53,6 +60,27 @@ internal static class ServerCommand
         if (volumes.Check(config, static () => [.. DriveInfo.GetDrives().Select(drive => drive.Name)]) is { } warning)
         {
             warnings.Add(warning);
+        }
+    }
+
+    private static int Check(ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data)
+    {
+        EarlyOutput output = new(arguments.InvocationConfiguration.Error, TimeProvider.System);
+        try
+        {
+            // The input of a start would try the console's port.
+            NodeInput input = source.ReadInto(new(ProcessSources.Instance), arguments, output.WarnOfFile);
+            NodeSetup setup = Complete(input, source.HasFile(arguments), data);
+            setup.Warnings.ToList().ForEach(output.Warn);
+            ServerCheck.Run(setup.Config, output.Warn);
+            output.Write();
+            arguments.InvocationConfiguration.Output.WriteLine($"the settings of node {setup.Config.NodeId} are valid");
+            return 0;
+        }
+        catch (Exception error) when (error is NodeConfigException or FormatException)
+        {
+            output.Write(error.Message);
+            return 1;
         }
     }
 

@@ -38,11 +38,6 @@ internal sealed class AdminServer : IAsyncDisposable
     /// <exception cref="NodeConfigException">An address cannot be bound, or the certificate cannot be read.</exception>
     public void Start()
     {
-        if (_options.Endpoints.Any(endpoint => endpoint.IsHttps))
-        {
-            _services.Logins.Security.HttpsStores(); // an invalid file refuses the start
-        }
-
         foreach (AdminEndpoint endpoint in _options.Endpoints)
         {
             _listeners.Add(AdminListener.Bind(endpoint));

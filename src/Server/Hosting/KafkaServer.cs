@@ -56,12 +56,10 @@ public sealed class KafkaServer : IAsyncDisposable
         TimeProvider time = services.Time;
         _logger = loggers.CreateLogger("kraftsharp.server");
         ConditionBoard conditions = ConditionLog.NewBoard(time, loggers.CreateLogger(ConditionLog.Category));
-        Security = new NodeSecurity(
-            config, () => Node!.Authorizer.LoginImage, Environment.GetEnvironmentVariable("KAFKA_OPTS"), time, _logger,
-            conditions);
-        StoreConfig? store = StoreConfig.From(config, needsStore: services.DefaultStore is null);
-        LogWarnings(config, store);
-        AdminOptions admin = AdminOptions.From(config);
+        CheckedConfig valid = new(
+            config, services, () => Node!.Authorizer.LoginImage, _logger, conditions,
+            warning => HostingLogMessages.ConfigWarning(_logger, warning));
+        Security = valid.Security;
         ITransport transport = NewTransport(config, Security.ToBrokers, loggers);
         _monitor = new StartMonitor(config, NewTransport(config, Security.ToControllers, loggers), _logger)
         {
@@ -69,7 +67,7 @@ public sealed class KafkaServer : IAsyncDisposable
             Wait = () => Node!.Quorum.Wait,
             Conflict = () => Node!.Quorum.Conflict,
         };
-        _store = store is null ? null : OpenStore(config, store, loggers);
+        _store = valid.Store is null ? null : OpenStore(config, valid.Store, loggers);
         Prng random = new((ulong)Random.Shared.NextInt64());
         NodeEnvironment environment = new(services.Storage, transport, time, random, loggers)
         {
@@ -102,8 +100,8 @@ public sealed class KafkaServer : IAsyncDisposable
             throw;
         }
 
-        Logins = new UserLogins(Node, Security, admin, time, _logger);
-        _admin = new AdminPart(admin, Node, loggers, _listeners, Logins)
+        Logins = new UserLogins(Node, Security, valid.Admin, time, _logger);
+        _admin = new AdminPart(valid.Admin, Node, loggers, _listeners, Logins)
         {
             Store = _store?.MonitorFor(Node),
             Stores = services.Stores,
@@ -264,14 +262,5 @@ public sealed class KafkaServer : IAsyncDisposable
     {
         byte[] secret = Guid.NewGuid().ToByteArray(); // as secure as RandomNumberGenerator, which would load OpenSSL
         return new Uuid(BitConverter.ToInt64(secret, 0), BitConverter.ToInt64(secret, sizeof(long)));
-    }
-
-    private void LogWarnings(NodeConfig config, StoreConfig? store)
-    {
-        foreach (string warning in ConfigWarnings.Of(config).Concat(Security.Warnings())
-            .Concat(store?.Warnings ?? StoreConfig.UnusedOn(config)))
-        {
-            HostingLogMessages.ConfigWarning(_logger, warning);
-        }
     }
 }

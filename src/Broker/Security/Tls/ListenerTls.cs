@@ -129,6 +129,43 @@ internal sealed class ListenerTls : IRenewedTls
             });
     }
 
+    /// <summary>Returns the reason why a peer with this config would reject the certificate, or null.</summary>
+    public string? FindRejection()
+    {
+        TlsStores stores = Stores;
+        if (!Serves || stores.Identity?.Certificate is not { } certificate)
+        {
+            return null;
+        }
+
+        // Nodes reach a static voter under its name in the list, whatever it advertises.
+        NodeConfig node = Config.Node;
+        IEnumerable<string> hosts = Name == node.ControllerListenerNames[0] && node.Voters.Count > 0
+            ? node.Voters.Where(one => one.NodeId == node.NodeId).Select(static one => one.Host)
+            : node.AdvertisedListeners.Where(one => one.Name == Name && !one.IsWildcard).Select(static one => one.Host);
+        if (_verifiesHost && hosts.FirstOrDefault(one => !HasName(certificate, one, stores.Trusted)) is { } host)
+        {
+            return $"the certificate {HostNames.DescribeMismatch(host, certificate)}; add that name to it";
+        }
+
+        // The truststore of a listener for clients need not have the node's own issuer.
+        return CertificateUsage.CheckDates(certificate)
+            ?? (node.IsControllerListener(Name) ? CheckOwnTrust(stores) : null);
+    }
+
+    private static bool HasName(X509Certificate2 certificate, string host, X509Certificate2Collection? trusted)
+    {
+        try
+        {
+            return HostNames.Match(host, certificate, SslPolicyErrors.RemoteCertificateNameMismatch, trusted)
+                || certificate.MatchesHostname(host);
+        }
+        catch (Exception error) when (error is ArgumentException or CryptographicException)
+        {
+            return false;
+        }
+    }
+
     // SslStream reports only that the callback rejected a certificate. This method adds the reason.
     private static async Task HandshakeAsync(
         Func<RemoteCertificateValidationCallback, Task> run,
@@ -170,20 +207,22 @@ internal sealed class ListenerTls : IRenewedTls
             return null;
         }
 
-        if (stores is not { Identity: { } server, ClientIdentity: { } client })
+        if (stores.Identity is null)
         {
             return "it has no keystore; set ssl.keystore.location, or ssl.keystore.key and "
                 + "ssl.keystore.certificate.chain";
         }
 
-        if (Config.Name != Config.Node.InterBrokerListener)
-        {
-            return null;
-        }
+        return Config.Name == Config.Node.InterBrokerListener && CheckOwnTrust(stores) is { } error
+            ? $"brokers could not connect to each other, because {error}"
+            : null;
+    }
 
-        string? error = stores.Check(server.Certificate, server.Chain, CertificateUsage.Server)
+    private string? CheckOwnTrust(TlsStores stores)
+    {
+        (TlsIdentity server, TlsIdentity client) = (stores.Identity!, stores.ClientIdentity!);
+        return stores.Check(server.Certificate, server.Chain, CertificateUsage.Server)
             ?? (AsksForCertificates ? stores.Check(client.Certificate, client.Chain, CertificateUsage.Client) : null);
-        return error is null ? null : $"brokers could not connect to each other, because {error}";
     }
 
     // KIP-978: a new certificate keeps the names that ACLs and clients rely on.

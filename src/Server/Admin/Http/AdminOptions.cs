@@ -23,7 +23,7 @@ internal sealed record AdminOptions(
     public static bool HasLogins(NodeConfig config) =>
         ListenerConfig.UsedBy(config).Append(new ListenerConfig(config, config.InterBrokerListener))
             .Where(one => NodeSecurity.ServesUsers(config, one.Name))
-            .Any(one => one.UsesSasl || (one.UsesTls && one.GetString("ssl.client.auth") != "none"));
+            .Any(one => one.HasLogins);
 
     /// <exception cref="NodeConfigException">A value is invalid, or would expose the endpoint without
     /// authentication.</exception>

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Security;
-using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Node;
-using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.SchemaRegistry;
@@ -16,17 +14,6 @@ internal sealed class RegistryEndpoint(
     KafkaNode node, LocalRegistry registry, AdminOptions admin, UserLogins logins, HttpBudget budget, ILogger logger)
 {
     public HttpBudget Budget => budget;
-
-    /// <exception cref="NodeConfigException">The node has no certificate.</exception>
-    public void LoadCertificate(string key)
-    {
-        if (logins.Security.HttpsStores()?.Context is null && logins.Security.ServerCertificate is null)
-        {
-            throw new NodeConfigException(
-                $"Invalid value for configuration {key}: https needs {OwnConfigs.AdminCertificateFile} and "
-                + $"{OwnConfigs.AdminKeyFile}, or a listener with TLS");
-        }
-    }
 
     // The admin endpoint's own client certificates grant nothing here.
     public SslServerAuthenticationOptions TlsOptions(IDictionary<object, object?> connection) =>

@@ -45,11 +45,6 @@ internal sealed class RegistryServer(NodeConfig config, RegistryEndpoint endpoin
         foreach (AdminEndpoint address in AdminEndpoint.AllOf(config, key))
         {
             string url = address.ToString();
-            if (address.IsHttps)
-            {
-                endpoint.LoadCertificate(key);
-            }
-
             try
             {
                 _listeners.Add(AdminListener.Bind(address));

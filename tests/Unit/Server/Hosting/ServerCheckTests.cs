@@ -1,0 +1,90 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Server.Hosting;
+using KRaftSharp.Tests.Unit.Broker.Config;
+
+namespace KRaftSharp.Tests.Unit.Server.Hosting;
+
+public sealed class ServerCheckTests
+{
+    private const string Authorizer = $"{AuthorizerOptions.ClassKey}={AuthorizerOptions.StandardClass}";
+
+    private static readonly LocalAuthority Authority = LocalAuthority.Create();
+    private static readonly (string Certificate, string Key) Own = Authority.Issue("n", ["127.0.0.1", "*.a.test"], 9);
+
+    private static readonly string Tls = "listeners=PLAINTEXT://:1,OUT://n.a.test:2,CONTROLLER://:29793"
+        + "~listener.security.protocol.map=PLAINTEXT:PLAINTEXT,OUT:SSL,CONTROLLER:SSL"
+        + $"~ssl.keystore.type=PEM~ssl.keystore.key={Own.Key}~ssl.keystore.certificate.chain={Own.Certificate}"
+        + $"~ssl.truststore.type=PEM~ssl.truststore.certificates={Authority.CertificatePem}";
+
+    [Theory]
+    [InlineData("remote.log.storage.system.enable=true", "needs an object store")]
+    [InlineData("kraftsharp.admin.tokens=admin:a,b", "role:token")]
+    [InlineData("schema.registry.listeners=https://127.0.0.1:1", "https needs")]
+    [InlineData("schema.registry.listeners=http://a.test:1", "must be an address")]
+    [InlineData(Authorizer, "would deny each other")]
+    public void Run_WrongValue_NamesIt(string changes, string text) => Assert.Contains(text, ErrorOf(changes));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData($"{Authorizer}~super.users=User:ANONYMOUS")]
+    [InlineData($"{Authorizer}~allow.everyone.if.no.acl.found=true")]
+    [InlineData($"{Authorizer}~inter.broker.listener.name=OUT~ssl.client.auth=required")]
+    [InlineData("controller.quorum.voters=1@b.test:29793~ssl.endpoint.identification.algorithm=")]
+    public void Run_WorkingConfig_Passes(string changes) => Assert.Null(ErrorOf($"{Tls}~{changes}"));
+
+    [Theory]
+    [InlineData("controller.quorum.voters=1@b.test:29793")]
+    [InlineData("advertised.listeners=PLAINTEXT://c.test:1,OUT://b.test:2")]
+    public void Run_CertificateLacksAHost_NamesIt(string changes) =>
+        Assert.Contains("not for b.test", ErrorOf($"{Tls}~{changes}"));
+
+    [Fact]
+    public void Run_KeyOfAnotherCertificate_Fails() =>
+        Assert.Contains("no certificate matches", ErrorOf($"{Tls}~ssl.keystore.key={Authority.KeyPem}"));
+
+    [Fact]
+    public void Run_OtherAuthority_FailsOnlyBetweenNodes()
+    {
+        string other = $"ssl.truststore.certificates={LocalAuthority.Create().CertificatePem}";
+
+        Assert.Contains("listener CONTROLLER would fail", ErrorOf($"{Tls}~{other}"));
+        Assert.Null(ErrorOf($"{Tls}~listener.name.out.{other}"));
+    }
+
+    [Fact]
+    public void Run_ExpiredCertificate_Fails()
+    {
+        using ECDsa key = ECDsa.Create();
+        key.ImportFromPem(Own.Key);
+        using X509Certificate2 old = new CertificateRequest("CN=n.a.test", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(30));
+
+        Assert.Contains(
+            "expired", ErrorOf($"{Tls}~listener.name.out.ssl.keystore.certificate.chain={old.ExportCertificatePem()}"));
+    }
+
+    [Fact]
+    public void Run_UnknownKey_OnlyWarns()
+    {
+        List<string> warnings = [];
+
+        ServerCheck.Run(TestConfigs.Parse("a.b=c"), warnings.Add);
+
+        Assert.Equal(["configuration a.b is not known: ignored"], warnings);
+    }
+
+    private static string? ErrorOf(string changes)
+    {
+        try
+        {
+            ServerCheck.Run(TestConfigs.Parse(changes), static _ => { });
+            return null;
+        }
+        catch (NodeConfigException error)
+        {
+            return error.Message;
+        }
+    }
+}

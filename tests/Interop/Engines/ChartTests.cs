@@ -9,7 +9,7 @@ namespace KRaftSharp.Tests.Interop.Engines;
 public sealed class ChartTests
 {
     private const string Everything = "tls.secret=t,auth.secret=a,backup.secret=b,podMonitor.enabled=true,"
-        + "external.type=NodePort,external.hosts={a}";
+        + "external.type=NodePort,external.hosts={a},resources.limits.cpu=0.5,resources.limits.memory=2048Mi";
 
     [Fact]
     public Task PlainManifests_RenderedAgain_AreUnchanged() => RunAsync(
@@ -37,6 +37,8 @@ public sealed class ChartTests
     [InlineData(@"config.min\.insync\.replicas=4", "replicas is only 3")]
     [InlineData(@"tls.secret=a,config.ssl\.client\.auth=required", "no client certificate")]
     [InlineData("transition.step=1", "cannot lead from PLAINTEXT to PLAINTEXT")]
+    [InlineData("resources.limits.memory=2G", "resources: the request of memory")]
+    [InlineData("backup.resources.requests.cpu=1,backup.resources.limits.cpu=900m", "request of cpu")]
     public async Task Template_WrongValue_NamesIt(string values, string text) =>
         Assert.Matches($"(?s)^Error: .*{text}", await RenderAsync(values));
 

@@ -24,6 +24,32 @@ internal static class KubernetesRun
         }
         """;
 
+    // The previous manifest has no way in from outside, so this client is a pod. It writes until /tmp/stop exists.
+    private const string WriterPod = """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: writer}
+        spec:
+          restartPolicy: Never
+          enableServiceLinks: false
+          securityContext: {runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
+          containers:
+            - name: writer
+              image: IMAGE
+              imagePullPolicy: IfNotPresent
+              securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+              resources: {requests: {cpu: 100m}}
+              env: [{name: KRAFTSHARP_BOOTSTRAP, value: "kraftsharp:9092"}]
+              args:
+                - bash
+                - -euc
+                - |
+                  n=0
+                  until [ -e /tmp/stop ]; do ((++n)); echo $n >>/tmp/sent; echo $n:$n; sleep 0.2; done |
+                    kraftsharp produce takeover --key-separator : --timeout-ms 120s
+                  kraftsharp consume takeover --from-beginning --until-end --timeout-ms 120s | sort -n | cmp - /tmp/sent
+        """;
+
     public static async Task RunAsync(string context, string image, string oldImage)
     {
         using EngineShell shell = new(context, image, oldImage, Functions);
@@ -68,6 +94,12 @@ internal static class KubernetesRun
             ks topics create {{CountedWrites.Topic}} --partitions {{CountedWrites.Partitions}}
             ks topics create old; seq 100 | ks produce old
             """);
+        await File.WriteAllTextAsync($"{shell.Work}/writer.yaml", WriterPod);
+        await shell.StepAsync("a client in a pod writes to it", """
+            ks topics create takeover --partitions 6
+            sed "s|IMAGE|$image|" "$work/writer.yaml" | k apply -f -
+            soon '[ -n "$(ks consume takeover --from-beginning --until-end)" ]'
+            """);
         await shell.StepAsync("the chart takes it over, and adds TLS, SASL and node ports", """
             openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=CA -keyout "$work/ca.key" -out "$work/ca.crt"; issue 1
             k create secret generic auth --from-file={node,admin}-password="$work/password"
@@ -76,6 +108,13 @@ internal static class KubernetesRun
               --set "transition.step=1,external.type=NodePort,external.hosts={$(host)},resources.requests.cpu=100m"
             rolled
             """);
+        Console.WriteLine(await shell.RunAsync("""
+            phase() { k get pod writer -o 'jsonpath={.status.phase}'; }
+            k exec writer -- touch /tmp/stop || true # the pod can end before this command does
+            soon '[[ $(phase) =~ Succeeded|Failed ]]'
+            k logs writer >&2; phase | has Succeeded
+            printf %s "ok  that client finds each record once: $(k logs writer --tail 1)"
+            """));
     }
 
     private static async Task OperateAsync(EngineShell shell, CountedWrites writes)
@@ -84,6 +123,7 @@ internal static class KubernetesRun
             change transition.step=0 2>&1 | has 'could not talk'
             change replicas=1 2>&1 | has 'cannot change'
             change 'config.num\.partitions=many' 2>&1 | has 'Invalid value many'
+            change 'external.hosts={other.test}' 2>&1 | has 'not for other.test'
             k get statefulset kraftsharp -o 'jsonpath=({.metadata.generation})' | has '(1)'
             """);
         await shell.StepAsync("the nodes move to TLS and SASL", "change transition.step=2; rolled", writes);

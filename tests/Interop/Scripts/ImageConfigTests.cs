@@ -128,6 +128,18 @@ public sealed class ImageConfigTests : IDisposable
         Assert.Equal((_folder + expected, warns), (PropertyText.Parse(text)["log.dirs"], text.Contains("anonymous")));
     }
 
+    [Fact]
+    public async Task Configure_DataVolumeMountedOneLevelUp_IsRefusedUnlessNamed()
+    {
+        string moved = Directory.CreateDirectory($"{_folder}/var/lib/kafka").FullName;
+        File.WriteAllText($"{moved}/meta.properties", "");
+
+        Assert.Equal(
+            $"kraftsharp: the volume at /var/lib/kafka has the data of a node. Mount it at {Own}.",
+            (await ConfigureAsync("KAFKA_PROCESS_ROLES=broker")).TrimEnd());
+        Assert.Equal(moved, PropertyText.Parse(await ConfigureAsync($"KAFKA_LOG_DIRS={moved}"))["log.dirs"]);
+    }
+
     [Theory]
     [InlineData("image")]
     [InlineData("deb")]

@@ -1,7 +1,10 @@
 # shellcheck shell=bash source=/dev/null
-# Formats a scratch folder with the settings of the first pod, which fails for an invalid value.
+# Fails for what would stop this pod, or keep others from reaching it.
 source /etc/kafka/docker/configure
 configure /etc/kafka/docker /mnt/shared/config /etc/kafka/secrets /tmp/server.properties
 unset "${!KAFKA_@}"
-kraftsharp storage format --config /tmp/server.properties --cluster-id "$CLUSTER_ID" \
-  --override log.dirs=/tmp/check --override metadata.log.dir=/tmp/check
+kraftsharp server --config /tmp/server.properties --check
+# A node does not know the name of its Service, which clients, backups and 'helm test' connect to.
+if [ -v TLS_SERVICE ] && [[ $(openssl x509 -in /etc/kafka/tls/tls.crt -noout -checkhost "$TLS_SERVICE") == *NOT* ]]; then
+  fail "tls.secret: the certificate is not for the Service $TLS_SERVICE. Add that name to it."
+fi

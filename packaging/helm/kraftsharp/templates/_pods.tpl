@@ -24,17 +24,22 @@ securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true,
 resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 256Mi}}
 {{- end }}
 
-{{/* Takes the root and names in files/. Runs those that the values need in one shell; more lines may follow. */}}
-{{- define "kraftsharp.script" -}}
+{{/* Takes the root and names in files/. The lines of those that the values need, each after a line break. */}}
+{{- define "kraftsharp.files" }}
 {{- $values := (first .).Values }}
-{{- $needed := dict "external" $values.external.type "security" (or $values.tls.secret $values.auth.secret) -}}
+{{- $needed := dict "external" $values.external.type "security" (or $values.tls.secret $values.auth.secret) }}
+{{- range rest . }}{{ if dig . true $needed }}
+{{ (first $).Files.Lines (printf "files/%s.sh" .) | rest | join "\n" | trim }}
+{{- end }}{{ end }}
+{{- end }}
+
+{{/* Runs such files in one shell; more lines may follow. */}}
+{{- define "kraftsharp.script" -}}
 args:
   - bash
   - -euc
   - |
-    {{- range rest . }}{{ if dig . true $needed }}
-    {{- (first $).Files.Lines (printf "files/%s.sh" .) | rest | join "\n" | trim | nindent 4 }}
-    {{- end }}{{ end }}
+    {{- include "kraftsharp.files" . | replace "\n" "\n    " }}
 {{- end }}
 
 {{/* Takes the root and a host. The variables with which the CLI reaches the brokers there. */}}

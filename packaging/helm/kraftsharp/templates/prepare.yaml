@@ -48,8 +48,16 @@ spec:
         - name: check
           {{- include "kraftsharp.container" . | nindent 10 }}
           {{- include "kraftsharp.smallResources" . | nindent 10 }}
-          {{- include "kraftsharp.script" (list . "node" "external" "security" "check") | nindent 10 }}
+          {{- include "kraftsharp.script" (list .) | nindent 10 }}
+              # The pods differ in their names and roles.
+              for KAFKA_NODE_ID in {{ int .Values.replicas | until | join " " }}; do (
+                KAFKA_ADVERTISED_LISTENERS=${KAFKA_ADVERTISED_LISTENERS//$ADDRESS/{{ .Release.Name }}-$KAFKA_NODE_ID.$DOMAIN}
+                {{- include "kraftsharp.files" (list . "node" "external" "security" "check") | trim | nindent 16 }}
+              ) done
           env:
+            {{- if .Values.tls.secret }}
+            - {name: TLS_SERVICE, value: {{ quote .Release.Name }}}
+            {{- end }}
             - {name: KAFKA_NODE_ID, value: "0"}
             {{- include "kraftsharp.nodeEnv" . | nindent 12 }}
           volumeMounts: {{- include "kraftsharp.mounts" (list . .Values.volumeMounts) | nindent 12 }}

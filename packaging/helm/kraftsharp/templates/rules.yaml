@@ -27,6 +27,19 @@
     {{- fail (printf "config: %s is %v, but replicas is only %d." $key $value $replicas) }}
   {{- end }}
 {{- end }}
+{{- define "kraftsharp.amount" }}
+  {{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 }}
+  {{- $unit := toString . | regexFind "[A-Za-z]*$" }}
+  {{- toString . | trimSuffix $unit | mulf (get $units $unit) }}
+{{- end }}
+{{- range $path, $resources := dict "resources" .Values.resources "backup.resources" .Values.backup.resources }}
+  {{- range $kind, $limit := ($resources).limits }}
+    {{- $request := dig "requests" $kind 0 $resources }}
+    {{- if gt (include "kraftsharp.amount" $request | float64) (include "kraftsharp.amount" $limit | float64) }}
+      {{- fail (printf "%s: the request of %s is %v, above its limit of %v. Change both." $path $kind $request $limit) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 
 {{- /* The rules against what is installed. Under 'helm template', lookup finds nothing. */}}
 {{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name) }}

@@ -11,6 +11,10 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
     private readonly HashSet<int> _announced = [];
     private readonly Dictionary<int, long> _heardAtMs = [];
     private readonly Dictionary<int, (PeerEndpoint From, PeerEndpoint To)> _moved = [];
+
+    // The requests in flight to voters with two addresses. Unlike slots they outlast a role, as a timeout can.
+    private readonly Dictionary<long, PeerEndpoint> _trials = [];
+    private readonly Dictionary<int, PeerEndpoint> _failed = [];
     private PeerEndpoint? _leaderEndpoint;
     private long _lastRequestId;
 
@@ -28,9 +32,12 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
     /// <summary>The voters that have reported amnesia or another directory since the last working leader.</summary>
     public HashSet<int> Forgetful { get; } = [];
 
-    public PeerEndpoint? OwnEndpoint => log.Voters.TryGet(options.NodeId, out Voter? listed) && log.KRaftVersion == 0
-        ? listed.Value.Endpoint
-        : options.OwnVoter?.Endpoint ?? listed?.Endpoint;
+    /// <summary>True if this node has responded at its address in the log, although it advertises another.</summary>
+    public bool IsAtListedEndpoint { get; set; }
+
+    public PeerEndpoint? OwnEndpoint => log.KRaftVersion == 0 || IsAtListedEndpoint
+        ? Listed(options.NodeId) ?? options.OwnVoter?.Endpoint
+        : options.OwnVoter?.Endpoint ?? Listed(options.NodeId);
 
     public bool IsReachable(int id, PeerEndpoint? endpoint) =>
         id >= 0 && id != options.NodeId && (endpoint is not null || log.Voters.Contains(id));
@@ -71,7 +78,22 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
         }
     }
 
-    // With dynamic voters, a node's advertised endpoint is newer than the log. Static voters override it.
+    /// <summary>Ends a request. If it has not reached a voter with two addresses, the next takes the other one.
+    /// </summary>
+    /// <returns>True if the advertised address has failed, and the one in the log is still to be tried.</returns>
+    public bool EndTrial(long requestId, Func<int, bool> hasReached)
+    {
+        if (!_trials.Remove(requestId, out PeerEndpoint tried) || hasReached(tried.NodeId))
+        {
+            return false;
+        }
+
+        _failed[tried.NodeId] = tried;
+        return tried != Listed(tried.NodeId);
+    }
+
+    // With dynamic voters, a node's advertised endpoint is newer than the log, but may be wrong. Static voters
+    // override it.
     public PeerEndpoint? EndpointOf(int id)
     {
         if (id <= RaftOptions.FirstBootstrapId)
@@ -79,9 +101,9 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
             return options.BootstrapServers[RaftOptions.FirstBootstrapId - id];
         }
 
-        PeerEndpoint? learned = _leaderEndpoint is { } endpoint && endpoint.NodeId == id ? endpoint : null;
-        PeerEndpoint? listed = log.Voters.TryGet(id, out Voter? voter) ? voter.Value.Endpoint : null;
-        return log.KRaftVersion > 0 ? MovedTo(id, listed) ?? learned ?? listed : listed ?? learned;
+        PeerEndpoint? advertised = Advertised(id);
+        bool hasFailed = _failed.TryGetValue(id, out PeerEndpoint failed) && failed == advertised;
+        return log.KRaftVersion > 0 && !hasFailed ? advertised ?? Listed(id) : Listed(id) ?? advertised;
     }
 
     public void Send(PeerSlot slot, int to, RaftRequest request)
@@ -89,14 +111,21 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
         if (EndpointOf(to) is { } endpoint)
         {
             Send(slot, to, endpoint, request);
+            if (log.KRaftVersion > 0 && Listed(to) is { } listed && (Advertised(to) ?? listed) != listed)
+            {
+                _trials.Add(slot.RequestId, endpoint);
+            }
         }
     }
 
-    public void Send(PeerSlot slot, int to, PeerEndpoint endpoint, RaftRequest request)
+    public void Send(PeerSlot slot, int to, PeerEndpoint endpoint, RaftRequest request) =>
+        slot.Sent(Send(to, endpoint, request));
+
+    /// <summary>Returns the id of the request.</summary>
+    public long Send(int to, PeerEndpoint endpoint, RaftRequest request)
     {
-        long id = ++_lastRequestId;
-        slot.Sent(id);
-        outbox.Send(new RaftEffect.Send(to, endpoint, id, request));
+        outbox.Send(new RaftEffect.Send(to, endpoint, ++_lastRequestId, request));
+        return _lastRequestId;
     }
 
     /// <summary>Frees the slot of a request. The slot is null if the role changed since it was sent.</summary>
@@ -127,6 +156,11 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
         sources.UnionWith(options.ServersBeside(log.Voters).Select(static server => server.Id));
         Keep(Fetch, sources);
     }
+
+    private PeerEndpoint? Listed(int id) => log.Voters.TryGet(id, out Voter? voter) ? voter.Value.Endpoint : null;
+
+    private PeerEndpoint? Advertised(int id) =>
+        MovedTo(id, Listed(id)) ?? (_leaderEndpoint?.NodeId == id ? _leaderEndpoint : null);
 
     // A later record can name a later move. One that this replica only catches up on cannot.
     private PeerEndpoint? MovedTo(int id, PeerEndpoint? listed) =>

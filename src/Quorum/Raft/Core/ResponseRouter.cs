@@ -13,6 +13,14 @@ internal sealed class ResponseRouter(
 
     public void OnResponse(long nowMs, long requestId, RaftResponse response)
     {
+        bool HasReached(int voter) => !IsFromAnother(voter, response);
+
+        peers.EndTrial(requestId, HasReached);
+        if (state.Leadership?.VoterChanges.Moves.OnResult(nowMs, requestId, HasReached) == true)
+        {
+            return;
+        }
+
         // A role change resets the slots, so a match means that the current role sent the request.
         if (peers.VoterChange.Take(requestId))
         {
@@ -77,6 +85,12 @@ internal sealed class ResponseRouter(
 
     public void OnFailed(long nowMs, long requestId, RpcStatus status)
     {
+        bool hasOtherAddress = peers.EndTrial(requestId, static _ => false);
+        if (state.Leadership?.VoterChanges.Moves.OnResult(nowMs, requestId, static _ => false) == true)
+        {
+            return;
+        }
+
         if (peers.VoterChange.Take(requestId))
         {
             OnChangeFailed(nowMs, status);
@@ -89,7 +103,7 @@ internal sealed class ResponseRouter(
             return;
         }
 
-        if (status == RpcStatus.Disconnected && slot.Failures == 0)
+        if (hasOtherAddress || (status == RpcStatus.Disconnected && slot.Failures == 0))
         {
             slot.RetryAtOnce();
             return;
@@ -119,6 +133,10 @@ internal sealed class ResponseRouter(
                 break;
         }
     }
+
+    private static bool IsFromAnother(int voter, RaftResponse response) =>
+        response.Error is ErrorCode.InvalidVoterKey or ErrorCode.InconsistentClusterId
+        || (response.Error == ErrorCode.NotLeaderOrFollower && response.Leader.LeaderId == voter);
 
     // The follower handles snapshot errors separately.
     private static bool IsRejection(ErrorCode error) => error is not (ErrorCode.None

@@ -26,6 +26,8 @@ internal sealed class VoterChanges(
 
     public long DeadlineMs => _pendingChange?.DeadlineMs ?? long.MaxValue;
 
+    public VoterMoves Moves => field ??= new(options, log, outbox, peers, leader.Epoch, Store);
+
     public void OnRequest(long nowMs, object token, RaftRequest request)
     {
         switch (request)
@@ -37,7 +39,11 @@ internal sealed class VoterChanges(
                 OnRemoveVoter(nowMs, token, remove);
                 break;
             case RaftRequest.UpdateVoter update:
-                RespondChange(token, UpdateVoter(nowMs, update), null);
+                if (UpdateVoter(nowMs, token, update) is { } error)
+                {
+                    RespondChange(token, error, null);
+                }
+
                 break;
             case RaftRequest.UpgradeVersion upgrade:
                 if (Upgrade(nowMs, token, upgrade) is { } result)
@@ -109,15 +115,23 @@ internal sealed class VoterChanges(
         }
 
         Expire(nowMs);
+        if (log.HighWatermark > progress.EpochStartOffset)
+        {
+            Moves.PollOwn(nowMs);
+        }
     }
 
     /// <summary>Fails the pending change because this replica no longer leads.</summary>
-    public void Close() => Complete(
-        _pendingChange?.Request is RaftRequest.UpgradeVersion ? ErrorCode.NotController : ErrorCode.NotLeaderOrFollower,
-        null);
+    public void Close()
+    {
+        Moves.Close();
+        bool isUpgrade = _pendingChange?.Request is RaftRequest.UpgradeVersion;
+        Complete(isUpgrade ? ErrorCode.NotController : ErrorCode.NotLeaderOrFollower, null);
+    }
 
     /// <summary>Returns the voter set for the leader's first batch, or null if the log is current. It is needed if the
-    /// voters are only in the bootstrap snapshot or the leader's listeners have changed.</summary>
+    /// voters are only in the bootstrap snapshot or the leader's listeners have changed. A new address that other
+    /// voters depend on is left to <see cref="Moves"/>.</summary>
     public VoterSet? VotersAtEpochStart()
     {
         if (log.KRaftVersion == 0 || options.OwnVoter is not { } own
@@ -126,7 +140,8 @@ internal sealed class VoterChanges(
             return null;
         }
 
-        return log.View.Voters.Offset < 0 || !known.Value.SameAs(own) ? log.Voters.With(own) : null;
+        Voter stored = known.Value.Endpoint == own.Endpoint || log.Voters.Count == 1 ? own : known.Value;
+        return log.View.Voters.Offset < 0 || !known.Value.SameAs(stored) ? log.Voters.With(stored) : null;
     }
 
     private void OnAddVoter(long nowMs, object token, RaftRequest.AddVoter request)
@@ -181,9 +196,9 @@ internal sealed class VoterChanges(
         }
     }
 
-    private ErrorCode UpdateVoter(long nowMs, RaftRequest.UpdateVoter request)
+    /// <returns>Null if the response must wait for the test of a new address.</returns>
+    private ErrorCode? UpdateVoter(long nowMs, object token, RaftRequest.UpdateVoter request)
     {
-        bool isDynamic = log.KRaftVersion > 0;
         if (request.Voter.Id < 0 || request.Voter.DirectoryId.IsZero || request.MinVersion < 0
             || request.MaxVersion < request.MinVersion)
         {
@@ -201,12 +216,29 @@ internal sealed class VoterChanges(
             return ErrorCode.InvalidRequest;
         }
 
+        if (log.KRaftVersion > 0 && log.Voters.TryGet(voter.Id, out Voter? known) && known.Value.IsFor(voter.Key)
+            && known.Value.Endpoint != voter.Endpoint)
+        {
+            Moves.Move(voter, error => RespondChange(token, error, null));
+            return null;
+        }
+
+        return Store(nowMs, voter);
+    }
+
+    private ErrorCode Store(long nowMs, Voter voter)
+    {
+        if (CheckChange(nowMs, null) is not null)
+        {
+            return ErrorCode.RequestTimedOut;
+        }
+
         if (!log.Voters.TryGet(voter.Id, out Voter? known) || !known.Value.IsFor(voter.Key))
         {
             return ErrorCode.VoterNotFound;
         }
 
-        if (!isDynamic)
+        if (log.KRaftVersion == 0)
         {
             progress.Described[voter.Id] = voter;
         }

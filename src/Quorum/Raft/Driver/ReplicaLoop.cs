@@ -267,6 +267,9 @@ internal sealed class ReplicaLoop
                 _roleLog.OnRoleChanged(change);
                 _context.Stats.RoleChanged(change.To);
                 break;
+            case RaftEffect.AddressUnreachable(var (voter, host, port)):
+                _context.Logger.AddressUnreachable(_context.Options.NodeId, voter, host, port);
+                break;
             case RaftEffect.WakeAt(var atMs):
                 ArmTimer(atMs);
                 break;

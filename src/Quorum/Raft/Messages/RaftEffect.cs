@@ -53,6 +53,9 @@ internal abstract record RaftEffect
     /// <summary>Reports a role change for the log output and the metrics.</summary>
     public sealed record RoleChanged(RaftRole From, RaftRole To, ElectionState State, string Reason) : RaftEffect;
 
+    /// <summary>Reports that a voter does not respond at the address that it advertises.</summary>
+    public sealed record AddressUnreachable(PeerEndpoint Endpoint) : RaftEffect;
+
     /// <summary>Schedules <see cref="RaftInput.TimePassed"/>, replacing the previous timer.</summary>
     public sealed record WakeAt(long AtMs) : RaftEffect;
 

@@ -306,6 +306,68 @@ public sealed class Kip853Tests
         Assert.Equal(3, leader.Log.Voters.Current.Count);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(ErrorCode.InvalidVoterKey)]
+    public void UpdateVoter_NewAddress_IsStoredOnceThatVoterRespondsThere(ErrorCode? first)
+    {
+        ReplicaFixture leader = Leader(isDynamic: true);
+
+        Assert.Equal((ErrorCode.RequestTimedOut, "host"), Update(first));
+        Assert.Single(leader.Effects.OfType<RaftEffect.AddressUnreachable>());
+        Assert.Equal((ErrorCode.None, "moved"), Update(ErrorCode.None));
+
+        (ErrorCode, string) Update(ErrorCode? result)
+        {
+            leader.Clear();
+            leader.Request(new RaftRequest.UpdateVoter(
+                leader.Replica.Election.Epoch, ReplicaFixture.KeyOf(2), [new("CONTROLLER", "moved", 1)], 0, 1));
+            long call = leader.Sent.Single(send => send.Endpoint.Host == "moved").RequestId;
+            leader.Give(result is { } error
+                ? new RaftInput.ResponseReceived(call, new RaftResponse.Epoch(error, leader.Replica.Leader))
+                : new RaftInput.Failed(call, RpcStatus.Refused));
+            return (leader.ResponseTo<RaftResponse.VoterChange>().Error, HostOf(leader, 2));
+        }
+    }
+
+    [Theory]
+    [InlineData("host")]
+    [InlineData("moved")]
+    public void Leader_AdvertisesANewAddress_StoresAndNamesTheOneThatResponds(string working)
+    {
+        ReplicaFixture leader = ReplicaFixture.WithDirectories(3, isDynamic: true, host: "moved");
+        leader.BecomeLeader();
+        Fetch(leader, 2);
+
+        foreach (RaftEffect.Send call in leader.Sent.Where(send => send.Endpoint.NodeId == 1).ToArray())
+        {
+            leader.Give(call.Endpoint.Host == working
+                ? new RaftInput.ResponseReceived(call.RequestId, leader.Request<RaftResponse.Epoch>(call.Request))
+                : new RaftInput.Failed(call.RequestId, RpcStatus.Refused));
+        }
+
+        Assert.Equal((working, working), (HostOf(leader, 1), leader.Replica.LeaderEndpoint?.Host));
+    }
+
+    [Fact]
+    public void Follower_AdvertisedAddressOfItsLeaderFails_TakesTurnsWithTheStoredOne()
+    {
+        ReplicaFixture follower = ReplicaFixture.WithDirectories(3, isDynamic: true);
+        follower.Give(new RaftInput.PeerLocated(ReplicaFixture.KeyOf(2), new PeerEndpoint(2, "moved", 1)));
+        follower.Request(new RaftRequest.BeginEpoch(2, 5, null));
+
+        foreach (string host in (string[])["moved", "host", "moved"])
+        {
+            RaftEffect.Send fetch = follower.Sent.Last();
+            Assert.Equal(host, fetch.Endpoint.Host);
+            follower.Give(new RaftInput.Failed(fetch.RequestId, RpcStatus.Refused));
+            follower.Advance(300);
+        }
+    }
+
+    private static string HostOf(ReplicaFixture replica, int id) =>
+        replica.Replica.Voters.All.Single(voter => voter.Id == id).Endpoint.Host;
+
     private static ReplicaFixture Leader(bool isDynamic, int voters = 3)
     {
         ReplicaFixture leader = ReplicaFixture.WithDirectories(voters, isDynamic);

@@ -34,7 +34,7 @@ internal sealed class ReplicaFixture
     }
 
     /// <summary>Replica 1, with directories and listeners; its voters are static or, in the log, dynamic.</summary>
-    public static ReplicaFixture WithDirectories(int voters, bool isDynamic, int nodeId = 1)
+    public static ReplicaFixture WithDirectories(int voters, bool isDynamic, int nodeId = 1, string host = "host")
     {
         VoterSet set = new(Enumerable.Range(1, voters).Select(VoterOf));
         return new ReplicaFixture(
@@ -46,7 +46,7 @@ internal sealed class ReplicaFixture
                 Voters = isDynamic
                     ? VoterSet.Empty
                     : VoterSet.FromEndpoints(set.All.Select(voter => voter.Endpoint)),
-                OwnListeners = ListenersOf(nodeId),
+                OwnListeners = ListenersOf(nodeId, host),
             },
             default,
             new ListLog([])
@@ -61,7 +61,8 @@ internal sealed class ReplicaFixture
 
     public static ReplicaKey KeyOf(int id) => new(id, DirectoryOf(id));
 
-    public static IReadOnlyList<VoterListener> ListenersOf(int id) => [new("CONTROLLER", "host", 9090 + id)];
+    public static IReadOnlyList<VoterListener> ListenersOf(int id, string host = "host") =>
+        [new("CONTROLLER", host, 9090 + id)];
 
     public static Voter VoterOf(int id) => new(KeyOf(id), new PeerEndpoint(id, "host", 9090 + id))
     {

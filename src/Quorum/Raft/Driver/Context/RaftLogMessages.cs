@@ -39,6 +39,10 @@ internal static partial class RaftLogMessages
         + "{Voters}. Give all controllers this list, and restart them one at a time, before you change it again.")]
     public static partial void VotersChanged(this ILogger logger, int nodeId, string former, string voters);
 
+    [LoggerMessage(3031, LogLevel.Warning, "Quorum {NodeId}: voter {Voter} does not respond at {Host}:{Port}, and "
+        + "keeps its old address until it does. Check its advertised.listeners.")]
+    public static partial void AddressUnreachable(this ILogger logger, int nodeId, int voter, string host, int port);
+
     [LoggerMessage(3008, LogLevel.Critical,
         "Quorum {NodeId}: stopped after a fatal error; fix the cause and restart the node")]
     public static partial void Failed(this ILogger logger, Exception error, int nodeId);

@@ -8,22 +8,15 @@ namespace KRaftSharp.Quorum.Raft.Driver.Wire;
 internal sealed class PeerChannels(DriverContext context) : IDisposable
 {
     private readonly OutgoingRequests _requests = new(context.Options);
-    private readonly Dictionary<int, IRpcChannel> _control = [];
-    private readonly Dictionary<int, IRpcChannel> _fetch = [];
+    private readonly Dictionary<(int Peer, bool IsFetch), (IRpcChannel? Last, IRpcChannel? Before)> _channels = [];
 
-    /// <param name="endpoint">The peer's current endpoint. A change reopens the channel.</param>
+    /// <param name="endpoint">The channel to the endpoint before it stays open too, because a voter that moves is
+    /// called at both.</param>
     /// <param name="completion">Called once, on any thread.</param>
     public void Send(int to, PeerEndpoint endpoint, RaftRequest request, Introduction own, Action<RpcResult> completion)
     {
         bool isFetch = request is RaftRequest.Fetch or RaftRequest.FetchSnapshot;
-        Dictionary<int, IRpcChannel> channels = isFetch ? _fetch : _control;
-        if (!channels.TryGetValue(to, out IRpcChannel? channel) || channel.Target != endpoint)
-        {
-            channel?.Dispose();
-            channel = context.Transport.Open(endpoint, isFetch ? "raft-fetch" : "raft");
-            channels[to] = channel;
-        }
-
+        IRpcChannel channel = ChannelTo(to, endpoint, isFetch);
         channel.Send(
             (own with { LastChecksum = (request as RaftRequest.Fetch)?.LastChecksum })
                 .AddTo(_requests.ToMessage(to, request)),
@@ -34,10 +27,29 @@ internal sealed class PeerChannels(DriverContext context) : IDisposable
 
     public void Dispose()
     {
-        foreach (IRpcChannel channel in _control.Values.Concat(_fetch.Values))
+        foreach ((IRpcChannel? last, IRpcChannel? before) in _channels.Values)
         {
-            channel.Dispose();
+            last?.Dispose();
+            before?.Dispose();
         }
+    }
+
+    private IRpcChannel ChannelTo(int peer, PeerEndpoint endpoint, bool isFetch)
+    {
+        (IRpcChannel? last, IRpcChannel? other) = _channels.GetValueOrDefault((peer, isFetch));
+        if (last is not null && last.Target == endpoint)
+        {
+            return last;
+        }
+
+        if (other is null || other.Target != endpoint)
+        {
+            other?.Dispose();
+            other = context.Transport.Open(endpoint, isFetch ? "raft-fetch" : "raft");
+        }
+
+        _channels[(peer, isFetch)] = (other, last);
+        return other;
     }
 
     private static bool MayBeSeveralNodes(PeerEndpoint endpoint) =>

@@ -106,6 +106,11 @@ public static class GroupConfigs
         return (min, All[name].Synonyms[0].Name, max);
     }
 
+    /// <summary>True if <see cref="Validate"/> compares a config with one of the others.</summary>
+    internal static bool IsComparedWith(string name, ICollection<string> others) => Times.Any(kind =>
+        (name == kind.Session && others.Contains(kind.Heartbeat))
+        || (name == kind.Heartbeat && others.Contains(kind.Session)));
+
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
     private static string? CheckBounds(IReadOnlyDictionary<string, string> configs, Func<string, string?> broker)

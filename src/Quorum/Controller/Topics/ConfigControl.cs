@@ -216,9 +216,12 @@ internal sealed class ConfigControl(ControllerState state)
     {
         IReadOnlyDictionary<string, string> current = state.Image.Configs.For(resource);
         SortedDictionary<string, string> after = new(StringComparer.Ordinal);
-        foreach ((string name, string value) in current.Where(stored => !ConfigRules.IsOutdated(resource, stored)))
+        foreach (KeyValuePair<string, string> stored in current)
         {
-            after[name] = value;
+            if (ConfigRules.StoredValue(resource, stored, changes.Keys, state) is { } value)
+            {
+                after[stored.Key] = value;
+            }
         }
 
         foreach ((string name, string? value) in changes)

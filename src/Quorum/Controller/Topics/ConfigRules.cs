@@ -24,11 +24,19 @@ internal static class ConfigRules
             _ => new(ErrorCode.UnsupportedVersion, $"Unknown resource type {(sbyte)resource.Type}"),
         };
 
-    /// <summary>Tests for a stored topic config that only an older Kafka accepts: a removed key, or a value outside
-    /// today's range. It stays stored, and must not block changes of other keys.</summary>
-    public static bool IsOutdated(ConfigResource resource, KeyValuePair<string, string> stored) =>
-        resource.Type == ConfigResourceType.Topic
-        && (!TopicConfigs.All.TryGet(stored.Key, out ConfigKey? key) || key.Check(stored.Value) is not null);
+    /// <summary>Returns the value with which a stored config takes part in the check of a change, or null if it takes
+    /// no part. A removed key, or a value outside today's range, stays stored and must not block other keys.</summary>
+    public static string? StoredValue(
+        ConfigResource resource, KeyValuePair<string, string> stored, ICollection<string> changed,
+        ControllerState state) => resource.Type switch
+        {
+            ConfigResourceType.Topic when !TopicConfigs.All.TryGet(stored.Key, out ConfigKey? key)
+                || key.Check(stored.Value) is not null => null,
+            ConfigResourceType.Group => GroupConfigs.IsComparedWith(stored.Key, changed)
+                ? state.Configs.GroupValue(state.Image.Configs, resource.Name, stored.Key)
+                : null,
+            _ => stored.Value,
+        };
 
     private static ApiError CheckTopic(
         string name, IReadOnlyDictionary<string, string> values, EffectiveConfigs configs, ConfigsImage image)

@@ -78,6 +78,22 @@ public sealed class ConfigTests
         Assert.Equal(message, result.ErrorMessage);
     }
 
+    [Theory]
+    [InlineData("consumer.session.timeout.ms", "90000")]
+    [InlineData("consumer.session.timeout.ms", "1000")]
+    [InlineData("share.delivery.count.limit", "20")]
+    [InlineData("streams.assignor.name", "removed")]
+    public void Incremental_StoredGroupConfigIsNoLongerAllowed_BlocksNoOtherChange(string key, string value)
+    {
+        _bench.Quorum.Lose();
+        _bench.Quorum.AppendByOther(
+            new ConfigRecord { ResourceType = 32, ResourceName = "g", Name = key, Value = value });
+        _bench.Quorum.Lead();
+
+        Assert.Equal(ErrorCode.None, Alter(32, "g", "consumer.heartbeat.interval.ms", 0, "6000").ErrorCode);
+        Assert.Equal(ErrorCode.InvalidConfig, Alter(32, "g", key, 0, value).ErrorCode);
+    }
+
     [Fact]
     public void Incremental_GroupAndBrokerConfigs_AreKept()
     {

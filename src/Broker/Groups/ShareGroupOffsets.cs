@@ -100,9 +100,7 @@ internal sealed class ShareGroupOffsets(
 
             ShareGroup group = found as ShareGroup ?? new ShareGroup(groupId);
             ValidatePartitions(request, group, response, topics, wanted);
-            return deferred.After(
-                topics.Count > 0 ? [ShareRecords.States(groupId, group.States.Begin(topics))] : [],
-                StateDeletion.Nothing);
+            return deferred.After(topics.Count > 0 ? Reset(group, topics) : [], StateDeletion.Nothing);
         });
         if (result.Value is null || rejection is not null)
         {
@@ -171,6 +169,14 @@ internal sealed class ShareGroupOffsets(
 
         return response;
     }
+
+    // The new epoch fences the writes for the old state, and tells this reset from a repeat of the last.
+    private static CoordinatorRecord[] Reset(ShareGroup group, IReadOnlyDictionary<Uuid, StateTopic> topics) =>
+    [
+        ShareRecords.Epoch(group.Id, group.Epoch + 1, group.MetadataHash),
+        ShareRecords.TargetEpoch(group.Id, group.Epoch + 1, 0),
+        ShareRecords.States(group.Id, group.States.Begin(topics)),
+    ];
 
     private static GroupError? CheckAlterable(Group? found, string groupId, bool mayBeNew) => found switch
     {
@@ -257,7 +263,7 @@ internal sealed class ShareGroupOffsets(
                 if (exists)
                 {
                     wanted.Add(new StateInitialization(
-                        new TopicIdPartition(topic!.Id, partition.PartitionIndex), group.Epoch,
+                        new TopicIdPartition(topic!.Id, partition.PartitionIndex), group.Epoch + 1,
                         partition.StartOffset));
                 }
             }

@@ -40,6 +40,13 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
             return deferred.AfterPendingWrites(error);
         }
 
+        // A repeat must not erase acknowledgements. The epoch alone does not show one: Kafka 4.4 keeps it between two
+        // resets, but only while no member has joined.
+        if (known?.StateEpoch == stateEpoch && (known.HasProgress || known.State.StartOffset == startOffset))
+        {
+            return deferred.AfterPendingWrites(ShareStateResult.Done);
+        }
+
         PersistedState state = new()
         {
             SnapshotEpoch = known is null ? 0 : known.State.SnapshotEpoch + 1,
@@ -208,6 +215,7 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
         {
             LeaderEpoch = Math.Max(known?.LeaderEpoch ?? 0, value.LeaderEpoch),
             StateEpoch = Math.Max(known?.StateEpoch ?? 0, value.StateEpoch),
+            HasProgress = value.StateBatches.Count > 0 || (known?.StateEpoch == value.StateEpoch && known.HasProgress),
         };
     }
 
@@ -219,6 +227,7 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
             _known[key] = known = new Entry(new PersistedState { SnapshotEpoch = change.SnapshotEpoch }, offset);
         }
 
+        known.HasProgress |= change.StateBatches.Count > 0 || change.StartOffset > known.State.StartOffset;
         known.State = ShareStateRecords.Apply(known.State, change);
         known.LeaderEpoch = Math.Max(known.LeaderEpoch, change.LeaderEpoch);
         known.Updates++;
@@ -265,6 +274,9 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
         public int LeaderEpoch { get; set; }
 
         public int StateEpoch { get; init; }
+
+        /// <summary>True if a leader is known to have written deliveries in this state epoch.</summary>
+        public bool HasProgress { get; set; }
 
         /// <summary>The number of updates since the latest snapshot.</summary>
         public int Updates { get; set; }

@@ -371,6 +371,8 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
             && topic.Partitions.Keys.Any(index => !assigned.Contains((name, index)))) == true;
     }
 
+    protected override bool IsIdle => IsEmpty || (State == ClassicState.Stable && _subscribedTopics is { Count: 0 });
+
     public override long? RetentionBase(string topic, long commitTimestampMs)
     {
         if (ProtocolType is null)
@@ -378,7 +380,7 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
             return IsEmpty ? Math.Max(EpochTimestampMs, commitTimestampMs) : null;
         }
 
-        if (IsEmpty)
+        if (IsIdle)
         {
             return Math.Max(StateTimestampMs, commitTimestampMs);
         }

@@ -199,6 +199,8 @@ internal sealed class ConsumerGroup(string id) : AssignedGroup(id)
 
     public override ErrorCode CheckOffsetDelete() => ErrorCode.None;
 
+    protected override bool IsIdle => !TopicSubscriptions.NamesOf(this).Any();
+
     public override bool IsSubscribedTo(string topic) => _members.Values.Any(member =>
         member.Topics.Contains(topic) || (_regexes.GetValueOrDefault(member.Regex)?.Contains(topic) ?? false));
 

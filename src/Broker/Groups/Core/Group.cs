@@ -36,6 +36,10 @@ internal abstract class Group(string id)
     /// classic group has no such record, and keeps the time of the group that it has replaced.</summary>
     public long EpochTimestampMs { get; set; }
 
+    /// <summary>True if no member subscribes to a topic. That says nothing about which offsets the group still needs.
+    /// </summary>
+    protected virtual bool IsIdle => IsEmpty;
+
     public abstract MemberFacts? FactsOf(string memberId);
 
     /// <summary>Validates the sender of an offset commit.</summary>
@@ -55,7 +59,7 @@ internal abstract class Group(string id)
     /// <summary>Returns the start of an offset's retention period, or null while it must not expire.</summary>
     public virtual long? RetentionBase(string topic, long commitTimestampMs)
     {
-        if (IsEmpty)
+        if (IsIdle)
         {
             return Math.Max(EpochTimestampMs, commitTimestampMs);
         }

@@ -118,6 +118,23 @@ public sealed class MemberRestartTests
         Assert.True(group.HasOffsets());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Offsets_OnlyMemberSubscribesToNoTopic_Stay(bool isClassic)
+    {
+        GroupDriver group = new("offsets.retention.minutes=1", "offsets.retention.check.interval.ms=1000");
+        group.Commit();
+        group.Cluster.Advance(50_000);
+
+        Assert.Equal(
+            ErrorCode.None,
+            isClassic ? group.Sync(group.JoinClassic("range")) : group.Beat("a", 0, regex: "none").ErrorCode);
+        group.Cluster.Advance(15_000);
+
+        Assert.True(group.HasOffsets());
+    }
+
     [Fact]
     public void ShareGroup_LeaderChangesBeforeTheFirstAcknowledgement_KeepsItsStart()
     {

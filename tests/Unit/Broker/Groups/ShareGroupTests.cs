@@ -8,7 +8,7 @@ namespace KRaftSharp.Tests.Unit.Broker.Groups;
 
 public sealed class ShareGroupTests
 {
-    /// <summary>Altering offsets creates a group that has only its state record.</summary>
+    /// <summary>In Kafka 4.4, altering offsets creates a group that has only its state record.</summary>
     [Fact]
     public void Group_WithOffsetsButNoMemberYet_IsDescribedInItsFirstEpochs()
     {

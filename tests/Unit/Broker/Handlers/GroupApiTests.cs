@@ -79,6 +79,8 @@ public sealed class GroupApiTests
         });
         var altered = Call<DescribeShareGroupOffsetsResponse>(describe).Groups[0];
         Assert.Equal(5, altered.Topics[0].Partitions[0].StartOffset);
+        var group = Call<ShareGroupDescribeResponse>(new ShareGroupDescribeRequest { GroupIds = ["g"] }).Groups[0];
+        Assert.Equal((2, 2), (group.GroupEpoch, group.AssignmentEpoch));
 
         Call<DeleteShareGroupOffsetsResponse>(
             new DeleteShareGroupOffsetsRequest { GroupId = "g", Topics = [new() { TopicName = Orders.Name }] });

@@ -12,12 +12,22 @@ public sealed class ShareStateApiTests
     public ShareStateApiTests()
     {
         _topic = _cluster.Log(1).TopicId;
-        Call<InitializeShareGroupStateResponse>(new InitializeShareGroupStateRequest
-        {
-            GroupId = "g",
-            Topics = [new() { TopicId = _topic, Partitions = [new() { StateEpoch = 2, StartOffset = 10 }] }],
-        });
+        Initialize(stateEpoch: 2, startOffset: 10);
     }
+
+    [Theory]
+    [InlineData(2, 12)]
+    [InlineData(3, 10)]
+    public void InitializeShareGroupState_AfterDeliveries_ResetsOnlyInANewEpoch(int stateEpoch, long expected)
+    {
+        Write(stateEpoch: 2);
+
+        Assert.Equal((ErrorCode.None, expected), (Initialize(stateEpoch, startOffset: 10), StartOffset()));
+    }
+
+    [Fact]
+    public void InitializeShareGroupState_SecondResetInOneEpochAsKafkaSendsIt_Counts() =>
+        Assert.Equal((ErrorCode.None, 4), (Initialize(stateEpoch: 2, startOffset: 4), StartOffset()));
 
     [Fact]
     public void WriteShareGroupState_CurrentEpoch_IsReturnedByReadShareGroupState()
@@ -54,6 +64,17 @@ public sealed class ShareStateApiTests
 
     private T Call<T>(IApiMessage request)
         where T : class, IApiMessage => _cluster.Call<T>(request, _cluster.Coordinator($"g:{_topic}:0", keyType: 2));
+
+    private ErrorCode Initialize(int stateEpoch, long startOffset)
+    {
+        InitializeShareGroupStateRequest.PartitionData state =
+            new() { StateEpoch = stateEpoch, StartOffset = startOffset };
+        return Call<InitializeShareGroupStateResponse>(new InitializeShareGroupStateRequest
+        {
+            GroupId = "g",
+            Topics = [new() { TopicId = _topic, Partitions = [state] }],
+        }).Results[0].Partitions[0].ErrorCode;
+    }
 
     private ErrorCode Write(int stateEpoch)
     {

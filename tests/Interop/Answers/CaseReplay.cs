@@ -23,13 +23,22 @@ internal sealed class CaseReplay(KafkaCase recorded, IPEndPoint broker, Identiti
     private readonly RecordedTime _time = new(recorded.RecordedAtMs, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
     private readonly Dictionary<int, ReplayConnection> _connections = [];
     private readonly Dictionary<(int Connection, int Correlation), byte[]> _requests = [];
+    private readonly AssignmentPace _pace = new();
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
     private Identities _ids = ids;
+    private long _sentMs;
+
+    /// <summary>True if the replay has ended because it fell behind its <see cref="AssignmentPace"/>.</summary>
+    public bool WasTooSlow { get; private set; }
 
     /// <summary>Opens a connection of a secured recording, from the text of its event.</summary>
     public Func<string, Task<ReplayConnection>>? Open { get; init; }
 
     /// <summary>Waits until a change of users, ACLs, tokens or quotas is in force.</summary>
     public Func<Task> CatchUp { get; init; } = () => Task.CompletedTask;
+
+    /// <summary>The differences for which no request is repeated.</summary>
+    public IReadOnlyList<string> OnPurpose { get; init; } = [];
 
     public ScramReplay Scram { get; init; } = new([]);
 
@@ -64,6 +73,8 @@ internal sealed class CaseReplay(KafkaCase recorded, IPEndPoint broker, Identiti
         switch (step.Kind)
         {
             case RecordedEvent.Pause:
+                _pace.OnPause(step.Number);
+
                 // The pauses of a secured case outlast sessions.
                 await Task.Delay(Open is null ? Math.Min(step.Number, LongestPauseMs) : step.Number);
                 return null;
@@ -109,6 +120,7 @@ internal sealed class CaseReplay(KafkaCase recorded, IPEndPoint broker, Identiti
         }
 
         _requests[(step.Number, ReplayFrames.CorrelationOf(step.Frame, sizeof(int)))] = step.Frame;
+        _sentMs = _clock.ElapsedMilliseconds;
         await connection.SendAsync(Translated(step.Frame));
     }
 
@@ -147,16 +159,21 @@ internal sealed class CaseReplay(KafkaCase recorded, IPEndPoint broker, Identiti
             if (comparison.Compare(expected, ours, _ids) is { } known)
             {
                 _ids = known;
+                _pace.OnResponse(ours, _sentMs);
                 await (ReplayFrames.ChangesAccess(request) ? CatchUp() : Task.CompletedTask);
                 return null;
             }
 
-            if (Stopwatch.GetElapsedTime(begun) > RepeatFor || !MayRepeat(step, request, expected, ours))
+            WasTooSlow = _pace.IsTooLate(expected, ours, _clock.ElapsedMilliseconds);
+            string text = $"{ReplayFrames.KeyOf(request)} v{ReplayFrames.VersionOf(request)}: {comparison.Difference}";
+            if (WasTooSlow || Stopwatch.GetElapsedTime(begun) > RepeatFor || !MayRepeat(step, request, expected, ours)
+                || OnPurpose.Any(one => one.EndsWith($"{recorded.Name}: {text}", StringComparison.Ordinal)))
             {
-                return $"{ReplayFrames.KeyOf(request)} v{ReplayFrames.VersionOf(request)}: {comparison.Difference}";
+                return text;
             }
 
             await Task.Delay(RepeatEvery);
+            _sentMs = _clock.ElapsedMilliseconds;
             await connection.SendAsync(Translated(request));
         }
     }

@@ -63,7 +63,7 @@ public sealed class GuideTests(ScriptedNodes cluster) : IClassFixture<ScriptedNo
         string output = await cluster.ToolAsync("apis");
 
         string[] rows = [.. output.Split('\n').Where(line => line.StartsWith('|'))];
-        Assert.Equal(rows, GuideShell.Page("docs/reference/compatibility.md").Text.Split('\n')
+        Assert.Equal(rows, GuideShell.Page("docs/reference/kafka-apis.md").Text.Split('\n')
             .SkipWhile(line => line != rows[0]).TakeWhile(line => line.StartsWith('|')));
         Assert.Contains("Not yet: nothing.", output, StringComparison.Ordinal);
     }

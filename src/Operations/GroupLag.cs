@@ -30,6 +30,22 @@ internal readonly record struct GroupLag(long? Counted, int UncountedPartitions 
     /// <param name="emptyLag">The part of the lag that has only markers, and aborted or deleted records.</param>
     public bool IsCaughtUp(long emptyLag = 0) => IsComplete && Counted <= emptyLag;
 
+    /// <summary>Returns true if the partitions with lag have only markers, and aborted or deleted records. The largest
+    /// lag is read first, so that a group with a backlog costs one read.</summary>
+    public static async Task<bool> IsEmptyAsync<T>(
+        IEnumerable<T> partitions, Func<T, long> lagOf, Func<T, Task<bool>> mayHaveRecord)
+    {
+        foreach (T partition in partitions.Where(one => lagOf(one) > 0).OrderByDescending(lagOf))
+        {
+            if (await mayHaveRecord(partition))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>Returns a sentence on what the lag leaves out, or null.</summary>
     public string? Caveat() => UncountedPartitions == 0
         ? null

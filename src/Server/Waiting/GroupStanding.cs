@@ -60,16 +60,9 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
             return false;
         }
 
-        foreach (PartitionStanding one in Partitions.Where(one => !one.Behind.IsCaughtUp())
-            .OrderByDescending(one => one.Lag))
-        {
-            if (await source.HasRecordAsync(one.Partition, one.Next, one.Range!.Value.End, cancellation))
-            {
-                return false;
-            }
-        }
-
-        return true;
+        return await GroupLag.IsEmptyAsync(
+            Partitions, one => one.Lag,
+            one => source.HasRecordAsync(one.Partition, one.Next, one.Range!.Value.End, cancellation));
     }
 
     /// <summary>Returns the state, the lag and the members, for a wait that has failed.</summary>

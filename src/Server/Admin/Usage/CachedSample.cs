@@ -32,7 +32,8 @@ internal sealed class CachedSample<T>(Func<Task<T?>> sample, TimeProvider time)
         return Recent(60);
     }
 
-    private T? Recent(double seconds)
+    /// <summary>Returns the last value if it is younger than this, and takes no sample.</summary>
+    public T? Recent(double seconds)
     {
         lock (_lock)
         {

@@ -8,6 +8,10 @@ namespace KRaftSharp.Server.Admin.Usage;
 /// <summary>Recent figures of the topics and groups of all brokers. Thread-safe.</summary>
 internal sealed class ClusterUsage(AdminServices services)
 {
+    // A reader of one group causes samples of only so many groups a second, until its figures reach the maximum age.
+    private const double GroupsPerSecond = 100;
+    private const double MaxGroupAgeSeconds = 10;
+
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<int, CachedSample<NodeUsage>> _brokers = new();
@@ -17,6 +21,29 @@ internal sealed class ClusterUsage(AdminServices services)
         await _brokers.GetOrAdd(broker, CreateSample).GetAsync(costFactor) ?? new NodeUsage(broker, null, null);
 
     public Task<NodeUsage[]> OfAllAsync() => Task.WhenAll(services.Kafka.AliveBrokers.Select(id => OfAsync(id)));
+
+    /// <summary>Returns the figures of a group's coordinator, or of all brokers if that is not known.</summary>
+    public async Task<NodeUsage[]> OfGroupAsync(string group) =>
+        await FindAsync(services.Kafka.AliveBrokers.Select(id => _brokers.GetOrAdd(id, CreateSample)), group) is { } one
+            ? [one]
+            : await OfAllAsync();
+
+    /// <summary>Returns the sample that has a group, and renews no other. Null for a new or moved group.</summary>
+    internal static async Task<NodeUsage?> FindAsync(IEnumerable<CachedSample<NodeUsage>> samples, string group)
+    {
+        foreach (CachedSample<NodeUsage> sample in samples)
+        {
+            if (WithGroup(sample.Recent(double.MaxValue)) is { Groups.Length: var count })
+            {
+                double maxAge = Math.Min(count / GroupsPerSecond, MaxGroupAgeSeconds);
+                return WithGroup(sample.Recent(maxAge) ?? await sample.GetAsync());
+            }
+        }
+
+        return null;
+
+        NodeUsage? WithGroup(NodeUsage? usage) => usage?.Groups?.Any(one => one.Id == group) == true ? usage : null;
+    }
 
     private CachedSample<NodeUsage> CreateSample(int broker)
     {

@@ -88,6 +88,9 @@ internal sealed class GroupTracks(TimeProvider time)
     private static (long Consumed, long End) CountersOf(Track[] tracks) => tracks.Aggregate(
         (Consumed: 0L, End: 0L), (sum, one) => (sum.Consumed + one.Progress.Consumed, sum.End + (one.End ?? 0)));
 
+    private static UnreadRange[] UnreadOf(Track[] tracks) => [.. tracks.Where(one => one.Lag > 0)
+        .Select(one => new UnreadRange(one.Position.Partition, one.Position.Offset, one.End!.Value))];
+
     private Membership MembershipOf(ListedGroup group, long nowMs)
     {
         bool isEmpty = group.IsEmpty;
@@ -143,7 +146,8 @@ internal sealed class GroupTracks(TimeProvider time)
                     .OrderByDescending(one => one.Lag).Select(one => new StalledPartition(
                         one.Position.Partition, one.Position.Offset, one.Lag ?? 0, one.WaitsSinceMs, one.End)),
             ],
-            !_groups[key.Group].IsEmpty && tracks.All(one => nowMs - one.WaitsSinceMs < StallMs));
+            !_groups[key.Group].IsEmpty && tracks.All(one => nowMs - one.WaitsSinceMs < StallMs),
+            _groups[key.Group].IsEmpty ? UnreadOf(tracks) : null);
         return lag is not null && _window.Baseline(key) is var (before, seconds)
             ? usage with
             {

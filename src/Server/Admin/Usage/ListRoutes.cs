@@ -15,6 +15,7 @@ namespace KRaftSharp.Server.Admin.Usage;
 internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
 {
     private static readonly TimeSpan DetailsTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleGroupsTimeout = TimeSpan.FromMilliseconds(400);
 
     private static readonly AdminQuery[] Paging =
     [
@@ -122,7 +123,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
 
     private async ValueTask<AdminResponse> GroupsAsync(AdminCall call)
     {
-        NodeUsage[] nodes = await usage.OfAllAsync();
+        NodeUsage[] nodes = await (call.Query("name") is { } id ? usage.OfGroupAsync(id) : usage.OfAllAsync());
         (Func<string, bool>? hasTopic, string? state) = (TopicFilter(call), call.Query("state"));
         Func<string, bool> isWanted = NameFilter(call);
         (int total, int offset, (GroupUsage Group, GroupRow Row)[] page) = Page(
@@ -140,6 +141,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             });
         GroupRow[] rows = await Task.WhenAll(page.Select(one => CompleteAsync(
             one.Group, one.Row, topic => (hasTopic?.Invoke(topic) ?? true) && call.Caller.MayDescribeTopic(topic))));
+        await JudgeIdleAsync(Array.ConvertAll(page, one => one.Group), rows);
         int[] missing = Missing(nodes.Where(node => node.Groups is null));
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageGroupRow);
     }
@@ -227,6 +229,25 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             UncommittedPartitions = uncommitted,
             UncountedPartitions = group.Uncommitted is null ? uncommitted : row.UncountedPartitions,
         }).Judge(emptyLag);
+    }
+
+    /// <summary>Judges the groups without members again, if their lag has no record.</summary>
+    /// <remarks>A page can have a thousand of them, far back in their logs. So they are read one at a time, and the
+    /// small lags, which markers leave, come first.</remarks>
+    private async Task JudgeIdleAsync(GroupUsage[] groups, GroupRow[] rows)
+    {
+        using CancellationTokenSource limit = new(IdleGroupsTimeout, services.Time);
+        foreach ((int i, GroupRow row) in rows.Index().Where(one => one.Item.Lag > 0).OrderBy(one => one.Item.Lag))
+        {
+            if (await groups[i].HasLeftNothingAsync(MayHaveRecordAsync))
+            {
+                rows[i] = row.Judge(emptyLag: row.Lag!.Value);
+            }
+        }
+
+        async Task<bool> MayHaveRecordAsync(string topic, UnreadRange range) =>
+            await services.Unread.FindAsync(topic, range.Partition, range.Offset, range.End, limit.Token)
+                is not { Exists: false };
     }
 
     private async Task<IReadOnlyList<AdminGroupMember>?> MembersAsync(GroupRow row)

@@ -56,7 +56,8 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
         // The series are sums over all topics of the group.
         string id = call.Route("group_id");
         bool isVisible = call.Caller.User is null || call.Caller.Allows(AclOperation.ClusterAction)
-            || (await history.Usage.OfAllAsync()).SelectMany(node => node.Groups ?? []).Where(group => group.Id == id)
+            || (await history.Usage.OfGroupAsync(id)).SelectMany(node => node.Groups ?? [])
+                .Where(group => group.Id == id)
                 .All(group => group.Topics.All(part => call.Caller.MayDescribeTopic(part.Topic))
                     && (group.Uncommitted ?? []).All(part => call.Caller.MayDescribeTopic(part.Topic)));
         return await CollectAsync(

@@ -25,6 +25,12 @@ internal sealed record GroupUsage(
         Topics = Array.FindAll(Topics, one => isWanted(one.Topic)),
         Uncommitted = Uncommitted?.Where(one => isWanted(one.Topic)).ToArray(),
     };
+
+    /// <summary>Returns true if the group has no members, and its lag has no record.</summary>
+    public async Task<bool> HasLeftNothingAsync(Func<string, UnreadRange, Task<bool>> mayHaveRecord) =>
+        Topics.All(one => one.Unread is not null) && await Operations.GroupLag.IsEmptyAsync(
+            Topics.SelectMany(one => one.Unread!, (one, range) => (one.Topic, Range: range)),
+            one => one.Range.End - one.Range.Offset, one => mayHaveRecord(one.Topic, one.Range));
 }
 
 /// <summary>The partitions of a topic that a group's lag leaves out, because it has not committed there.</summary>
@@ -36,9 +42,13 @@ internal sealed record UncommittedUsage(
 /// <param name="Rate">The growth of the committed offsets, without resets.</param>
 /// <param name="ProduceRate">The growth of the end offsets.</param>
 /// <param name="AwaitsCommit">True if no record has waited longer than healthy members take to commit.</param>
+/// <param name="Unread">The lag of each partition that has one; null while the group has members.</param>
 internal sealed record GroupTopicUsage(
     string Topic, int Partitions, long? Lag, double? Rate, double? ProduceRate, long? LastCommitMs = null,
-    StalledPartition[]? Stalled = null, bool AwaitsCommit = false);
+    StalledPartition[]? Stalled = null, bool AwaitsCommit = false, UnreadRange[]? Unread = null);
+
+/// <summary>The offsets from a group's commit to the end of a partition.</summary>
+internal sealed record UnreadRange(int Partition, long Offset, long End);
 
 /// <summary>A partition with lag whose offset does not move, although the group has members.</summary>
 /// <param name="IsQueued">True if it only waits for its turn: its member reads a backlog in another partition.</param>

@@ -139,6 +139,14 @@ public sealed class GroupTracksTests
         [.. Enumerable.Repeat("Measuring", 6), "No progress"],
         Enumerable.Range(0, 7).Select(_ => Row(Sample("Stable", 7)).ProgressText).ToList());
 
+    [Theory]
+    [InlineData("Empty", End - 2, true)]
+    [InlineData("Empty", End - 1, false)]
+    [InlineData("Stable", End - 2, false)]
+    public async Task Lag_WithoutMembers_IsJudgedByItsRecords(string state, long lastRecord, bool isDone) =>
+        Assert.Equal(isDone, await Sample(state, End - 1).HasLeftNothingAsync(
+            (_, range) => Task.FromResult(range.Offset <= lastRecord && lastRecord < range.End)));
+
     private static GroupRow Row(GroupUsage usage) => GroupRow.Of(usage).Judge(0);
 
     private GroupUsage Sample(string state, long offset, long? consumed = null, string type = "classic")

@@ -33,6 +33,10 @@ export function groupPage(view, id) {
       const members = new Map(group.members.sort((a, b) => a.member_id.localeCompare(b.member_id))
         .map((member, i) => [member.member_id, () => [dot(colour(i + 1)), member.instance_id ?? member.client_id]]));
       const lag = group.lags.some(isKnown) && group.lags.every(row => row.end !== null) ? group.total_lag : null;
+      // The verdict is from a sample, which is older than the lag beside it.
+      if (listed?.progress === 'caught_up' && lag > listed.lag) {
+        listed = { ...listed, progress: 'measuring', progress_text: 'Measuring' };
+      }
       return [
         h('p.lead', groupState(group), ' ', progress(group, listed), ' ',
           soft(`A ${group.type.toLowerCase()} group on broker ${group.coordinator}`,

@@ -3,7 +3,8 @@ using Spectre.Console;
 namespace KRaftSharp.Cli.Output;
 
 /// <summary>Lays out a list that can be long, with one line for each row. To fit, it shortens long texts and drops the
-/// report's expendable columns. The name in the first column stays whole, so that it can be copied.</summary>
+/// report's expendable columns. The name in the first column stays whole, so that it can be copied. If it leaves
+/// no room for the other columns, they follow on a second line.</summary>
 internal sealed class ListTable(Report report, int width, Func<Tone, Style> styleOf)
 {
     private const int MinText = 22;
@@ -40,7 +41,14 @@ internal sealed class ListTable(Report report, int width, Func<Tone, Style> styl
         lines.AddTitles();
         foreach (Cell[] row in report.Rows)
         {
-            lines.Add(i => (i == 0 ? row[i].Text : Shorten(row[i], widths[i]), styleOf(row[i].Tone)));
+            string name = row[0].Text;
+            if (name.Length > widths[0])
+            {
+                lines.Page.Append($"{name}\n", styleOf(row[0].Tone));
+                name = "";
+            }
+
+            lines.Add(i => (i == 0 ? name : Shorten(row[i], widths[i]), styleOf(row[i].Tone)));
         }
 
         dropped.AddRange(kept.Exists(i => widths[i] < needed[i]) ? ["the whole texts"] : []);

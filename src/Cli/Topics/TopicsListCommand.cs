@@ -93,6 +93,7 @@ internal static class TopicsListCommand
                 .. topics.Sum(Behind) == 0 ? (string[])["out of sync"] : [],
                 "internal", "replication", "upload lag", "records", "partitions", "remote size",
                 .. topics.Sum(topic => Behind(topic) + Leaderless(topic)) > 0 ? (string[])["size"] : [],
+                .. topics.Sum(Leaderless) > 0 && topics.Sum(Behind) > 0 ? (string[])["out of sync"] : [],
             ],
         };
         foreach (TopicView topic in topics)

@@ -10,7 +10,7 @@ public sealed class ListTableTests
     [InlineData(100, "topic +partitions +reads", "  shop.orders.created,shop.orders.paid")]
     [InlineData(75, "topic +partitions +reads", "  shop.orders.created +1")]
     [InlineData(60, "topic +reads", "  ...orders.created +1")]
-    public void List_AtAnyWidth_HasOneLineForEachRow(int width, string titles, string end)
+    public void List_AtAnyWidth_HasOneLineForEachNameThatFits(int width, string titles, string end)
     {
         using StringWriter output = new();
         Report report = new("topic", "partitions", "reads") { Expendable = ["partitions"] };
@@ -23,7 +23,9 @@ public sealed class ListTableTests
         Assert.Matches($"^{titles}$", lines[0]);
         Assert.StartsWith(Name, lines[1]);
         Assert.EndsWith(end, lines[1]);
-        Assert.StartsWith(new string('x', 200), lines[2]);
-        Assert.Equal(width < 100, lines[3].StartsWith("--output tsv", StringComparison.Ordinal));
+        Assert.Equal(new string('x', 200), lines[2]);
+        Assert.StartsWith(new string(' ', Name.Length), lines[3]);
+        Assert.All(lines.Except([lines[2]]), line => Assert.InRange(line.Length, 0, width));
+        Assert.Equal(width < 100, lines[4].StartsWith("--output tsv", StringComparison.Ordinal));
     }
 }

@@ -57,11 +57,13 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
     {
         Require.All(Installed.Chromium);
         const string Titles = ".records th:nth-child(n+5)";
+        string pad = @"\u65e5\u202e\\u65e5" + new string('x', 3000);
         await console.CreateAsync("console-events", Enumerable.Range(0, 52).Select(i => Record(
             $"k{i}",
-            $$"""{"specversion":"1.0","type":"paid","data":{"pad":"{{new string('x', 3000)}}","n":{{i}} } }""")));
+            $$"""{"specversion":"1.0","type":"paid","data":{"pad":"{{pad}}","n":{{i}} } }""")));
         await using ConsolePage page = await console.OpenAsync("topics/console-events");
         await page.Expect(Titles).ToHaveTextAsync(["type", "data", "Bytes"]);
+        await page.ShowsAsync(@"日\u202e\\u65e5", ".records");
         await page.BeginAsync("Columns");
         await page.Field("$.data").UncheckAsync();
         await page.Field("$.data.n").CheckAsync();

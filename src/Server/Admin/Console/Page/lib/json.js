@@ -36,6 +36,14 @@ export function isJson(text) {
   }
 }
 
+/** Replaces the Unicode escapes of visible characters, for display. The JSON keeps its meaning, and can be cut off.
+ *  @param {string} text
+ *  @returns {string} */
+export const readable = text => text.replace(/\\\\|\\ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}|\\u[\da-f]{4}/gi, escape => {
+  const character = JSON.parse(`"${escape.toLowerCase()}"`);
+  return /["\\\p{C}\p{Z}\p{Default_Ignorable_Code_Point}]/u.test(character) ? escape : character;
+});
+
 export const compact = text => text.match(TOKENS).join('');
 
 /** Indents JSON without changing a token. Returns other text as it is. */

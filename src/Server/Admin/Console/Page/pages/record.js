@@ -2,7 +2,7 @@
 import { fill, h } from '../lib/dom.js';
 import { search, url } from '../lib/api.js';
 import { hex, hexDump, plural, storedBytes, timestamp, toBase64 } from '../lib/format.js';
-import { isJson } from '../lib/json.js';
+import { isJson, readable } from '../lib/json.js';
 import { changeButton, openDialog } from '../ui/dialogs.js';
 import { button, code, copyButton, empty, facts, jsonCode, link, note, pill, section, soft } from '../ui/widgets.js';
 import { jsonLine } from '../actions/export.js';
@@ -27,7 +27,8 @@ function payload(title, data) {
     schema && h('p', pill(schema.type, 'accent'), ' ', link(url`#/schemas/${schema.subject}?version=${schema.version}`,
       `${schema.subject}, version ${schema.version}, id ${schema.id}`)),
     data.encoding && h('p', pill('MessagePack', 'accent')),
-    h(format === 'Hex' ? 'div.hex' : 'div', (format === 'JSON' ? jsonCode : code)(FORMATS[format](data)))));
+    h(format === 'Hex' ? 'div.hex' : 'div',
+      format === 'JSON' ? jsonCode(readable(data.text)) : code(FORMATS[format](data)))));
   show(hasJson ? 'JSON' : data.format === 'base64' ? 'Hex' : 'Text');
   return element;
 }

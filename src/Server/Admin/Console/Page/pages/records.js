@@ -2,6 +2,7 @@
 import { fill, h } from '../lib/dom.js';
 import { Feed } from '../lib/feed.js';
 import { byteRate, bytes, duration, firstOf, fromBase64, hex, plural, timestamp } from '../lib/format.js';
+import { readable } from '../lib/json.js';
 import { recall, remember } from '../lib/remembered.js';
 import { changeButton, openAction } from '../ui/dialogs.js';
 import { field, fieldSet, lines, list } from '../ui/forms.js';
@@ -205,10 +206,13 @@ function preview(data, needle, share = 1) {
   // An estimate of the characters that fit before a match.
   const visible = Math.max(24, (innerWidth - 850) / 8) * share;
   const type = data.encoding ? 'MessagePack' : data.schema?.type;
-  const at = needle ? data.text.indexOf(needle) : -1;
-  const start = at > visible ? Math.min(at - visible / 2, data.text.length - visible) : 0;
+  const plain = data.format === 'json' || /^\s*(\{\s*"|\[\s*["{[])/.test(data.text) ? readable(data.text) : data.text;
+  // A search for an escape must show its match.
+  const text = needle && data.text.includes(needle) && !plain.includes(needle) ? data.text : plain;
+  const at = needle ? text.indexOf(needle) : -1;
+  const start = at > visible ? Math.min(at - visible / 2, text.length - visible) : 0;
   return [type && [pill(type, 'accent'), ' '], start > 0 && '…',
-    at < 0 ? data.text : [data.text.slice(start, at), h('mark', needle), data.text.slice(at + needle.length)],
+    at < 0 ? text : [text.slice(start, at), h('mark', needle), text.slice(at + needle.length)],
     data.is_cut && '…'];
 }
 

@@ -3,7 +3,7 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>What the rounds have seen of one group. It only saves reads, so a new broker can begin without it.
+/// <summary>One group's activity in earlier rounds. It only saves reads, so a new broker can begin without it.
 /// </summary>
 internal sealed class GroupActivity(string id)
 {

@@ -26,7 +26,7 @@ public sealed record RegistryResponse(int Status, string ContentType, byte[] Bod
     /// <summary>Replaces the body of a large response. Each piece is valid until the next is taken.</summary>
     public IEnumerable<ReadOnlyMemory<byte>>? Pieces { get; init; }
 
-    /// <summary>What the request has changed. Registering a known schema changes nothing.</summary>
+    /// <summary>The changes that the request has made. Registering a known schema changes nothing.</summary>
     public IReadOnlyList<SubjectChange> Changes { get; init; } = [];
 
     public static RegistryResponse Of(RegistryException error, string? accept) => new(

@@ -15,7 +15,7 @@ public static class FaultSweep
     private static readonly TimeSpan MaxCommitWait = TimeSpan.FromSeconds(6);
 
     /// <summary>Runs the scenario without a fault to note its steps, and then on a new cluster for each case.
-    /// What it could not try is in the result, and on standard error.</summary>
+    /// The faults that it could not try are in the result, and on standard error.</summary>
     /// <exception cref="FaultSweepException">A run has failed. The sweep ends at the first.</exception>
     public static async Task<FaultSweepResult> RunAsync(
         Func<KafkaTestCluster, Task> scenario, FaultSweepOptions? options = null)

@@ -3,7 +3,7 @@ using KRaftSharp.Tests.Interop.Docs;
 
 namespace KRaftSharp.Tests.Interop.Upgrade;
 
-/// <summary>What a script sees of one command.</summary>
+/// <summary>The result of one command, as a script sees it.</summary>
 internal sealed partial record Outcome(string Output, string ExitCode)
 {
     /// <summary>The kinds of piped rows. Numbers, ids and paths differ between any two clusters.</summary>

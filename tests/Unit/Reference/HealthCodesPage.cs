@@ -66,7 +66,7 @@ internal static class HealthCodesPage
         select type).GroupBy(kind => kind.Code);
 
     private static ConditionKind CodeOf(IGrouping<string, ConditionKind> same) => new(
-        same.Key, Sentence(same.Select(kind => kind.Title).Distinct().Single()),
+        same.Key, Sentence(same.Select(kind => kind.Meaning).Distinct().Single()),
         string.Join(' ', same.Select(kind => kind.Remedy).Distinct().Order(StringComparer.Ordinal)))
     {
         IsRed = same.All(kind => kind.IsRed),

@@ -19,20 +19,25 @@ internal sealed class HistoryGate(DriverContext context, MetadataLog log, Action
 
     private const string Title = "The cluster id was founded twice, so its nodes keep apart";
 
+    private const string Meaning =
+        "Split brain: the cluster id was bootstrapped twice, so its nodes have two different metadata histories";
+
     private const string Remedy = "Nothing was deleted. To keep the older history, stop all nodes of the newer one, "
         + $"run {HistoryConflictException.Command} on each, and start them. If only a broker has it, give the "
         + $"controllers its copy with 'kraftsharp storage recover-quorum --from'. {HistoryConflictException.Guide}";
 
     // A node without a leader calls the voters every few seconds.
-    private static readonly ConditionKind Older = new("two-histories", Title, Remedy)
+    private static readonly ConditionKind Older = new("two-histories", Meaning, Remedy)
     {
+        Title = Title,
         IsRed = true,
         PatienceMs = 0,
         LapseMs = ConditionKind.FailoverMs,
     };
 
-    private static readonly ConditionKind Newer = new("two-histories", Title, Remedy)
+    private static readonly ConditionKind Newer = new("two-histories", Meaning, Remedy)
     {
+        Title = Title,
         PatienceMs = 0,
         LapseMs = ConditionKind.FailoverMs,
     };

@@ -3,7 +3,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Tests.Unit.Broker.Groups;
 
-/// <summary>What a group keeps and what it renews when a member or its coordinator starts again.</summary>
+/// <summary>The state that a group keeps or renews when a member or its coordinator starts again.</summary>
 public sealed class MemberRestartTests
 {
     [Theory]

@@ -49,11 +49,6 @@ internal static class TopicUsers
     {
         ClientsData? data = await ChangeFacts.TryAsync(
             ActivityCalls.AskAsync(admin, new(WantsClients: true), ActivityJson.Default.ClientsData, cancellation));
-        long sinceMs = DateTimeOffset.UtcNow.AddMinutes(-1).ToUnixTimeMilliseconds();
-        return (
-            from client in data?.Clients ?? []
-            from use in client.Writes
-            where use.LastMs >= sinceMs
-            select (Topic: use.Name, client.Client)).ToLookup(one => one.Topic, one => one.Client);
+        return (data ?? new([], [])).RecentWriters(DateTimeOffset.UtcNow);
     }
 }

@@ -42,6 +42,11 @@ internal sealed class ActivityRoutes(AdminServices services)
         { Response = ActivityJson.Default.ClientsData, Query = Filters },
     ];
 
+    /// <summary>Returns the recent writers of a topic, as far as the caller may see them.</summary>
+    public async Task<IEnumerable<string>> WritersAsync(AdminCall call, string topic) =>
+        (await _activity.ClientsAsync(new(Topic: topic), ReaderOf(call)))
+            .RecentWriters(services.Time.GetUtcNow())[topic];
+
     private static ActivityReader ReaderOf(AdminCall call) => new(call.Caller.User?.Principal, call.Caller.Allows);
 
     private static ActivityQuery QueryOf(AdminCall call)

@@ -53,7 +53,15 @@ internal sealed record EventsData(
     IReadOnlyList<ActivitySource> Nodes);
 
 /// <summary>The clients of all nodes.</summary>
-internal sealed record ClientsData(IReadOnlyList<ClientReport> Clients, IReadOnlyList<ActivitySource> Nodes);
+internal sealed record ClientsData(IReadOnlyList<ClientReport> Clients, IReadOnlyList<ActivitySource> Nodes)
+{
+    /// <summary>Returns the ids of the clients that have written in the last minute, by topic.</summary>
+    public ILookup<string, string> RecentWriters(DateTimeOffset now) => (
+        from client in Clients
+        from use in client.Writes
+        where use.LastMs >= now.AddMinutes(-1).ToUnixTimeMilliseconds()
+        select (Topic: use.Name, client.Client)).ToLookup(one => one.Topic, one => one.Client);
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(ActivityQuery))]

@@ -14,7 +14,7 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
     // A leader that hangs must not keep its topic from being deleted.
     private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(3);
 
-    public async Task ReviewDeletionAsync(Metadata.TopicImage topic)
+    public async Task ReviewDeletionAsync(Metadata.TopicImage topic, Func<string, Task<IEnumerable<string>>> writersOf)
     {
         long? records;
         try
@@ -27,8 +27,8 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
         }
 
         // Only a preview is worth a description of all groups.
-        call.Review(
-            [.. TopicEffects.OfDeletion(topic.Name, records), .. call.IsDryRun ? await UseOfAsync(topic.Name) : []]);
+        IEnumerable<Effect> use = call.IsDryRun ? await UseOfAsync(topic.Name, writersOf(topic.Name)) : [];
+        call.Review([.. TopicEffects.OfDeletion(topic.Name, records), .. use]);
     }
 
     /// <param name="changes">Changes that the cluster has validated.</param>
@@ -102,11 +102,12 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
     private NodeFacts Facts(params IEnumerable<string> keys) =>
         new LocalFacts(services.Node, services.Logins.Security).For(call.Caller.User, keys);
 
-    private async Task<IEnumerable<Effect>> UseOfAsync(string topic)
+    private async Task<IEnumerable<Effect>> UseOfAsync(string topic, Task<IEnumerable<string>> writers)
     {
         try
         {
-            return TopicEffects.OfUse(topic, await ReadersAsync().WaitAsync(CountTimeout, services.Time), []);
+            var users = await Task.WhenAll(ReadersAsync().WaitAsync(CountTimeout, services.Time), writers);
+            return TopicEffects.OfUse(topic, users[0], users[1]);
         }
         catch (Exception error) when (error is AdminHttpException or TimeoutException)
         {

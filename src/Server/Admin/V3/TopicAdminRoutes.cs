@@ -3,6 +3,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Server.Admin.Activity;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
@@ -123,7 +124,8 @@ internal sealed class TopicAdminRoutes(AdminServices services)
     {
         V3Scope scope = services.Scope(call);
         TopicImage topic = scope.Topic(services.Image);
-        await services.Guards(call).ReviewDeletionAsync(topic);
+        await services.Guards(call).ReviewDeletionAsync(
+            topic, written => new ActivityRoutes(services).WritersAsync(call, written));
         await services.Topics.DeleteAsync(topic.Name, call.IsDryRun);
         if (!call.IsDryRun)
         {

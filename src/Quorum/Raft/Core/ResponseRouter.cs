@@ -13,10 +13,15 @@ internal sealed class ResponseRouter(
 
     public void OnResponse(long nowMs, long requestId, RaftResponse response)
     {
-        bool HasReached(int voter) => !IsFromAnother(voter, response);
+        if (peers.EndTrial(requestId, voter => !MayBeFromAnother(voter, response)))
+        {
+            peers.Take(requestId).Slot?.RetryAtOnce();
+            return;
+        }
 
-        peers.EndTrial(requestId, HasReached);
-        if (state.Leadership?.VoterChanges.Moves.OnResult(nowMs, requestId, HasReached) == true)
+        // Other errors come before the check of the voter's key. A leader rejects its own call after it.
+        bool isProof = response.Error is ErrorCode.None or ErrorCode.InvalidRequest;
+        if (state.Leadership?.VoterChanges.Moves.OnResult(nowMs, requestId, isProof) == true)
         {
             return;
         }
@@ -86,7 +91,7 @@ internal sealed class ResponseRouter(
     public void OnFailed(long nowMs, long requestId, RpcStatus status)
     {
         bool hasOtherAddress = peers.EndTrial(requestId, static _ => false);
-        if (state.Leadership?.VoterChanges.Moves.OnResult(nowMs, requestId, static _ => false) == true)
+        if (state.Leadership?.VoterChanges.Moves.OnResult(nowMs, requestId, hasReached: false) == true)
         {
             return;
         }
@@ -134,9 +139,10 @@ internal sealed class ResponseRouter(
         }
     }
 
-    private static bool IsFromAnother(int voter, RaftResponse response) =>
+    private bool MayBeFromAnother(int voter, RaftResponse response) =>
         response.Error is ErrorCode.InvalidVoterKey or ErrorCode.InconsistentClusterId
-        || (response.Error == ErrorCode.NotLeaderOrFollower && response.Leader.LeaderId == voter);
+        || (response.Error == ErrorCode.NotLeaderOrFollower
+            && (response.Leader.LeaderId ?? state.Follower?.LeaderId) == voter);
 
     // The follower handles snapshot errors separately.
     private static bool IsRejection(ErrorCode error) => error is not (ErrorCode.None

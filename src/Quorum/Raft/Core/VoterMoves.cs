@@ -51,14 +51,14 @@ internal sealed class VoterMoves(
     }
 
     /// <summary>Returns false if the request was no such call.</summary>
-    public bool OnResult(long nowMs, long requestId, Func<int, bool> hasReached)
+    public bool OnResult(long nowMs, long requestId, bool hasReached)
     {
         if (!_calls.Remove(requestId, out var call))
         {
             return false;
         }
 
-        call.Done(nowMs, hasReached(call.Id) ? ErrorCode.None : ErrorCode.RequestTimedOut);
+        call.Done(nowMs, hasReached ? ErrorCode.None : ErrorCode.RequestTimedOut);
         return true;
     }
 

@@ -309,6 +309,7 @@ public sealed class Kip853Tests
     [Theory]
     [InlineData(null)]
     [InlineData(ErrorCode.InvalidVoterKey)]
+    [InlineData(ErrorCode.FencedLeaderEpoch)]
     public void UpdateVoter_NewAddress_IsStoredOnceThatVoterRespondsThere(ErrorCode? first)
     {
         ReplicaFixture leader = Leader(isDynamic: true);
@@ -363,6 +364,21 @@ public sealed class Kip853Tests
             follower.Give(new RaftInput.Failed(fetch.RequestId, RpcStatus.Refused));
             follower.Advance(300);
         }
+    }
+
+    [Fact]
+    public void Follower_ItsLeaderAdvertisesTheFollowersAddress_KeepsItAndUsesTheStoredOne()
+    {
+        ReplicaFixture follower = ReplicaFixture.WithDirectories(3, isDynamic: true);
+        follower.Give(new RaftInput.PeerLocated(ReplicaFixture.KeyOf(2), new PeerEndpoint(2, "host", 9091)));
+        follower.Request(new RaftRequest.BeginEpoch(2, 5, null));
+        RaftEffect.Send fetch = follower.Sent.Last();
+
+        follower.Give(
+            new RaftInput.ResponseReceived(fetch.RequestId, follower.Request<RaftResponse.Fetch>(fetch.Request)));
+
+        Assert.IsType<RaftRequest.Fetch>(follower.Sent.Last().Request);
+        Assert.Equal(9092, follower.Sent.Last().Endpoint.Port);
     }
 
     private static string HostOf(ReplicaFixture replica, int id) =>

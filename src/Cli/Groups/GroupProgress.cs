@@ -58,6 +58,7 @@ internal sealed class GroupProgress
             (_, null) => Cell.None,
             ("caught_up", _) when !now.IsCaughtUp(emptyLag: Field(_rows, group, "lag")?.GetInt64() ?? 0) =>
                 Cell.Of("measuring", "Measuring"),
+            ("no_offsets", _) when now.Counted > 0 => Cell.Of("measuring", "Measuring"),
             var (code, text) => Cell.Of(code, $"{text}"),
         };
 

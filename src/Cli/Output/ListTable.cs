@@ -22,7 +22,7 @@ internal sealed class ListTable(Report report, int width, Func<Tone, Style> styl
         // A name that fits in no case must not cost the other rows their columns.
         int room = width - AlignedLines.WidthOf(kept.Except(expendable), widths) + widths[0];
         int[] fitting = [.. report.Rows.Select(row => row[0].Text.Length).Where(length => length <= room)];
-        needed[0] = widths[0] = Math.Max(fitting.DefaultIfEmpty(room).Max(), report.Columns[0].Length);
+        needed[0] = widths[0] = Math.Max(fitting.DefaultIfEmpty().Max(), report.Columns[0].Length);
         List<string> dropped = [];
         foreach (int i in expendable.TakeWhile(_ => Spare() < 0))
         {

@@ -74,7 +74,7 @@ internal sealed class ClusterUsage(AdminServices services)
             UncommittedPart[] uncommitted = await services.GroupSampler.UncommittedAsync(sample, members);
             return Array.ConvertAll(
                 tracks.Add(sample.Groups, sample.Positions, sample.Ends, uncommitted),
-                one => tracks.NeedsMembers(one) ? tracks.WithMembers(one, [.. members[one.Id]]) : one);
+                one => tracks.WithMembers(one, [.. members[one.Id]]));
         }
         catch (AdminHttpException)
         {

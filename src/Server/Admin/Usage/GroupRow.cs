@@ -34,12 +34,12 @@ internal sealed record GroupRow(
     // A consumer commits only every few seconds, so a healthy one has some lag too.
     private const int UsualLagSeconds = 10;
 
-    public double? CatchUpSeconds => Lag switch
+    public double? CatchUpSeconds => Behind.Counted switch
     {
         _ when !Behind.IsComplete => null,
         0 => 0,
         _ when HasStopped || StalledMs is not null => null,
-        _ => Rate > ProduceRate ? Lag / (Rate - ProduceRate) : null,
+        _ => double.IsFinite(SecondsLeft) ? SecondsLeft : null,
     };
 
     public GroupProgress Progress { get; init; }
@@ -63,7 +63,17 @@ internal sealed record GroupRow(
     /// <summary>A sentence on what the lag leaves out, or null.</summary>
     public string? LagCaveat => Behind.Caveat();
 
-    private GroupLag Behind => new(Lag, UncountedPartitions, UncountedRecords);
+    private GroupLag Behind => new(Lag - Unassigned.Sum(one => one.Lag), UncountedPartitions, UncountedRecords);
+
+    private double SecondsLeft => Math.Max(
+        new Pace(Behind.Counted ?? 0, Rate ?? 0, (ProduceRate - Unassigned.Sum(one => one.ProduceRate)) ?? 0)
+            .SecondsLeft(),
+        Slowest?.SecondsLeft() ?? 0);
+
+    private Pace? Slowest { get; init; }
+
+    /// <summary>The topics with lag that no member reads. They count in the figures, and not in the progress.</summary>
+    private GroupTopicUsage[] Unassigned { get; init; } = [];
 
     private bool HasStopped { get; init; }
 
@@ -82,7 +92,9 @@ internal sealed record GroupRow(
     {
         UncountedPartitions = (group.Uncommitted ?? []).Sum(one => one.UncountedPartitions),
         UncountedRecords = (group.Uncommitted ?? []).Sum(one => one.UncountedRecords),
-        AwaitsCommit = group.Topics.All(one => one.AwaitsCommit),
+        AwaitsCommit = group.Topics.All(one => one.AwaitsCommit || one.IsUnassigned),
+        Unassigned = Array.FindAll(group.Topics, one => one.IsUnassigned && one.Lag > 0),
+        Slowest = group.Slowest,
         HasStopped = group.HasStopped,
         Purpose = group.Purpose,
     };
@@ -97,14 +109,15 @@ internal sealed record GroupRow(
             { StalledMs: { } ms } => (GroupProgress.Stuck, $"Stuck for {Roughly(ms / 1000.0)}"),
             { Partitions: 0 } => (GroupProgress.NoOffsets, Purpose ?? "No offsets"),
             { Lag: null } => (GroupProgress.Unknown, "Unknown"),
+            _ when Unassigned.Length == Topics.Length => (GroupProgress.NoProgress, "No progress"),
             _ when Behind.IsCaughtUp(emptyLag) => (GroupProgress.CaughtUp, "Caught up"),
-            _ when Lag <= emptyLag => partial,
+            _ when Behind.Counted <= emptyLag => partial,
             { HasStopped: true } or { Rate: 0, AwaitsCommit: false } => (GroupProgress.NoProgress, "No progress"),
             { Rate: null or 0 } => (GroupProgress.Measuring, "Measuring"),
-            _ when Lag < Rate * UsualLagSeconds =>
+            { Slowest: null } when Behind.Counted < Rate * UsualLagSeconds =>
                 Behind.IsComplete ? (GroupProgress.KeepingUp, "Keeping up") : partial,
             { CatchUpSeconds: { } seconds } => (GroupProgress.CatchingUp, $"Catches up in {Roughly(seconds)}"),
-            _ when Rate > ProduceRate => partial,
+            _ when double.IsFinite(SecondsLeft) => partial,
             _ => (GroupProgress.FallingBehind, "Falling behind"),
         };
         string note = (progress, WaitingPartitions) switch
@@ -113,7 +126,13 @@ internal sealed record GroupRow(
             (_, 1) => " (1 partition waits for its turn)",
             (_, int count) => $" ({count} partitions wait for their turn)",
         };
-        return this with { Progress = progress, ProgressText = text + note };
+        string unread = Unassigned switch
+        {
+            [] => "",
+            [var one] => $"; no member reads {one.Topic}",
+            var all => $"; no member reads {all.Length} of its topics",
+        };
+        return this with { Progress = progress, ProgressText = text + note + unread };
     }
 
     private static string Roughly(double seconds)

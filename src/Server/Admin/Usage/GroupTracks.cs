@@ -20,6 +20,9 @@ internal sealed class GroupTracks(TimeProvider time)
     private readonly RateWindow<(string Group, string Topic, int Partitions), long> _uncommittedEnds =
         new(RatePeriod, time);
 
+    private readonly RateWindow<(string Group, string Topic, int Partition), (long Consumed, long End)> _partitions =
+        new(RatePeriod, time);
+
     private Dictionary<string, Membership> _groups = [];
     private Dictionary<(string Group, string Topic, int Partition), Track> _tracks = [];
     private Dictionary<string, Track[]> _moving = [];
@@ -40,6 +43,9 @@ internal sealed class GroupTracks(TimeProvider time)
             .ToDictionary(topic => (topic.Key.Group, topic.Key.Topic, topic.Count()), topic => topic.ToArray());
         _window.Add(topics.Where(topic => topic.Value.All(one => one.End is not null))
             .ToDictionary(topic => topic.Key, topic => CountersOf(topic.Value)));
+        _partitions.Add(_tracks
+            .Where(one => one.Value.End is not null && _groups[one.Key.Group] is { IsEmpty: false, IsShare: false })
+            .ToDictionary(one => one.Key, one => (one.Value.Progress.Consumed, one.Value.End!.Value)));
         ILookup<string, GroupTopicUsage> usage = topics.ToLookup(
             topic => topic.Key.Group, topic => Summarize(topic.Key, topic.Value, nowMs));
         _uncommittedEnds.Add(uncommitted.Where(one => one.EndSum is not null)
@@ -51,8 +57,55 @@ internal sealed class GroupTracks(TimeProvider time)
             GroupPurposes.Of(one.ProtocolType), [.. leftOut[one.Id]]));
     }
 
-    /// <summary>Returns true if <see cref="WithMembers"/> can change a group of the last sample.</summary>
-    public bool NeedsMembers(GroupUsage group) =>
+    /// <summary>Adds what only the assignments show to a group of the last sample.</summary>
+    public GroupUsage WithMembers(GroupUsage group, IReadOnlyList<AdminGroupMember> members)
+    {
+        group = MarkUnassigned(group, members);
+        return (MayHaveQueue(group) ? MarkQueued(group, members) : group) with
+        {
+            // Members do not help each other, so the sums of a group hide one with a busy partition.
+            Slowest = members.Select(member => PaceOf(group.Id, member))
+                .Where(one => one.Rate > 0 && one.Lag > one.Rate * StallMs / 1000).MaxBy(one => one.SecondsLeft()),
+        };
+    }
+
+    /// <summary>Marks the topics that the group has left. Their offsets stay until they expire.</summary>
+    private static GroupUsage MarkUnassigned(GroupUsage group, IReadOnlyList<AdminGroupMember> members)
+    {
+        HashSet<string> assigned = [.. members.SelectMany(one => one.Assignment, (_, part) => part.Topic)];
+        if (group.State != "Stable" || assigned.Count == 0)
+        {
+            return group;
+        }
+
+        HashSet<string> left = [.. group.Topics.Where(one => one.Rate is null or 0).Select(one => one.Topic)];
+        left.ExceptWith(assigned);
+        return group with
+        {
+            Topics = Array.ConvertAll(
+                group.Topics, one => left.Contains(one.Topic) ? one with { IsUnassigned = true, Stalled = [] } : one),
+            Uncommitted = group.Uncommitted?.Where(one => !left.Contains(one.Topic)).ToArray(),
+        };
+    }
+
+    private Pace PaceOf(string group, AdminGroupMember member)
+    {
+        Pace sum = new(0, 0, 0);
+        foreach (var key in member.Assignment.Select(one => (group, one.Topic, one.Partition)))
+        {
+            if (_tracks.GetValueOrDefault(key) is { Lag: { } lag, End: { } end } track
+                && _partitions.Baseline(key) is var (before, seconds))
+            {
+                sum = new(
+                    sum.Lag + lag, sum.Rate + (Math.Max(0, track.Progress.Consumed - before.Consumed) / seconds),
+                    sum.ProduceRate + (Math.Max(0, end - before.End) / seconds));
+            }
+        }
+
+        return sum;
+    }
+
+    private bool MayHaveQueue(GroupUsage group) =>
         group.Topics.SelectMany(one => one.Stalled ?? []).Max(one => (long?)one.SinceMs) is { } sinceMs
         && _moving.GetValueOrDefault(group.Id, []).Any(one => one.Reach.PassedMs < sinceMs);
 
@@ -60,7 +113,7 @@ internal sealed class GroupTracks(TimeProvider time)
     /// <remarks>A client hands out the fetched records of one partition before those of the next. A member has moved
     /// past a partition if, wherever it moves, it reads records that came after this one began to wait.</remarks>
     /// <param name="members">Without any assignment, as in a rebalance, the group counts as one member.</param>
-    public GroupUsage WithMembers(GroupUsage group, IReadOnlyList<AdminGroupMember> members)
+    private GroupUsage MarkQueued(GroupUsage group, IReadOnlyList<AdminGroupMember> members)
     {
         var moving = _moving.GetValueOrDefault(group.Id, [])
             .ToDictionary(one => (one.Position.Topic, one.Position.Partition), one => one.Reach.PassedMs);

@@ -16,14 +16,16 @@ internal sealed record TopicUsage(
 
 /// <param name="HasStopped">True if the last member has just left, so that the rates are outdated.</param>
 /// <param name="Uncommitted">Null from a node of an earlier release.</param>
+/// <param name="Slowest">The member with a backlog that will be the last to catch up, or null.</param>
 internal sealed record GroupUsage(
     string Id, string Type, string State, int Coordinator, GroupTopicUsage[] Topics, bool HasStopped = false,
-    string? Purpose = null, UncommittedUsage[]? Uncommitted = null)
+    string? Purpose = null, UncommittedUsage[]? Uncommitted = null, Pace? Slowest = null)
 {
     public GroupUsage InTopics(Func<string, bool> isWanted) => this with
     {
         Topics = Array.FindAll(Topics, one => isWanted(one.Topic)),
         Uncommitted = Uncommitted?.Where(one => isWanted(one.Topic)).ToArray(),
+        Slowest = Topics.All(one => one.IsUnassigned || isWanted(one.Topic)) ? Slowest : null,
     };
 
     /// <summary>Returns true if the group has no members, and its lag has no record.</summary>
@@ -43,9 +45,18 @@ internal sealed record UncommittedUsage(
 /// <param name="ProduceRate">The growth of the end offsets.</param>
 /// <param name="AwaitsCommit">True if no record has waited longer than healthy members take to commit.</param>
 /// <param name="Unread">The lag of each partition that has one; null while the group has members.</param>
+/// <param name="IsUnassigned">True if the members read only other topics.</param>
 internal sealed record GroupTopicUsage(
     string Topic, int Partitions, long? Lag, double? Rate, double? ProduceRate, long? LastCommitMs = null,
-    StalledPartition[]? Stalled = null, bool AwaitsCommit = false, UnreadRange[]? Unread = null);
+    StalledPartition[]? Stalled = null, bool AwaitsCommit = false, UnreadRange[]? Unread = null,
+    bool IsUnassigned = false);
+
+/// <summary>The lag of some partitions, and the rates at which they are read and written.</summary>
+internal sealed record Pace(double Lag, double Rate, double ProduceRate)
+{
+    /// <summary>Returns infinity if the lag does not shrink.</summary>
+    public double SecondsLeft() => Rate > ProduceRate ? Lag / (Rate - ProduceRate) : double.PositiveInfinity;
+}
 
 /// <summary>The offsets from a group's commit to the end of a partition.</summary>
 internal sealed record UnreadRange(int Partition, long Offset, long End);

@@ -88,9 +88,7 @@ public sealed class GroupTracksTests
                 new Dictionary<(string, int), long> { [("t", 0)] = End, [("t", 1)] = backlog + (step * written) })[0];
         }).ToList()[^1];
 
-        usage = _tracks.NeedsMembers(usage)
-            ? _tracks.WithMembers(usage, isSameMember ? [Member(0, 1)] : [Member(0), Member(1)])
-            : usage;
+        usage = _tracks.WithMembers(usage, isSameMember ? [Member(0, 1)] : [Member(0), Member(1)]);
 
         Assert.Equal(isQueued, usage.Topics[0].Stalled!.Single(one => one.Partition == 0).IsQueued);
 
@@ -146,6 +144,39 @@ public sealed class GroupTracksTests
     public async Task Lag_WithoutMembers_IsJudgedByItsRecords(string state, long lastRecord, bool isDone) =>
         Assert.Equal(isDone, await Sample(state, End - 1).HasLeftNothingAsync(
             (_, range) => Task.FromResult(range.Offset <= lastRecord && lastRecord < range.End)));
+
+    [Theory]
+    [InlineData(0, "Catches up in 49 min")]
+    [InlineData(30, "Falling behind")]
+    public void Judge_OneMemberHasTheBacklog_GivesItsTime(int written, string text)
+    {
+        AdminGroupMember[] members = [Reader("hot"), Reader("t")];
+        TwoTopics(members, hot: 0, other: 0, End);
+
+        Assert.Equal(text, TwoTopics(members, hot: 20, other: End, End + written).ProgressText);
+    }
+
+    [Fact]
+    public void Judge_OldOffsetInATopicThatTheGroupHasLeft_IsNamedAndNoStall()
+    {
+        GroupRow[] rows = [.. Enumerable.Range(0, 8).Select(_ => TwoTopics([Reader("t")], hot: 0, other: End, End))];
+
+        Assert.Equal((End, "Caught up; no member reads hot"), (rows[^1].Lag, rows[^1].ProgressText));
+    }
+
+    private static AdminGroupMember Reader(string topic) => new(topic, null, "", "", null, [(topic, 0)]);
+
+    private GroupRow TwoTopics(AdminGroupMember[] members, long hot, long other, long hotEnd)
+    {
+        _time.Advance(10_000);
+        GroupUsage sample = _tracks.Add(
+            [new ListedGroup("g", 1, "", "Stable", "classic")],
+            [new GroupPosition("g", "hot", 0, hot), new GroupPosition("g", "t", 0, other)],
+            new Dictionary<(string, int), long> { [("hot", 0)] = hotEnd, [("t", 0)] = End })[0];
+        GroupUsage usage = _tracks.WithMembers(sample, members);
+        Assert.All(usage.Topics, topic => Assert.Empty(topic.Stalled!));
+        return Row(usage);
+    }
 
     private static GroupRow Row(GroupUsage usage) => GroupRow.Of(usage).Judge(0);
 

@@ -5,6 +5,9 @@ namespace KRaftSharp.Log.Segments;
 /// <summary>Finds records by time in a segment that the caller holds.</summary>
 internal static class TimestampSearch
 {
+    // Many searches can wait for the disk at once. The heap has room for only one to decompress a batch of any size.
+    private static readonly Lock Decoding = new();
+
     /// <summary>The first record at or after an offset whose timestamp is at least the one given.</summary>
     /// <param name="stop">The place where the search has ended, which may be damaged.</param>
     public static TimestampedOffset? FindFirst(
@@ -19,7 +22,15 @@ internal static class TimestampSearch
 
         bool HasRecord(BatchScanner scanner) => scanner.MaxTimestampMs >= timestampMs
             && RecordBatchView.TryParseStored(scanner.ReadBatch(), out RecordBatchView batch)
-            && (found = FindFirst(batch, timestampMs, firstOffset)) is not null;
+            && (found = Decode(batch)) is not null;
+
+        TimestampedOffset? Decode(RecordBatchView batch)
+        {
+            lock (Decoding)
+            {
+                return FindFirst(batch, timestampMs, firstOffset);
+            }
+        }
     }
 
     /// <summary>Does the same within one batch.</summary>

@@ -72,7 +72,7 @@ public sealed class BackgroundFlushTests
     {
         LogWorld world = Fill(new Prng(1), []);
         world.KillMachine(default);
-        world.Open(isClean: false, recoveryPoint: 2 * Segments);
+        world.Open(isClean: false, recoveryPoint: Segments);
         (PartitionLog log, Strand strand) = (world.Log, new Strand());
         log.UpdateOptions(log.Options with { IsDeleted = true, RetentionMs = 1 });
         log.SetHighWatermark(log.LogEndOffset);
@@ -84,7 +84,7 @@ public sealed class BackgroundFlushTests
         log.ReadAges(world.NowMs);
         world.Do(() => strand.Post(() => log.ApplyRetention(world.NowMs)));
         world.Wait(50);
-        Assert.Equal(2 * Segments, log.LogStartOffset);
+        Assert.Equal(log.LogEndOffset, log.LogStartOffset);
     }
 
     /// <summary>Writes two records with one key into each segment, so the odd offsets stay.</summary>

@@ -12,6 +12,9 @@ internal enum Lane
     /// <summary>A few threads that connections share fairly, for work of milliseconds.</summary>
     Shared,
 
+    /// <summary>Threads outside the pool for lookups by time, which mostly wait for a disk.</summary>
+    Lookup,
+
     /// <summary>A few threads for work that can take seconds or much memory.</summary>
     Heavy,
 

@@ -89,9 +89,9 @@ internal static class LanePolicy
                 bytes + (expanded / DecompressedBytesPerCostByte)),
         },
 
-        // A lookup by time decompresses stored batches of any size.
+        // A lookup by time reads old records.
         ListOffsetsRequest list when list.Topics.Exists(static topic => topic.Partitions.Exists(
-            static partition => partition.Timestamp is >= 0 or -3)) => (Lane.Heavy, TurnBytes),
+            static partition => partition.Timestamp is >= 0 or -3)) => (Lane.Lookup, TurnBytes),
 
         ListTransactionsRequest { TransactionalIdPattern.Length: > 0 } => (Lane.Heavy, TurnBytes),
 

@@ -5,16 +5,20 @@ namespace KRaftSharp.Broker.Network.Scheduling;
 /// <summary>Gives threads to the lanes of a node; see docs/internals/threads.md. Thread-safe.</summary>
 /// <param name="start">Runs a callback on another thread.</param>
 /// <param name="pauses">Null for a paced lane that never rests.</param>
+/// <param name="startRead">Runs a callback that waits for a disk on another thread.</param>
 internal sealed class NodeScheduler(
-    TimeProvider time, Action<Action> start, int sharedThreads, int heavyThreads, PauseBudget? pauses = null)
+    TimeProvider time, Action<Action> start, int sharedThreads, int heavyThreads, PauseBudget? pauses = null,
+    Action<Action>? startRead = null)
 {
     private const int MaxHeavyThreads = 4;
+    private const int LookupThreads = 16;
     private const long HeapBytesPerHeavyThread = 1024 * 1024 * 1024;
 
     private readonly FairQueue _logins = new(time, start, LoginThreads);
     private readonly Dictionary<Lane, FairQueue> _queues = new()
     {
         [Lane.Shared] = new(time, start, sharedThreads),
+        [Lane.Lookup] = new(time, startRead ?? start, LookupThreads),
         [Lane.Heavy] = new(time, start, heavyThreads),
         [Lane.Paced] = new(time, start, maxThreads: 1, pauses),
     };
@@ -34,7 +38,10 @@ internal sealed class NodeScheduler(
         int heavyThreads = (int)Math.Clamp(
             BytePool.HeapLimitBytes / HeapBytesPerHeavyThread, 1, Math.Min(threads, MaxHeavyThreads));
         PauseBudget pauses = new(time, GC.GetTotalPauseDuration);
-        return new NodeScheduler(time, RunInPool, threads, heavyThreads, pauses) { CountElements = countElements };
+        return new NodeScheduler(time, RunInPool, threads, heavyThreads, pauses, new ReadThreads().Run)
+        {
+            CountElements = countElements,
+        };
     }
 
     public static void RunInPool(Action action) =>

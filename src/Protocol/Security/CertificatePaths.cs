@@ -96,7 +96,7 @@ internal static class CertificatePaths
         if (ConstraintsOf(issuer) is not { CertificateAuthority: true } || issuer.Extensions
             .OfType<X509KeyUsageExtension>().Any(one => !one.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign)))
         {
-            return $"the certificate of {issuer.Subject} has signed another, but is not a CA; issue it with "
+            return $"the certificate of {issuer.Owner()} has signed another, but is not a CA; issue it with "
                 + "CA:TRUE and keyCertSign";
         }
 
@@ -109,7 +109,7 @@ internal static class CertificatePaths
     private static string? CheckIssued(X509Certificate2 certificate) =>
         certificate.Extensions.FirstOrDefault(one => one.Critical && !KnownExtensions.Contains(one.Oid?.Value))
             is { } unknown
-            ? $"the certificate of {certificate.Subject} has the unknown critical extension {unknown.Oid?.Value}"
+            ? $"the certificate of {certificate.Owner()} has the unknown critical extension {unknown.Oid?.Value}"
             : CertificateUsage.CheckDates(certificate);
 
     private static string DescribeMissingIssuer(
@@ -118,9 +118,9 @@ internal static class CertificatePaths
         string issuer = sent.Prepend(leaf).FirstOrDefault(one => trusted.Any(anchor => Names(one, anchor)))?.Issuer
             ?? "";
         return issuer.Length > 0
-            ? $"the certificate of {leaf.Subject} is not trusted: the truststore has {issuer}, but the signatures do "
+            ? $"the certificate of {leaf.Owner()} is not trusted: the truststore has {issuer}, but the signatures do "
                 + "not lead to its key; add the CA of that name that has signed the chain"
-            : $"the certificate of {leaf.Subject} is not trusted; add its issuer {leaf.Issuer} to the truststore";
+            : $"the certificate of {leaf.Owner()} is not trusted; add its issuer {leaf.Issuer} to the truststore";
     }
 
     private static X509BasicConstraintsExtension? ConstraintsOf(X509Certificate2 certificate) =>

@@ -67,12 +67,12 @@ public static class CertificateTrust
     {
         if ((errors & NoRoot) != 0)
         {
-            return $"the certificate of {certificate.Subject} is not from a CA of the system; add its issuer "
+            return $"the certificate of {certificate.Owner()} is not from a CA of the system; add its issuer "
                 + $"{certificate.Issuer} to a truststore";
         }
 
         X509Certificate2 faulty =
             chain.ChainElements.LastOrDefault(one => one.ChainElementStatus.Length > 0)?.Certificate ?? certificate;
-        return CertificateUsage.CheckDates(faulty) ?? $"the certificate of {faulty.Subject} is invalid ({errors})";
+        return CertificateUsage.CheckDates(faulty) ?? $"the certificate of {faulty.Owner()} is invalid ({errors})";
     }
 }

@@ -11,6 +11,11 @@ public static class CertificateUsage
 
     private const string AnyUsage = "2.5.29.37.0";
 
+    /// <summary>Names a certificate in a message. By default, cert-manager leaves the subject empty.</summary>
+    public static string Owner(this X509Certificate2 certificate) => certificate.Subject is { Length: > 0 } subject
+        ? subject
+        : certificate.GetNameInfo(X509NameType.DnsName, forIssuer: false);
+
     /// <summary>Returns the reason why a certificate is not for <see cref="Server"/> or <see cref="Client"/>, or
     /// null.</summary>
     public static string? Check(X509Certificate2 certificate, string usage)
@@ -21,17 +26,17 @@ public static class CertificateUsage
             if (usage == Client && certificate.Extensions.OfType<X509KeyUsageExtension>()
                 .Any(extension => !extension.KeyUsages.HasFlag(X509KeyUsageFlags.DigitalSignature)))
             {
-                return $"the certificate of {certificate.Subject} lacks the usage digitalSignature; replace it";
+                return $"the certificate of {certificate.Owner()} lacks the usage digitalSignature; replace it";
             }
 
             bool allows = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().All(extension =>
                 extension.EnhancedKeyUsages.Cast<Oid>().Any(oid => oid.Value == usage || oid.Value == AnyUsage));
             string name = usage == Server ? "serverAuth" : "clientAuth";
-            return allows ? null : $"the certificate of {certificate.Subject} lacks the usage {name}; replace it";
+            return allows ? null : $"the certificate of {certificate.Owner()} lacks the usage {name}; replace it";
         }
         catch (CryptographicException)
         {
-            return $"the certificate of {certificate.Subject} has malformed usages";
+            return $"the certificate of {certificate.Owner()} has malformed usages";
         }
     }
 
@@ -44,9 +49,9 @@ public static class CertificateUsage
             (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
         if (now < start)
         {
-            return $"the certificate of {certificate.Subject} is not valid before {start:u}; check the clocks";
+            return $"the certificate of {certificate.Owner()} is not valid before {start:u}; check the clocks";
         }
 
-        return now > end ? $"the certificate of {certificate.Subject} has expired at {end:u}; renew it" : null;
+        return now > end ? $"the certificate of {certificate.Owner()} has expired at {end:u}; renew it" : null;
     }
 }

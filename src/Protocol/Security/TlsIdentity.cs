@@ -47,14 +47,14 @@ public sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate2C
         using RSA? rsa = certificate.GetRSAPublicKey();
         if (rsa is { KeySize: < MinRsaBits })
         {
-            return $"the certificate of {certificate.Subject} has an RSA key of {rsa.KeySize} bits, which the system's "
+            return $"the certificate of {certificate.Owner()} has an RSA key of {rsa.KeySize} bits, which the system's "
                 + $"TLS library rejects; issue one with at least {MinRsaBits} bits";
         }
 
         bool isSha1 = certificate.SignatureAlgorithm.Value
             is CertificateSignatures.RsaWithSha1 or CertificateSignatures.EcdsaWithSha1;
         return isSha1 && certificate.Issuer != certificate.Subject
-            ? $"the certificate of {certificate.Subject} is signed with SHA-1, which the system's TLS library rejects; "
+            ? $"the certificate of {certificate.Owner()} is signed with SHA-1, which the system's TLS library rejects; "
                 + "issue it again with SHA-256"
             : null;
     }

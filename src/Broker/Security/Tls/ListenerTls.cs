@@ -123,7 +123,7 @@ internal sealed class ListenerTls : IRenewedTls
             {
                 null => "the peer sent no certificate",
                 _ when _verifiesHost && !HostNames.Match(host, certificate, errors, stores.Trusted) =>
-                    $"the certificate of {certificate.Subject} is not valid for {host}; add that name to its "
+                    $"the certificate of {certificate.Owner()} is not valid for {host}; add that name to its "
                     + "subject alternative names, or advertise one of them",
                 _ => CertificateTrust.Check(certificate, chain!, stores.Trusted, CertificateUsage.Server),
             });

@@ -25,7 +25,7 @@ internal sealed class TrialHandshake(SslProtocols protocols, CipherSuitesPolicy?
         }
 
         return key.FindWeakness()
-            ?? $"the system's TLS library cannot serve the certificate of {key.Certificate.Subject} with the enabled "
+            ?? $"the system's TLS library cannot serve the certificate of {key.Certificate.Owner()} with the enabled "
             + $"protocols ({error.GetBaseException().Message.TrimEnd('.')}); use an RSA key or one on the curve P-256";
     }
 

@@ -36,6 +36,8 @@ external:
   hosts: []
   # For NodePort, pod N has this port plus N. All load balancers have this port.
   port: 30090
+  # The node ports that your Kubernetes allows.
+  nodePortRange: [30000, 32767]
   # In a value, {host} stands for the pod's host.
   annotations: {}
   loadBalancerSourceRanges: []

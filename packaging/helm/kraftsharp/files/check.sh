@@ -1,6 +1,9 @@
 # shellcheck shell=bash source=/dev/null
 # Fails for what would stop this pod, or keep others from reaching it.
 source /etc/kafka/docker/configure
+for password in "${NODE_PASSWORD:-}" "${ADMIN_PASSWORD:-}"; do
+  [[ $password != *$'\n'?* ]] || fail "auth.secret: node-password and admin-password must each be a single line."
+done
 configure /etc/kafka/docker /mnt/shared/config /etc/kafka/secrets /tmp/server.properties
 unset "${!KAFKA_@}"
 kraftsharp server --config /tmp/server.properties --check

@@ -20,6 +20,14 @@ terminationMessagePolicy: FallbackToLogsOnError
 securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 {{- end }}
 
+{{/* Helm drops a null only where the chart has a default, and Kubernetes would read the others as 0. */}}
+{{- define "kraftsharp.resources" }}
+{{- range $amounts := . }}{{ range $kind, $amount := $amounts }}
+  {{- if kindIs "invalid" $amount }}{{ $_ := unset $amounts $kind }}{{ end }}
+{{- end }}{{ end }}
+{{- default dict . | toYaml }}
+{{- end }}
+
 {{- define "kraftsharp.smallResources" -}}
 resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 256Mi}}
 {{- end }}

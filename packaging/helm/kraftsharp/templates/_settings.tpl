@@ -88,7 +88,7 @@ listener.name.{{ lower . }}.scram-sha-512.sasl.jaas.config: org.apache.kafka.com
   {{- end }}
   {{- /* Kubernetes expands $, and the image reads the escapes of a properties file. */}}
   {{- if kindIs "string" $value }}{{ $value = $value | replace "$" "$$" | replace "\\" "\\\\" | replace "\n" "\\n" }}{{ end }}
-  {{- $_ := set $all $key $value }}
+  {{- if not (kindIs "invalid" $value) }}{{ $_ := set $all $key $value }}{{ end }}
 {{- end }}
 {{- if .Values.tls.secret }}
   {{- $_ := list "tls" (get $all "config.providers") | compact | join "," | set $all "config.providers" }}

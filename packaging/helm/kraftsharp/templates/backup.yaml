@@ -7,7 +7,7 @@ volumes: {{- include "kraftsharp.volumes" (list . .Values.backup.volumes) | nind
 {{- end }}
 {{- define "kraftsharp.backupContainer" -}}
 {{ include "kraftsharp.container" . }}
-resources: {{- toYaml .Values.backup.resources | nindent 2 }}
+resources: {{- include "kraftsharp.resources" .Values.backup.resources | nindent 2 }}
 volumeMounts: {{- include "kraftsharp.mounts" (list . .Values.backup.volumeMounts) | nindent 2 }}
 {{- end }}
 {{- with .Values.backup }}{{ if .secret -}}

@@ -84,7 +84,7 @@ spec:
                   - >-
                     kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --timeout-ms 45s
                     --wait-ms {{ sub .Values.terminationGracePeriodSeconds 120 }}s &>/proc/1/fd/1 && sleep 3
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+          resources: {{- include "kraftsharp.resources" .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
             {{- include "kraftsharp.mounts" (list . .Values.volumeMounts) | nindent 12 }}

@@ -10,10 +10,13 @@
   {{- if and (eq .type "NodePort") (ne (len .hosts) 1) (lt (len .hosts) $replicas) }}
     {{- fail "external.hosts needs one host for all pods, or one for each." }}
   {{- end }}
+  {{- if and (eq .type "NodePort") (or (lt (int .port) (int (first .nodePortRange))) (gt (add .port $replicas -1) (int (last .nodePortRange)))) }}
+    {{- fail (printf "external.port: the pods' ports from %v are outside external.nodePortRange %v." .port .nodePortRange) }}
+  {{- end }}
   {{- if and .loadBalancerSourceRanges (ne .type "LoadBalancer") }}
     {{- fail "external.loadBalancerSourceRanges needs external.type LoadBalancer." }}
   {{- end }}
-  {{- if and (eq .type "LoadBalancer") (lt (len (uniq .hosts)) $replicas) }}
+  {{- if and (eq .type "LoadBalancer") (or (lt (len .hosts) $replicas) (lt (slice .hosts 0 $replicas | uniq | len) $replicas)) }}
     {{- fail "external.hosts needs a different host for each pod." }}
   {{- end }}
 {{- end }}
@@ -27,12 +30,28 @@
     {{- fail (printf "config: %s is %v, but replicas is only %d." $key $value $replicas) }}
   {{- end }}
 {{- end }}
+{{- range $key, $schedule := pick .Values.backup "schedule" "pruneSchedule" }}{{ if not (hasPrefix "@" $schedule) }}
+  {{- range $index, $field := regexSplit " +" $schedule -1 }}
+    {{- $bounds := index (list (list 0 59) (list 0 23) (list 1 31) (list 1 12) (list 0 6)) $index }}
+    {{- range regexFindAll "[0-9]+" (regexReplaceAll "/[0-9]+" $field "") -1 }}
+      {{- if or (lt (atoi .) (first $bounds)) (gt (atoi .) (last $bounds)) }}
+        {{- fail (printf "backup.%s: %s is not between %d and %d." $key . (first $bounds) (last $bounds)) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}{{ end }}
 {{- define "kraftsharp.amount" }}
   {{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 }}
   {{- $unit := toString . | regexFind "[A-Za-z]*$" }}
   {{- toString . | trimSuffix $unit | mulf (get $units $unit) }}
 {{- end }}
 {{- range $path, $resources := dict "resources" .Values.resources "backup.resources" .Values.backup.resources }}
+  {{- $resources = include "kraftsharp.resources" $resources | fromYaml }}
+  {{- range $resources }}
+    {{- if and .memory (lt (include "kraftsharp.amount" (.memory | default 0) | float64) 16e6) }}
+      {{- fail (printf "%s: a memory of %v is under 16 MB. Write the unit as Mi or Gi." $path .memory) }}
+    {{- end }}
+  {{- end }}
   {{- range $kind, $limit := ($resources).limits }}
     {{- $request := dig "requests" $kind 0 $resources }}
     {{- if gt (include "kraftsharp.amount" $request | float64) (include "kraftsharp.amount" $limit | float64) }}

@@ -109,7 +109,9 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
 
         using HttpResponseMessage response = (await http.SendAsync(request)).EnsureSuccessStatusCode();
 
-        Assert.Contains(text, Assert.Single(response.Headers.GetValues("KRaftSharp-Warning")));
+        // For a minute after a write, another header names the writer.
+        var warnings = response.Headers.GetValues("KRaftSharp-Warning").Where(one => !one.Contains("just wrote"));
+        Assert.Contains(text, Assert.Single(warnings));
     }
 
     private static async Task RefuseAsync(string words, Task<ToolRun> running)

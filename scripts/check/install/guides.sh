@@ -79,6 +79,15 @@ stop node
 run docs/troubleshoot/disks.md 'strays restore' orders-0
 up
 [[ $(kcat -q -b localhost -C -t orders -e) == tea*refunded*again ]]
+
+echo paid | kcat -b localhost -P -t payments
+kraftsharp backup create "$PWD/backup" --topics payments >block.log 2>&1
+sleep 1 # the time has whole seconds
+before=$(date -u +%FT%TZ)
+kraftsharp topics delete payments --yes >block.log 2>&1
+eval "$(doc_block docs/recover/backup.md sh 'until TIME' | sed "s#URL#$PWD/backup#; s/TIME/$before/")" >block.log 2>&1
+[ "$(kcat -q -b localhost -C -t payments -e)" = paid ]
+passed "docs/recover/backup.md: a deleted topic"
 stop node
 
 for id in 1 2; do

@@ -15,6 +15,7 @@ internal sealed class ResponseRouter(
     {
         if (peers.EndTrial(requestId, voter => !MayBeFromAnother(voter, response)))
         {
+            peers.VoterChange.Take(requestId);
             peers.Take(requestId).Slot?.RetryAtOnce();
             return;
         }

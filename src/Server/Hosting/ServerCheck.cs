@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Security;
 using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Server.Admin.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Server.Hosting;
@@ -11,8 +12,6 @@ namespace KRaftSharp.Server.Hosting;
 /// latter, because the other nodes and the ACLs can make up for it.</summary>
 internal static class ServerCheck
 {
-    private const string Anonymous = "User:ANONYMOUS";
-
     /// <exception cref="NodeConfigException">The first mistake.</exception>
     public static void Run(NodeConfig config, Action<string> warn)
     {
@@ -29,7 +28,8 @@ internal static class ServerCheck
     private static string? FindDeniedNodes(NodeConfig config)
     {
         AuthorizerOptions authorizer = AuthorizerOptions.From(config);
-        if (!authorizer.IsEnabled || authorizer.AllowsWithoutAcl || authorizer.SuperUsers.Contains(Anonymous))
+        if (!authorizer.IsEnabled || authorizer.AllowsWithoutAcl
+            || authorizer.SuperUsers.Contains(AdminCaller.Anonymous))
         {
             return null;
         }
@@ -39,7 +39,7 @@ internal static class ServerCheck
             .Where(static one => !one.HasLogins)
             .Select(static one => $"{AuthorizerOptions.ClassKey} is set, but the nodes do not log in at listener "
                 + $"{one.Name}, so they would deny each other. Give that listener SASL or client certificates, or add "
-                + $"{Anonymous} to {OwnConfigs.SuperUsers}.")
+                + $"{AdminCaller.Anonymous} to {OwnConfigs.SuperUsers}.")
             .FirstOrDefault();
     }
 }

@@ -33,11 +33,11 @@ internal sealed class CheckedConfig
             .Concat(AdminEndpoint.AllOf(config, OwnConfigs.RegistryOptionalListeners)))
         {
             _ = endpoint.Address; // refuses a host name
-            if (endpoint.IsHttps && Security.HttpsStores()?.Context is null && Security.ServerCertificate is null)
+            if (endpoint.IsHttps && !HasCertificate(config, endpoint))
             {
                 throw new NodeConfigException(
-                    $"Invalid value for configuration {endpoint.Key}: https needs {OwnConfigs.AdminCertificateFile} "
-                    + $"and {OwnConfigs.AdminKeyFile}, or a listener with TLS");
+                    $"Invalid value {endpoint} for configuration {endpoint.Key}: https needs "
+                    + $"{OwnConfigs.AdminCertificateFile} and {OwnConfigs.AdminKeyFile}, or a listener with TLS");
             }
         }
     }
@@ -49,4 +49,13 @@ internal sealed class CheckedConfig
     public StoreConfig? Store { get; }
 
     public AdminOptions Admin { get; }
+
+    private bool HasCertificate(NodeConfig config, AdminEndpoint endpoint)
+    {
+        // Half of the admin endpoint's own pair is a mistake, which a listener's certificate would hide.
+        bool wantsOwn = endpoint.Key == OwnConfigs.AdminListeners
+            && (config.GetString(OwnConfigs.AdminCertificateFile) is not null
+                || config.GetString(OwnConfigs.AdminKeyFile) is not null);
+        return Security.HttpsStores()?.Context is not null || (!wantsOwn && Security.ServerCertificate is not null);
+    }
 }

@@ -10,8 +10,8 @@ namespace KRaftSharp.Server.Admin.Http;
 /// <summary>The validated configuration of the admin HTTP endpoint.</summary>
 /// <param name="Tokens">The role of each bearer token.</param>
 internal sealed record AdminOptions(
-    IReadOnlyList<AdminEndpoint> Endpoints, IReadOnlyDictionary<string, AdminRole> Tokens, string? CertificateFile,
-    string? KeyFile, string? ClientCaFile, int MaxBodyBytes, Uri? OtlpEndpoint)
+    IReadOnlyList<AdminEndpoint> Endpoints, IReadOnlyDictionary<string, AdminRole> Tokens, string? ClientCaFile,
+    int MaxBodyBytes, Uri? OtlpEndpoint)
 {
     /// <summary>True when authentication is configured. Otherwise the endpoint is loopback only.</summary>
     public bool IsGuarded => Tokens.Count > 0 || ClientCaFile is not null || HasUsers;
@@ -31,14 +31,11 @@ internal sealed record AdminOptions(
     {
         AdminOptions options = new(
             AdminEndpoint.AllOf(config, OwnConfigs.AdminListeners),
-            TokensOf(config.GetString(OwnConfigs.AdminTokens)), config.GetString(OwnConfigs.AdminCertificateFile),
-            config.GetString(OwnConfigs.AdminKeyFile), config.GetString(OwnConfigs.AdminClientCaFile),
+            TokensOf(config.GetString(OwnConfigs.AdminTokens)), config.GetString(OwnConfigs.AdminClientCaFile),
             config.GetInt(OwnConfigs.AdminMaxBodyBytes), OtlpOf(config))
         {
             HasUsers = HasLogins(config),
         };
-        bool usesListenerCertificate = options is { CertificateFile: null, KeyFile: null }
-            && config.Listeners.Any(listener => new ListenerConfig(config, listener.Name).UsesTls);
         foreach (AdminEndpoint endpoint in options.Endpoints)
         {
             if (!endpoint.IsLoopback && !options.IsGuarded)
@@ -46,14 +43,6 @@ internal sealed record AdminOptions(
                 throw new NodeConfigException(
                     $"Invalid value {endpoint} for configuration {OwnConfigs.AdminListeners}: an address that is not "
                     + $"loopback needs {OwnConfigs.AdminTokens} or {OwnConfigs.AdminClientCaFile}, or a SASL listener");
-            }
-
-            if (endpoint.IsHttps && (options.CertificateFile is null || options.KeyFile is null)
-                && !usesListenerCertificate)
-            {
-                throw new NodeConfigException(
-                    $"Invalid value {endpoint} for configuration {OwnConfigs.AdminListeners}: https needs "
-                    + $"{OwnConfigs.AdminCertificateFile} and {OwnConfigs.AdminKeyFile}, or a listener with TLS");
             }
         }
 

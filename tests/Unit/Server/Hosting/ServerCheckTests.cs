@@ -40,6 +40,17 @@ public sealed class ServerCheckTests
     public void Run_CertificateLacksAHost_NamesIt(string changes) =>
         Assert.Contains("not for b.test", ErrorOf($"{Tls}~{changes}"));
 
+    [Theory]
+    [InlineData("kraftsharp.admin.tls.certificate.file")]
+    [InlineData("kraftsharp.admin.tls.key.file")]
+    public void Run_HalfOfTheAdminCertificate_FailsBesideAListenerWithTls(string key)
+    {
+        string https = $"{Tls}~kraftsharp.admin.listeners=https://127.0.0.1:3";
+
+        Assert.Null(ErrorOf(https));
+        Assert.Contains("https needs", ErrorOf($"{https}~{key}=admin.pem"));
+    }
+
     [Fact]
     public void Run_KeyOfAnotherCertificate_Fails() =>
         Assert.Contains("no certificate matches", ErrorOf($"{Tls}~ssl.keystore.key={Authority.KeyPem}"));

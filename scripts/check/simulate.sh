@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Runs the simulator on fresh seeds: scripts/check.sh simulate --seconds N [--seed S] [--runs N]
-# [--only quorum|cluster|durable|reassignments|operations|access|coordinators|moves|consumers|shares|clients|registry]
-# [--only recovery|damage|calm|mirrors|chains|trims|setups|space|tiering|balance|voter-disks|operators] [--threads N]
+# Runs the simulator on fresh seeds: scripts/check.sh simulate --seconds N [--seed S] [--runs N] [--only WORKLOAD]
+# docs/internals/simulation.md has the workloads and further options.
 # Prints seeds, virtual time, events, faults by kind and violations. The exit code is non-zero after a violation.
 # --seed S --runs 1 replays one seed. --hashes prints the hash of each run, which depends only on the seed.
 # --first stops at the first violation and prints only its name.

@@ -2,8 +2,8 @@
 # Measures acks=all on two brokers with one and with four fetchers, by turns, over a link with a delay.
 #   bench.sh fetchers [--delay MS] [--buffer BYTES] [--mb N] [--rounds N]
 #   --delay    in each direction, between the brokers only (default: 20)
-#   --buffer   socket.send.buffer.bytes (default: 102400, as in Kafka); with -1, the system chooses
-#   --mb       data per run, in 24 partitions (default: 120)
+#   --buffer   socket.send.buffer.bytes (default: -1, so the system chooses); Kafka's default is 102400
+#   --mb       data per run, in 24 partitions (default: 500)
 #   --rounds   rounds after one to warm up (default: 3)
 # It runs in a network namespace of its own, and needs root, iproute2 and cc.
 set -euo pipefail
@@ -12,7 +12,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=scripts/lib/sides.sh
 source "$root/scripts/lib/sides.sh"
 
-delay=20 buffer=102400 mb=120 rounds=3 arguments=("$@")
+delay=20 buffer=-1 mb=500 rounds=3 arguments=("$@")
 while [ $# -gt 0 ]; do
   case $1 in
     --delay | --buffer | --mb | --rounds)

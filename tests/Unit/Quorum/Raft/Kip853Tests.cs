@@ -381,6 +381,30 @@ public sealed class Kip853Tests
         Assert.Equal(9092, follower.Sent.Last().Endpoint.Port);
     }
 
+    [Fact]
+    public void Follower_ItsUpdateReachesAnotherNode_RepeatsItAtTheStoredAddress()
+    {
+        ReplicaFixture follower = ReplicaFixture.WithDirectories(3, isDynamic: true, host: "moved");
+        follower.Give(new RaftInput.PeerLocated(ReplicaFixture.KeyOf(2), new PeerEndpoint(2, "other", 1)));
+        follower.Follow(5);
+        LeaderAndEpoch leader = new(2, 5);
+
+        for (int round = 0; round < 2; round++)
+        {
+            follower.Advance(1000);
+            follower.Respond(2, sent => sent is RaftRequest.Fetch, new RaftResponse.Fetch(ErrorCode.None, leader));
+            follower.Advance(1000);
+            follower.Respond(2, sent => sent is RaftRequest.Fetch, new RaftResponse.Fetch(ErrorCode.None, leader));
+            follower.Respond(
+                2, sent => sent is RaftRequest.UpdateVoter,
+                new RaftResponse.VoterChange(ErrorCode.NotLeaderOrFollower, leader, null));
+        }
+
+        Assert.Equal(
+            ["other", "host"],
+            follower.Sent.Where(send => send.Request is RaftRequest.UpdateVoter).Select(send => send.Endpoint.Host));
+    }
+
     private static string HostOf(ReplicaFixture replica, int id) =>
         replica.Replica.Voters.All.Single(voter => voter.Id == id).Endpoint.Host;
 

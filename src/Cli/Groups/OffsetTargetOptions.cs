@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Input;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Groups;
@@ -49,6 +50,14 @@ internal sealed class OffsetTargetOptions
         IReadOnlyDictionary<TopicPartition, long> current, CancellationToken cancellation)
     {
         ResetTarget target = Parse(context);
+        if (named.Count == 0 && context.Value(_file) is null)
+        {
+            string[] stored = [.. current.Keys.Select(one => one.Topic)];
+            var topics = await admin.Topics.DescribeAsync(stored.Distinct(), cancellation);
+            Confirmation.Tell(context, GroupEffects.OfResetWithoutTopics(
+                target, stored, name => topics[name].IsOk ? topics[name].Value.Partitions.Count : 0));
+        }
+
         Dictionary<TopicPartition, ResetTarget> targets = context.Value(_file) is { } file
             ? OffsetFile.Parse(file.Name, TextFile.Read(file.FullName), group, context.Warn)
                 .Where(pair => named.Count == 0 || named.Contains(pair.Key))

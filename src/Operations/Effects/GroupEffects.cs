@@ -31,6 +31,19 @@ internal static class GroupEffects
         return moves ? [] : [Effect.Nothing(group, $"Nothing moves: group '{group}' already has these offsets.")];
     }
 
+    /// <summary>A reset without topics takes only the partitions with an offset, as Kafka's does. Many clients commit
+    /// none for a partition that was empty. A shift has no meaning there.</summary>
+    /// <param name="stored">The topic of each offset of the group.</param>
+    /// <param name="partitionsOf">Gives 0 for a topic that is gone.</param>
+    public static IEnumerable<Effect> OfResetWithoutTopics(
+        ResetTarget target, IEnumerable<string> stored, Func<string, int> partitionsOf) =>
+        from topic in stored.Order(StringComparer.Ordinal).CountBy(name => name)
+        let omitted = partitionsOf(topic.Key) - topic.Value
+        where omitted > 0 && target.Kind != ResetKind.Shift
+        select Effect.Notice(
+            $"The reset leaves out {Amounts.Of(omitted, "partition")} of '{topic.Key}', where the group has no offset. "
+            + "Name the topic to reset all its partitions.");
+
     /// <summary>Names the nearest group, for a request that has found nothing in this one.</summary>
     public static IEnumerable<Effect> OfMiss(string group, IReadOnlyCollection<string> groups) =>
         groups.Contains(group) ? [] : [Effect.Notice(Unknown(group, groups))];

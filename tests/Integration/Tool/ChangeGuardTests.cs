@@ -82,6 +82,26 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
         await SucceedAsync("topics delete ledger");
     }
 
+    [Theory]
+    [InlineData("--to-latest", """{"to":"latest"}""", true)]
+    [InlineData("quiet --to-latest", """{"to":"latest","topics":["quiet"]}""", false)]
+    [InlineData("quiet:0 --to-latest", """{"to":"latest","partitions":[0]}""", false)]
+    [InlineData("--shift-by 1", """{"to":"shift","value":1}""", false)]
+    public async Task Reset_PartitionsWithoutAnOffset_WarnsIfItLeavesThemOutUnasked(string how, string body, bool warns)
+    {
+        const string Warning = "leaves out 2 partitions of 'quiet'";
+        using HttpClient http = node.Connect(node.Cluster.Security.Admin);
+        await SucceedAsync("topics create quiet --partitions 3 --if-not-exists");
+        await SucceedAsync("groups reset-offsets sparse quiet:0 --to-earliest --execute");
+
+        ToolRun run = await SucceedAsync($"groups reset-offsets sparse {how}");
+        using StringContent content = new(body);
+        using HttpResponseMessage response =
+            (await http.PostAsync("/v1/groups/sparse/offsets:reset?dry_run=true", content)).EnsureSuccessStatusCode();
+
+        Assert.Equal((warns, warns), (run.Error.Contains(Warning), response.Headers.ToString().Contains(Warning)));
+    }
+
     [Fact]
     public async Task TopicsDelete_DryRun_CountsAndKeepsTheRecords()
     {

@@ -94,8 +94,11 @@ internal sealed class GroupAdminRoutes(AdminServices services)
             : await services.Groups.CommittedAsync(group);
         IReadOnlyList<OffsetChange> changes =
             await PlanAsync(SelectPartitions(call, body, committed.Keys), target, committed);
-        call.Review(GroupEffects.OfReset(
-            group, listed is null ? await GroupIdsAsync() : [group], changes.Any(one => one.After != one.Before)));
+        IEnumerable<Effect> omitted = body is { Topics: null, Partitions: null }
+            ? GroupEffects.OfResetWithoutTopics(target, committed.Keys.Select(one => one.Topic), PartitionsOf)
+            : [];
+        call.Review(omitted.Concat(GroupEffects.OfReset(
+            group, listed is null ? await GroupIdsAsync() : [group], changes.Any(one => one.After != one.Before))));
         if (!call.IsDryRun && changes.Count > 0)
         {
             var offsets = changes.Select(change => ((change.Topic, change.Partition), change.After));
@@ -104,6 +107,9 @@ internal sealed class GroupAdminRoutes(AdminServices services)
 
         return AdminResponse.Ok(changes, AdminJson.Default.IReadOnlyListOffsetChange);
     }
+
+    private int PartitionsOf(string name) =>
+        services.Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Partitions.Count : 0;
 
     private async Task<string[]> GroupIdsAsync()
     {

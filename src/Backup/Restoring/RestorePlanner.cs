@@ -185,7 +185,8 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         }
     }
 
-    /// <summary>Returns the topic's <c>retention.ms</c> if it would delete restored records.</summary>
+    /// <summary>Returns the topic's <c>retention.ms</c> if it could delete restored records.</summary>
+    /// <remarks>The times of a piece include its deleted records, so this errs towards keeping.</remarks>
     private long? RetentionToLift(OriginalTopic topic, RestoredPartition[] partitions)
     {
         SortedDictionary<string, string> configs = CopiedConfigs.Of(topic.Configs, ClusterDefaults.BuiltIn).Values;

@@ -215,7 +215,7 @@ internal sealed class RestoreCommand
         foreach (RestoredTopic topic in plan.Topics.Where(topic => topic.LiftedRetentionMs is not null))
         {
             string name = topic.Creation.Name;
-            session.Note($"topic {name} gets retention.ms=-1, because its retention would delete restored records. "
+            session.Note($"topic {name} gets retention.ms=-1, because its retention could delete restored records. "
                 + $"To set it back: kraftsharp topics alter {name} --config retention.ms={topic.LiftedRetentionMs}");
         }
 

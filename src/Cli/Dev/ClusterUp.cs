@@ -132,7 +132,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
         DevException.ThrowIf(
             options.IsSecure && !_folder.Secure.IsSet,
             $"{_folder.FullPath} holds an open cluster (--fresh deletes it; docs/operate/security.md shows how to "
-            + "secure it with its data)");
+            + "secure it with its data). To keep it, stop it and give the new one another --data");
         string? conflict = options.Given switch
         {
             var given when stored is not null => given.Conflicts(stored).FirstOrDefault(),

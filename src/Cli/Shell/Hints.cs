@@ -80,7 +80,8 @@ internal static class Hints
         ErrorCode.TopicAlreadyExists => "change it with 'kraftsharp topics alter', or skip it with --if-not-exists",
         ErrorCode.GroupIdNotFound => "'kraftsharp groups list' shows the existing groups",
         ErrorCode.NonEmptyGroup or ErrorCode.UnknownMemberId or ErrorCode.GroupSubscribedToTopic =>
-            "stop the group's members first: 'kraftsharp groups describe GROUP' shows them",
+            "stop the group's members first: 'kraftsharp groups describe GROUP' shows them. "
+            + "One that has crashed stays until its session times out",
         ErrorCode.TransactionalIdNotFound => "'kraftsharp transactions list' shows the existing ids",
         ErrorCode.UnsupportedVersion => "this operation needs newer brokers or a higher metadata.version",
         ErrorCode.SecurityDisabled => "the brokers have no authorizer: set authorizer.class.name",

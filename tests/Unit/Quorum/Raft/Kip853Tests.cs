@@ -389,20 +389,23 @@ public sealed class Kip853Tests
         follower.Follow(5);
         LeaderAndEpoch leader = new(2, 5);
 
-        for (int round = 0; round < 2; round++)
-        {
-            follower.Advance(1000);
-            follower.Respond(2, sent => sent is RaftRequest.Fetch, new RaftResponse.Fetch(ErrorCode.None, leader));
-            follower.Advance(1000);
-            follower.Respond(2, sent => sent is RaftRequest.Fetch, new RaftResponse.Fetch(ErrorCode.None, leader));
-            follower.Respond(
-                2, sent => sent is RaftRequest.UpdateVoter,
-                new RaftResponse.VoterChange(ErrorCode.NotLeaderOrFollower, leader, null));
-        }
+        Assert.Equal("other", NextUpdate().Endpoint.Host);
+        follower.Respond(
+            2, sent => sent is RaftRequest.UpdateVoter,
+            new RaftResponse.VoterChange(ErrorCode.NotLeaderOrFollower, leader, null));
 
-        Assert.Equal(
-            ["other", "host"],
-            follower.Sent.Where(send => send.Request is RaftRequest.UpdateVoter).Select(send => send.Endpoint.Host));
+        Assert.Equal("host", NextUpdate().Endpoint.Host);
+
+        RaftEffect.Send NextUpdate()
+        {
+            for (int fetch = 0; fetch < 2; fetch++)
+            {
+                follower.Advance(1000);
+                follower.Respond(2, sent => sent is RaftRequest.Fetch, new RaftResponse.Fetch(ErrorCode.None, leader));
+            }
+
+            return follower.Sent.Last(send => send.Request is RaftRequest.UpdateVoter);
+        }
     }
 
     private static string HostOf(ReplicaFixture replica, int id) =>

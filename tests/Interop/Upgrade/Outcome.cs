@@ -31,6 +31,8 @@ internal sealed partial record Outcome(string Output, string ExitCode)
         static bool Extends(string row, string old) => row.StartsWith(old, StringComparison.Ordinal);
     }
 
-    [GeneratedRegex(@"(?<!\S)/\S+|(?<![\w-])(?=[\w-]*[A-Z])[\w-]{22}(?![\w-])|-?\d[\d.,]*( [kKMG]?i?B)?")]
+    // The cell after a rebalance's time and duration names a member only if the machine was slow.
+    [GeneratedRegex(@"(?<=\dZ\t[\d.,]+ m?s\t)[^\t]+|"
+        + @"(?<!\S)/\S+|(?<![\w-])(?=[\w-]*[A-Z])[\w-]{22}(?![\w-])|-?\d[\d.,]*( [kKMG]?i?B)?")]
     private static partial Regex Varying();
 }

@@ -24,6 +24,7 @@ internal sealed class ClusterClient : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly StallMonitor _stalls;
     private ClusterView _view = ClusterView.Empty;
+    private volatile BrokerAddress[] _describedBrokers = [];
     private Task? _running;
     private Task? _queued;
     private bool _closed;
@@ -235,6 +236,7 @@ internal sealed class ClusterClient : IAsyncDisposable
             {
                 Bootstrap.Complete();
                 response.From = address;
+                _describedBrokers = BrokersIn(response.Message) ?? _describedBrokers;
             }
 
             if (response.Status is ResponseStatus.Ok or ResponseStatus.UnsupportedVersion)
@@ -409,6 +411,15 @@ internal sealed class ClusterClient : IAsyncDisposable
 
     private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
+    private static BrokerAddress[]? BrokersIn(IApiMessage? response) => response switch
+    {
+        DescribeClusterResponse { Brokers: [_, ..] brokers } =>
+            [.. brokers.Where(broker => !broker.IsFenced).Select(one => new BrokerAddress(one.Host, one.Port))],
+        MetadataResponse { Brokers: [_, ..] brokers } =>
+            [.. brokers.Select(broker => new BrokerAddress(broker.Host, broker.Port))],
+        _ => null,
+    };
+
     private List<BrokerAddress> Candidates(BrokerAddress? preferred)
     {
         ImmutableDictionary<int, BrokerNode> brokers = View.Brokers;
@@ -422,6 +433,9 @@ internal sealed class ClusterClient : IAsyncDisposable
         List<BrokerAddress> ordered = (preferred ?? Favourite) is { } first ? [first] : [];
         ordered.AddRange(known);
         ordered.AddRange(_bootstrap);
+
+        // An admin client may never refresh its view. It must still outlive its only bootstrap server.
+        ordered.AddRange(_describedBrokers);
 
         // A request would wait behind an overdue one, until the request timeout if the broker is silent. A caller that
         // prefers a broker wants to read its own changes there, and so accepts that wait.

@@ -8,13 +8,15 @@ namespace KRaftSharp.Tests.Integration.Client;
 [Trait("Category", "Slow")]
 public sealed class SilentBrokerHealthTests
 {
-    [Fact]
-    public async Task Check_FirstBootstrapServerFallsSilent_AsksAnother()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Check_FirstBootstrapServerFallsSilent_AsksAnother(int addresses)
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(nodes: 3);
         await using KafkaAdmin admin = KafkaAdmin.Create(new()
         {
-            BootstrapServers = cluster.BootstrapServers,
+            BootstrapServers = string.Join(',', cluster.BootstrapServers.Split(',')[..addresses]),
             RequestTimeout = TimeSpan.FromHours(1),
             ApiTimeout = TimeSpan.FromHours(1),
         });

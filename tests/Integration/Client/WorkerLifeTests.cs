@@ -11,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace KRaftSharp.Tests.Integration.Client;
 
-/// <summary>What a worker tells about its records, and how it stops with its host.</summary>
+/// <summary>Tests the traces, metrics and health of a worker, and how it stops with its host.</summary>
 [Trait("Category", "Slow")]
 public sealed class WorkerLifeTests : IAsyncLifetime
 {

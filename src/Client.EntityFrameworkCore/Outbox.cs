@@ -29,9 +29,8 @@ internal class Outbox<TKey, TValue>(IServiceProvider scope, OutboxRelays relays)
         TopicProducer<TKey, TValue> producer = Producer;
         OutgoingRecord<TKey, TValue> record = new(key, value) { Headers = OutboxRecords.WithCurrentTrace(headers) };
         KafkaOutboxRow row = new() { EventId = Guid.CreateVersion7(), TimestampMs = relay.Contexts.NowMs };
-        UnsavedEvents.Of(context).Add(
+        return UnsavedEvents.Of(context).Add(
             row, relay, async () => OutboxRecords.Fill(row, await producer.SerializeAsync(record).NoContext()));
-        return row.EventId;
     }
 
     // A new order whose id the database generates would be sent with the id 0.

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
@@ -13,6 +14,7 @@ internal sealed class UnsavedEvents(DbContext db)
     private static readonly ConditionalWeakTable<DbContext, UnsavedEvents> ByContext = [];
 
     private readonly Queue<(KafkaOutboxRow Row, Task FirstAttempt, Func<Task> Serialize)> _unserialized = [];
+    private readonly StrategyAttempts _attempts = new(db);
     private OutboxRelay? _relay;
     private bool _hasUnsaved;
     private bool _hasUncommitted;
@@ -25,8 +27,16 @@ internal sealed class UnsavedEvents(DbContext db)
     public static UnsavedEvents Of(DbContext db) => ByContext.GetValue(db, static context => new(context));
 
     /// <param name="serialize">Fills the row.</param>
-    public void Add(KafkaOutboxRow row, OutboxRelay relay, Func<Task> serialize)
+    /// <returns>The id of the event.</returns>
+    public Guid Add(KafkaOutboxRow row, OutboxRelay relay, Func<Task> serialize)
     {
+        _attempts.Observe();
+        if (_attempts.HasLeftovers)
+        {
+            // The event is compared with them by its bytes, so all must be serialized now.
+            SerializeAsync(CancellationToken.None).GetAwaiter().GetResult();
+        }
+
         // An interceptor of the application can add an event during a save, after ours has run.
         Task attempt = serialize();
         if (attempt.IsCompleted || _isSaving || !IsIntercepted)
@@ -38,12 +48,13 @@ internal sealed class UnsavedEvents(DbContext db)
             _unserialized.Enqueue((row, attempt, serialize));
         }
 
-        db.Add(row);
         (_relay, _hasUnsaved) = (relay, true);
+        return _attempts.Add(row).EventId;
     }
 
     public async Task SerializeAsync(CancellationToken cancellation)
     {
+        _attempts.Observe();
         for (; _unserialized.TryPeek(out var next); _unserialized.Dequeue())
         {
             // The row is gone if the application has cleared the tracker, or if a pool has reset the context.
@@ -62,6 +73,11 @@ internal sealed class UnsavedEvents(DbContext db)
     public void OnSaved()
     {
         (_hasUncommitted, _hasUnsaved, _isSaving) = (_hasUncommitted || _hasUnsaved, false, false);
+        if (ExecutionStrategy.Current is null)
+        {
+            _attempts.Forget();
+        }
+
         if (_hasUncommitted && Transaction.Current is { } ambient)
         {
             ambient.TransactionCompleted += (_, _) => _relay?.Wake();
@@ -77,6 +93,7 @@ internal sealed class UnsavedEvents(DbContext db)
         if (_hasUncommitted)
         {
             _hasUncommitted = false;
+            _attempts.Forget();
             _relay?.Wake();
         }
     }

@@ -88,6 +88,64 @@ public abstract class OutboxSaveTests(PostgresFixture? postgres) : Shop(postgres
         await AssertSentAsync("a1 a2 a3");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Add_StrategyRepeatsItAfterAFailedSave_SendsEachEventOnce(bool clears)
+    {
+        Retries = true;
+        IHost host = await StartAsync();
+        var (db, outbox) = Open(host);
+        ShopDb.Item item = new("tea");
+        Task failed = HooksOf(host).FailNextAsync("KafkaOutbox\" (");
+
+        Guid id = await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            if (clears)
+            {
+                db.ChangeTracker.Clear();
+            }
+
+            db.Add(item);
+            outbox.Add("a", "same");
+            Guid second = outbox.Add("a", "same");
+            await db.SaveChangesAsync();
+            return second;
+        });
+
+        await failed;
+        await AssertSentAsync("same same");
+        Assert.Equal(("tea", $"{id}"), (await ItemsAsync(), (await Orders.WaitForAsync(2))[1].Header("outbox-id")));
+    }
+
+    [Theory]
+    [InlineData(true, "would commit without it")]
+    [InlineData(false, "both would be sent")]
+    public async Task Strategy_AttemptWouldLoseOrDoubleAnEvent_CommitsNothing(bool addsBefore, string message)
+    {
+        Retries = true;
+        IHost host = await StartAsync();
+        var (db, outbox) = Open(host);
+        int attempts = 0;
+        _ = addsBefore ? outbox.Add("a", "before") : default;
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            {
+                await using IDbContextTransaction transaction = await db.Database.BeginTransactionAsync();
+                db.Items.Add(new("tea") { Id = ++attempts });
+                await db.SaveChangesAsync();
+                outbox.Add("a", $"item {attempts}");
+                await (attempts == 1 ? throw new TimeoutException() : db.SaveChangesAsync());
+                await transaction.CommitAsync();
+            }));
+
+        Assert.Contains(message, error.Message);
+        await SaveAsync(host, "later");
+        await AssertSentAsync("later");
+        Assert.Equal("", await ItemsAsync());
+    }
+
     [Fact]
     public async Task PooledContext_ReturnedWithAnUnsavedEvent_ForgetsIt()
     {

@@ -14,7 +14,7 @@ namespace KRaftSharp.Broker.Replication;
 internal sealed class ReplicaMove(
     Partition partition, LogDirectory target, LogManager logs, ReplicaMoves moves, SlicePacer pacer)
 {
-    private const int SliceBytes = 1024 * 1024;
+    private const int SliceBytes = MoveThrottle.SliceBytes;
 
     private readonly PartitionLog _source = partition.Log;
     private int _truncations = partition.Log.Truncations;
@@ -40,10 +40,11 @@ internal sealed class ReplicaMove(
             long caughtUpAtBytes;
             do
             {
-                await CatchUpAsync(future);
+                int lastBytes = await CatchUpAsync(future);
 
                 // Not the size of the copy: it lacks the batches that the source still has below its log start.
                 caughtUpAtBytes = _source.SizeBytes;
+                await moves.Throttle.WaitOutAsync(pacer, lastBytes);
                 await future.FlushAsync();
                 await pacer.NextSliceAsync(0);
             }
@@ -71,12 +72,27 @@ internal sealed class ReplicaMove(
         }
     }
 
-    private async Task CatchUpAsync(PartitionLog future)
+    /// <summary>Copies until a slice reaches the end of the source. Returns the bytes of that slice.</summary>
+    /// <remarks>It does not wait for an empty slice, because a live source grows between any two turns.</remarks>
+    private async Task<int> CatchUpAsync(PartitionLog future)
     {
-        while (await WaitForRoomAsync() && await CopyAsync(future) is var bytes and > 0)
+        long end = 0;
+        while (await WaitForRoomAsync())
         {
-            await pacer.NextSliceAsync(bytes);
+            int bytes = await moves.Throttle.CopyInTurnAsync(pacer, () =>
+            {
+                end = _source.LogEndOffset;
+                return CopyAsync(future);
+            });
+            if (bytes == 0 || future.LogEndOffset >= end)
+            {
+                return bytes;
+            }
+
+            await pacer.NextSliceAsync(0);
         }
+
+        return 0;
     }
 
     /// <summary>Returns false if the move is cancelled.</summary>
@@ -95,8 +111,9 @@ internal sealed class ReplicaMove(
     {
         try
         {
-            while (await CopyAsync(future) > 0)
+            while (await CopyAsync(future) is > 0 and int bytes)
             {
+                moves.Throttle.Charge(bytes);
             }
 
             await logs.PromoteFutureAsync(Name);

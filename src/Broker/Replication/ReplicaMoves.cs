@@ -13,6 +13,8 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
 {
     private readonly ConcurrentDictionary<TopicPartition, ReplicaMove> _moves = new();
 
+    public MoveThrottle Throttle { get; } = new(options.Time, options.MoveBytesPerSecond);
+
     /// <summary>Starts a move unless the replica is already in the target. Cancels a move to any other
     /// directory.</summary>
     public ErrorCode Start(Partition partition, LogDirectory target)
@@ -39,8 +41,7 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
             return ErrorCode.KafkaStorageError;
         }
 
-        var pacer = new SlicePacer(options.Time) { MaxBytesPerSecond = options.MoveBytesPerSecond() };
-        var move = new ReplicaMove(partition, target, options.Logs, this, pacer);
+        var move = new ReplicaMove(partition, target, options.Logs, this, new SlicePacer(options.Time));
         _moves[name] = move;
         ReplicationLogMessages.MoveStarted(options.Logger, name, target.Path);
         move.RunAsync().OwnedBy(options.OnStorageError);

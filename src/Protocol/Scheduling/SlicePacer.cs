@@ -9,6 +9,7 @@ public sealed class SlicePacer(TimeProvider time) : IDisposable
     private TaskCompletionSource? _waiting;
     private ITimer? _timer;
     private long _freeAt = time.GetTimestamp();
+    private double _lastRate;
     private bool _isStopped;
 
     /// <summary>The limit on bytes read and written per second. May change at any time.</summary>
@@ -21,7 +22,14 @@ public sealed class SlicePacer(TimeProvider time) : IDisposable
     public Task NextSliceAsync(long bytes)
     {
         long now = time.GetTimestamp();
-        double seconds = bytes / Math.Max(MaxBytesPerSecond, 1);
+        double rate = Math.Max(MaxBytesPerSecond, 1);
+        if (rate != _lastRate)
+        {
+            // The rest of a wait that the former limit has caused must not delay the work under the new one.
+            (_lastRate, _freeAt) = (rate, now);
+        }
+
+        double seconds = bytes / rate;
         _freeAt = Math.Max(_freeAt, now) + (long)(Math.Min(seconds, 60) * time.TimestampFrequency);
         return WaitAsync(time.GetElapsedTime(now, _freeAt));
     }

@@ -82,7 +82,7 @@ internal sealed class BrokerRole
             Offload = environment.Offload,
             OffloadRead = environment.OffloadRead,
             Cores = environment.Cores,
-            FetcherCount = NodeOptionsFactory.FetcherCount(core.Config),
+            FetcherCount = NodeOptionsFactory.Fetchers(core.Config, environment),
             MoveBytesPerSecond = _directories.MoveBytesPerSecond,
             OnStorageError = _directories.HandleError,
             OnFatalError = environment.OnFatalError,

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Quorum.Configs;
@@ -100,13 +101,18 @@ internal static class NodeOptionsFactory
             config.GetInt("replication.quota.window.num"), config.GetInt("replication.quota.window.size.seconds")),
     };
 
-    public static Func<MetadataImage, int> FetcherCount(NodeConfig config)
+    public static Func<MetadataImage, FetcherCount> Fetchers(NodeConfig config, NodeEnvironment environment)
     {
         EffectiveConfigs configs = new(config.Properties, config.NodeId);
+        int responseBytes = config.GetInt("replica.fetch.response.max.bytes");
         return image =>
-            int.TryParse(configs.BrokerValue(image.Configs, "num.replica.fetchers"), out int count) && count > 0
-                ? count
-                : 1;
+        {
+            ConfigEntry entry = configs.Broker(image.Configs, BrokerConfigs.All["num.replica.fetchers"]);
+            return entry.Source != ConfigSource.Default && int.TryParse(entry.Value, out int count) && count > 0
+                ? new FetcherCount(count, count)
+                : FetcherCount.ForMachine(
+                    environment.Cores, environment.HeapLimitBytes, responseBytes, image.Cluster.Brokers.Count);
+        };
     }
 
     /// <summary>Reads the windows of the quotas for clients and connections.</summary>

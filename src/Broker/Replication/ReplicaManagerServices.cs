@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Directories;
@@ -47,8 +48,8 @@ public sealed record ReplicaManagerServices
     /// <summary>Returns the current replica.alter.log.dirs.io.max.bytes.per.second.</summary>
     public Func<double> MoveBytesPerSecond { get; init; } = static () => double.MaxValue;
 
-    /// <summary>Returns num.replica.fetchers in an image.</summary>
-    public Func<MetadataImage, int> FetcherCount { get; init; } = static _ => 1;
+    /// <summary>Returns the number of fetchers for each leader, given an image.</summary>
+    internal Func<MetadataImage, FetcherCount> FetcherCount { get; init; } = static _ => new(1, 1);
 
     /// <summary>The cores that the process may use.</summary>
     public int Cores { get; init; } = 1;

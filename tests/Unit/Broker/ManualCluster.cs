@@ -29,6 +29,7 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
     private readonly Dictionary<(int Node, bool IsMetadata), List<Action>> _pausedFollowers = [];
     private readonly Action<Action>? _offload;
     private readonly Func<IApiMessage, short, IApiMessage?>? _asKafka34;
+    private readonly int _cores;
     private long _connections;
     private Exception? _fault;
 
@@ -43,8 +44,9 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
     /// </param>
     public ManualCluster(
         ILoggerFactory loggers, string[] configs, Action<Action>? offload = null,
-        Func<IApiMessage, short, IApiMessage?>? asKafka34 = null)
+        Func<IApiMessage, short, IApiMessage?>? asKafka34 = null, int cores = 1)
     {
+        _cores = cores;
         _asKafka34 = asKafka34;
         _offload = offload;
         Store = new MemoryStore(_time);
@@ -96,6 +98,9 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
     /// <param name="isMetadata">True for its fetches of the metadata log instead.</param>
     public void PauseReplication(int follower, bool isMetadata = false) =>
         _pausedFollowers.Add((follower, isMetadata), []);
+
+    /// <summary>Counts the responses that <see cref="PauseReplication"/> holds: at most one per fetcher.</summary>
+    public int DelayedResponses(int follower) => _pausedFollowers[(follower, false)].Count;
 
     public void ResumeReplication(int follower, bool isMetadata = false)
     {
@@ -174,6 +179,7 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
         {
             OnFatalError = error => _fault ??= error,
             Offload = _offload,
+            Cores = _cores,
         };
         FaultyStore? store = TieringOptions.IsEnabled(config)
             ? new(new PartialStore(Store, key => IsHidden?.Invoke(id, key) == true), _time, new Prng((ulong)id))

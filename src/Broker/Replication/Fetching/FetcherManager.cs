@@ -6,7 +6,7 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Keeps up to num.replica.fetchers fetchers for each broker that this node follows, and as many for
+/// <summary>Keeps up to <see cref="FetcherCount"/> fetchers for each broker that this node follows, and as many for
 /// the replicas that catch up.</summary>
 /// <remarks>Producers wait for the first kind. On connections of their own, they never wait for old records to be read,
 /// sent or written.</remarks>
@@ -14,9 +14,10 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
 {
     private readonly FetcherServices _services;
     private readonly Strand _strand;
-    private readonly SortedDictionary<(int Leader, int Index), ReplicaFetcher> _fetchers = [];
-    private readonly Dictionary<Partition, (int Leader, int Index)> _places = [];
-    private int _count = 1;
+    private readonly SortedDictionary<(int Leader, bool IsBacklog, int Index), ReplicaFetcher> _fetchers = [];
+    private readonly Dictionary<Partition, Place> _places = [];
+    private readonly SortedDictionary<int, LeaderLoad> _loads = [];
+    private FetcherCount _count = new(1, 1);
     private bool _isClosed;
 
     public FetcherManager(FetcherServices services)
@@ -34,40 +35,47 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
             return;
         }
 
-        (int, int) place = (leaderId, IndexOf(partition.TopicPartition, _count) + (isInSync ? 0 : _count));
-        if (_places.TryGetValue(partition, out (int, int) former) && former != place)
+        Place place = new(leaderId, leaderEpoch, FetcherFor(partition, leaderId, isInSync));
+        if (_places.TryGetValue(partition, out Place former) && former.Fetcher != place.Fetcher)
         {
-            _fetchers[former].Remove(partition);
+            former.Fetcher.Remove(partition);
         }
 
         _places[partition] = place;
-        if (!_fetchers.TryGetValue(place, out ReplicaFetcher? fetcher))
-        {
-            fetcher = new ReplicaFetcher(leaderId, _services);
-            _fetchers.Add(place, fetcher);
-        }
-
-        fetcher.Add(partition, leaderEpoch, isInSync);
+        place.Fetcher.Add([(partition, leaderEpoch)]);
     });
 
     public void Unfollow(Partition partition) => _strand.Post(() =>
     {
-        if (_places.Remove(partition, out (int, int) place))
+        if (_places.Remove(partition, out Place place))
         {
-            _fetchers[place].Remove(partition);
+            place.Fetcher.Remove(partition);
         }
     });
 
     /// <summary>Replaces the fetchers of a leader, because one waits for a replica whose disk hangs.</summary>
-    public void Replace(int leaderId) => _strand.Post(() => Renew(place => place.Leader == leaderId));
+    /// <remarks>Each partition joins its new fetcher from its own strand, so those that hang stay out.</remarks>
+    public void Replace(int leaderId) => _strand.Post(() =>
+    {
+        foreach (var key in _fetchers.Keys.Where(key => key.Leader == leaderId).ToArray())
+        {
+            _fetchers[key].Dispose();
+            _fetchers.Remove(key);
+        }
 
-    /// <summary>Applies the current num.replica.fetchers, which can change while the node runs (KIP-226).</summary>
-    public void Resize(int count) => _strand.Post(() =>
+        List<Partition> followed = PartitionsOf(leaderId);
+        followed.ForEach(partition => _places.Remove(partition));
+        followed.ForEach(static partition => partition.RefreshFetching());
+    });
+
+    /// <summary>Applies the current numbers. They change with num.replica.fetchers (KIP-226), and with the size of the
+    /// cluster.</summary>
+    public void Resize(FetcherCount count) => _strand.Post(() =>
     {
         if (count != _count)
         {
             _count = count;
-            Renew(static _ => true);
+            _loads.Keys.ToList().ForEach(Regroup);
         }
     });
 
@@ -101,17 +109,46 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
         return (int)((turn * (long)count) >> 32);
     }
 
-    /// <remarks>Each partition joins its new fetcher from its own strand, so those that hang stay out.</remarks>
-    private void Renew(Func<(int Leader, int Index), bool> isReplaced)
+    private List<Partition> PartitionsOf(int leaderId) =>
+        [.. _places.Where(place => place.Value.Leader == leaderId).Select(static place => place.Key)];
+
+    private ReplicaFetcher FetcherFor(Partition partition, int leaderId, bool isInSync)
     {
-        foreach ((int, int) place in _fetchers.Keys.Where(isReplaced).ToArray())
+        if (!_loads.TryGetValue(leaderId, out LeaderLoad? load))
         {
-            _fetchers[place].Dispose();
-            _fetchers.Remove(place);
+            load = new LeaderLoad(() => _strand.Post(() => Regroup(leaderId)));
+            _loads.Add(leaderId, load);
         }
 
-        List<Partition> followed = [.. _places.Keys.Where(partition => isReplaced(_places[partition]))];
-        followed.ForEach(partition => _places.Remove(partition));
-        followed.ForEach(static partition => partition.RefreshFetching());
+        var key = (leaderId, !isInSync, IndexOf(partition.TopicPartition, load.IsBusy ? _count.Busy : _count.Quiet));
+        if (!_fetchers.TryGetValue(key, out ReplicaFetcher? fetcher))
+        {
+            fetcher = new ReplicaFetcher(leaderId, isInSync, load, _services);
+            _fetchers.Add(key, fetcher);
+        }
+
+        return fetcher;
     }
+
+    /// <summary>Distributes the partitions of a leader over its current number of fetchers.</summary>
+    /// <remarks>A request that waits at the leader would delay the partitions that it lacks. So a fetcher that gains
+    /// some is emptied first, which ends its request, and then gets all of its partitions at once.</remarks>
+    private void Regroup(int leaderId)
+    {
+        var groups = PartitionsOf(leaderId)
+            .GroupBy(partition => FetcherFor(partition, leaderId, _places[partition].Fetcher.IsInSync))
+            .Where(group => group.Any(partition => _places[partition].Fetcher != group.Key)).ToList();
+        foreach (IGrouping<ReplicaFetcher, Partition> group in groups)
+        {
+            foreach (Partition partition in group)
+            {
+                _places[partition].Fetcher.Remove(partition);
+                _places[partition] = _places[partition] with { Fetcher = group.Key };
+            }
+        }
+
+        groups.ForEach(group => group.Key.Add([.. group.Select(one => (one, _places[one].LeaderEpoch))]));
+    }
+
+    private readonly record struct Place(int Leader, int LeaderEpoch, ReplicaFetcher Fetcher);
 }

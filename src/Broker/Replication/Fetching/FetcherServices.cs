@@ -28,6 +28,8 @@ internal sealed class FetcherServices
 
     public required ReplicationThrottle Throttle { get; init; }
 
+    public FetchPriority Priority { get; } = new();
+
     /// <summary>Null on a node without tiered storage. Set before the node serves.</summary>
     public ITieredFollowers? Tier { get; set; }
 

@@ -13,6 +13,7 @@ internal sealed class ReplicaFetcher : IDisposable
 {
     private const short MaxFetchVersion = 18;
     private const int ThrottlePauseMs = 200;
+    private const int GiveWayMs = 5;
     private const int RetriesPerMs = 20; // each retry costs a timer and a part of a request
 
     private readonly int _leaderId;
@@ -23,6 +24,8 @@ internal sealed class ReplicaFetcher : IDisposable
     private readonly FollowerSession _session = new();
     private readonly FetchWindow _window = new();
     private readonly FetchFailures _failures;
+    private readonly LeaderLoad _load;
+    private readonly IFetchPace _pace;
     private readonly ITimer _retry;
     private IRpcChannel? _channel;
     private int _delayedCount;
@@ -33,9 +36,12 @@ internal sealed class ReplicaFetcher : IDisposable
     private bool _isClosed;
     private volatile bool _isDisposed;
 
-    public ReplicaFetcher(int leaderId, FetcherServices services)
+    public ReplicaFetcher(int leaderId, bool isInSync, LeaderLoad load, FetcherServices services)
     {
         _leaderId = leaderId;
+        IsInSync = isInSync;
+        _load = load;
+        _pace = isInSync ? new InSyncPace(services.Priority) : new BacklogPace(services.Priority);
         _services = services;
         _strand = new Strand { OnFatalError = services.OnStorageError };
         _failures = new FetchFailures(services.Conditions, leaderId, () => _isDisposed);
@@ -53,13 +59,20 @@ internal sealed class ReplicaFetcher : IDisposable
     /// <summary>True from the call of <see cref="Dispose"/> on, even while the strand is blocked. Any thread.</summary>
     public bool IsDisposed => _isDisposed;
 
-    public void Add(Partition partition, int leaderEpoch, bool isInSync) => _strand.Post(() =>
+    /// <summary>False for a fetcher of replicas that catch up.</summary>
+    public bool IsInSync { get; }
+
+    public void Add(List<(Partition Partition, int LeaderEpoch)> partitions) => _strand.Post(() =>
     {
-        var fetched = new FetchedPartition(partition, leaderEpoch) { Fetcher = this, IsInSync = isInSync };
-        Drop(fetched.Key);
-        _partitions.Add(fetched.Key, fetched);
-        List(fetched);
-        fetched.IsPaused = _services.Tier?.TrySkipAhead(fetched, Resume) == true;
+        foreach ((Partition partition, int leaderEpoch) in partitions)
+        {
+            var fetched = new FetchedPartition(partition, leaderEpoch) { Fetcher = this, IsInSync = IsInSync };
+            Drop(fetched.Key);
+            _partitions.Add(fetched.Key, fetched);
+            List(fetched);
+            fetched.IsPaused = _services.Tier?.TrySkipAhead(fetched, Resume) == true;
+        }
+
         Pump();
     });
 
@@ -70,6 +83,7 @@ internal sealed class ReplicaFetcher : IDisposable
         {
             // The leader may never respond, and the next partition must not wait for that.
             _isAbandoned = _isBusy;
+            _pace.OnStopped();
             _failures.ClearLeader();
             _channel?.Disconnect();
         }
@@ -87,9 +101,11 @@ internal sealed class ReplicaFetcher : IDisposable
     public void Dispose()
     {
         _isDisposed = true;
+        _services.Priority.Remove(_pace); // The strand may be blocked by a disk that hangs.
         _strand.Post(() =>
         {
             _isClosed = true;
+            _pace.OnStopped();
             _partitions.Clear();
             _retry.Dispose();
             _channel?.Dispose();
@@ -164,6 +180,18 @@ internal sealed class ReplicaFetcher : IDisposable
             return;
         }
 
+        long nowMs = _services.Time.MonotonicMs();
+        if (_pace.MustWait(nowMs))
+        {
+            RetryAfter(GiveWayMs);
+            return;
+        }
+
+        Send(_channel, brokerEpoch, nowMs);
+    }
+
+    private void Send(IRpcChannel channel, long brokerEpoch, long nowMs)
+    {
         ReplicationOptions options = _services.Options;
         var request = new FetchRequest
         {
@@ -176,18 +204,21 @@ internal sealed class ReplicaFetcher : IDisposable
             MinBytes = options.ReplicaFetchMinBytes,
             MaxBytes = options.ReplicaFetchResponseMaxBytes,
         };
-        _session.Fill(request, _listed, options.HasFixedFetchSize ? options.ReplicaFetchMaxBytes : _window.Bytes);
+        int partitionMaxBytes = options.HasFixedFetchSize ? options.ReplicaFetchMaxBytes : _window.Bytes;
+        _session.Fill(request, _listed, partitionMaxBytes);
         _listed.Clear();
         if (!_partitions.Values.Any(static partition => partition.IsInSession))
         {
             _session.Reset(_partitions.Values);
+            _pace.OnStopped();
             return;
         }
 
         (_isBusy, _isAbandoned) = (true, false);
-        _window.OnSent(_services.Time.MonotonicMs());
+        _window.OnSent(nowMs);
+        _pace.OnSending(request, partitionMaxBytes, nowMs);
         TimeSpan timeout = TimeSpan.FromMilliseconds(options.ReplicaSocketTimeoutMs);
-        _channel.Send(request, MaxFetchVersion, timeout, response => _strand.Post(
+        channel.Send(request, MaxFetchVersion, timeout, response => _strand.Post(
             static (fetcher, response) => ((ReplicaFetcher)fetcher!).OnResponse((RpcResult)response!), this, response));
     }
 
@@ -240,7 +271,8 @@ internal sealed class ReplicaFetcher : IDisposable
             return;
         }
 
-        _window.OnEnded(result.Response as FetchResponse, _services.Time.MonotonicMs());
+        long nowMs = _services.Time.MonotonicMs();
+        _window.OnEnded(result.Response as FetchResponse, nowMs);
         if (result.Response is not FetchResponse response)
         {
             OnUnreachable(result.Status);
@@ -263,6 +295,8 @@ internal sealed class ReplicaFetcher : IDisposable
 
         _failures.ClearLeader();
         _session.Accepted(response.SessionId);
+        var size = ResponseSize.Of(response);
+        _pace.OnResponse(size, nowMs);
         var round = new FetchRound(
             ended => _strand.Post(
                 static (fetcher, round) => ((ReplicaFetcher)fetcher!).OnRoundEnded((FetchRound)round!), this, ended),
@@ -280,6 +314,7 @@ internal sealed class ReplicaFetcher : IDisposable
         }
 
         round.Run(_services.Offload);
+        _load.Record(size, IsInSync, nowMs);
     }
 
     private void HandlePartition(FetchRound round, FetchedPartition fetched, FetchResponse.PartitionData data)
@@ -415,8 +450,13 @@ internal sealed class ReplicaFetcher : IDisposable
 
     private void BackOff()
     {
+        _pace.OnStopped();
+        RetryAfter(ReplicationOptions.UnreachableRetryMs + (_partitions.Count / RetriesPerMs));
+    }
+
+    private void RetryAfter(int delayMs)
+    {
         _isBackingOff = true;
-        int delayMs = ReplicationOptions.UnreachableRetryMs + (_partitions.Count / RetriesPerMs);
         _retry.Change(TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
     }
 

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication;
 
@@ -33,10 +34,51 @@ public sealed class FetcherCountTests
         cluster.ResumeReplication(2);
         cluster.Advance(2000);
 
-        Assert.Equal(2 + 4, cluster.Nodes[1].Replicas!.Sessions.Count); // the old ones expire later
+        Assert.Equal(4, cluster.Nodes[1].Replicas!.Sessions.Count);
         Assert.All(produces, produce => Assert.Equal(ErrorCode.None, produce.Result().ErrorCode));
         Assert.All(Enumerable.Range(0, Partitions), i => Assert.Equal(1, cluster.Log(2, i).LogEndOffset));
     }
+
+    [Theory]
+    [InlineData(16, 4)]
+    [InlineData(2, 1)]
+    [InlineData(16, 1, "num.replica.fetchers=1")]
+    public void Count_UnderLoad_GrowsWithTheCoresUnlessSet(int cores, int expected, params string[] configs)
+    {
+        ManualCluster cluster = new ManualCluster(NullLoggerFactory.Instance, configs, cores: cores)
+            .WithOrders(null, Partitions, replicas: 2);
+        Assert.Equal(1, cluster.Nodes[1].Replicas!.Sessions.Count);
+
+        // The second load follows a return to one fetcher, and must leave no further sessions behind.
+        for (int load = 0; load < 2; load++)
+        {
+            for (int round = 0; round < 130; round++)
+            {
+                cluster.PauseReplication(2);
+                var produces = Enumerable.Range(0, Partitions)
+                    .Select(i => cluster.Connect().Produce(partition: i)).ToList();
+                cluster.ResumeReplication(2);
+                cluster.Advance(15);
+                Assert.All(produces, produce => Assert.Equal(ErrorCode.None, produce.Result().ErrorCode));
+            }
+
+            Assert.Equal(expected, cluster.Nodes[1].Replicas!.Sessions.Count);
+            cluster.Advance(35_000);
+            cluster.PauseReplication(2);
+            cluster.Advance(1000);
+            Assert.Equal(1, cluster.DelayedResponses(2));
+            cluster.ResumeReplication(2);
+        }
+    }
+
+    [Theory]
+    [InlineData(32, 8192, 3, 8)]
+    [InlineData(128, 8192, 3, 8)]
+    [InlineData(32, 8192, 9, 4)]
+    [InlineData(64, 8192, 100, 1)]
+    [InlineData(64, 400, 3, 2)]
+    public void Count_Unset_IsLimitedByMemoryAndBrokers(int cores, long heapMb, int brokers, int busy) =>
+        Assert.Equal(new FetcherCount(1, busy), FetcherCount.ForMachine(cores, heapMb << 20, 10 << 20, brokers));
 
     [Theory]
     [InlineData(2, 4)]

@@ -1,0 +1,23 @@
+namespace KRaftSharp.Broker.Replication.Fetching;
+
+/// <summary>The number of fetchers for a leader that sends little, and for one that sends much.</summary>
+internal readonly record struct FetcherCount(int Quiet, int Busy)
+{
+    private const int CoresPerFetcher = 4;
+
+    // An append wakes all waiting fetches of a follower, so each further fetcher costs the leader CPU time.
+    private const int MaxPerLeader = 8;
+
+    // Each fetcher can hold a response, and so can its twin for the backlog. Together they get a quarter of the heap.
+    private const int HeapPerResponse = 8;
+
+    /// <summary>Returns the numbers for a node on which num.replica.fetchers is not set.</summary>
+    /// <remarks>In a large cluster, one fetcher for each leader already uses all cores. More would only add
+    /// connections and fetch sessions.</remarks>
+    public static FetcherCount ForMachine(int cores, long? heapBytes, int responseBytes, int brokers)
+    {
+        long total = Math.Min(cores, (heapBytes ?? long.MaxValue) / HeapPerResponse / Math.Max(1, responseBytes));
+        long perLeader = Math.Min(cores / CoresPerFetcher, total / Math.Max(1, brokers - 1));
+        return new FetcherCount(1, (int)Math.Clamp(perLeader, 1, MaxPerLeader));
+    }
+}

@@ -1,0 +1,70 @@
+using KRaftSharp.Protocol.Messages;
+
+namespace KRaftSharp.Broker.Replication.Fetching;
+
+/// <summary>Finds out whether a fetcher of the ISR is behind while the node copies a backlog.</summary>
+/// <remarks>A response does not tell the leader's log end. The signs of a queue are a response that is full, or one
+/// that is large and takes much longer than a round trip. But the leader may just have waited for one large batch. So
+/// the next request is a probe, which does not let the leader wait, and only its response counts.</remarks>
+internal sealed class InSyncPace(FetchPriority priority) : IFetchPace
+{
+    private const int LargeBytes = 64 * 1024;
+    private const int ToleratedMs = 50;
+    private const int MaxRoundTripMs = 300;
+    private const int RemeasureMs = 10_000;
+
+    private (long TimeMs, int MaxBytes, int PartitionMaxBytes) _sent;
+    private long _roundTripMs = MaxRoundTripMs;
+    private long? _behindSinceMs;
+    private bool _isProbing;
+
+    public bool MustWait(long nowMs) => false;
+
+    public void OnSending(FetchRequest request, int partitionMaxBytes, long nowMs)
+    {
+        _sent = (nowMs, request.MaxBytes, partitionMaxBytes);
+        if (_isProbing)
+        {
+            request.MinBytes = 0;
+        }
+    }
+
+    public void OnResponse(ResponseSize size, long nowMs)
+    {
+        if (nowMs - _behindSinceMs > RemeasureMs)
+        {
+            // The pauses of the backlog have not helped, so the route may have become longer.
+            (_roundTripMs, _behindSinceMs) = (MaxRoundTripMs, nowMs);
+        }
+
+        long elapsedMs = nowMs - _sent.TimeMs;
+        _roundTripMs = Math.Min(_roundTripMs, elapsedMs);
+
+        // Batches are not split, so a response of just over half its limit can be full.
+        bool isFull = size.Bytes > _sent.MaxBytes / 2 || size.LargestBytes > _sent.PartitionMaxBytes / 2;
+        bool isSlow = size.Bytes >= LargeBytes && elapsedMs > (2 * _roundTripMs) + ToleratedMs;
+        if (!(isFull || isSlow) || priority.Backlogs == 0)
+        {
+            OnStopped();
+        }
+        else if (_isProbing)
+        {
+            _behindSinceMs ??= nowMs;
+            priority.AddBehind(this, nowMs);
+        }
+        else
+        {
+            _isProbing = true;
+        }
+    }
+
+    public void OnStopped()
+    {
+        _isProbing = false;
+        if (_behindSinceMs is not null)
+        {
+            _behindSinceMs = null;
+            priority.Remove(this);
+        }
+    }
+}

@@ -4,6 +4,7 @@ using KRaftSharp.Benchmarks;
 using KRaftSharp.Benchmarks.Backup;
 using KRaftSharp.Benchmarks.Balance;
 using KRaftSharp.Benchmarks.Clients;
+using KRaftSharp.Benchmarks.Cores;
 using KRaftSharp.Benchmarks.Greedy;
 using KRaftSharp.Benchmarks.Http;
 using KRaftSharp.Benchmarks.Idle;
@@ -133,6 +134,12 @@ if (args is ["idle", ..])
 {
     await new IdleBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
     return 0;
+}
+
+// "cores OPTION VALUE...": the cores that a node can use, for scripts/bench.sh cores.
+if (args is ["cores", ..])
+{
+    return await new CoresBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
 }
 
 // "tail OPTION VALUE...": the latency beside other work, for scripts/bench.sh tail.

@@ -54,11 +54,12 @@ internal sealed class LoadConnection : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    // Kafka 2.8 and later have all of these but ListOffsets, which only the benchmarks of tiered storage send.
+    // Kafka 2.8 and later have all of these but ListOffsets and those of groups, which only our own nodes are sent.
     private static short VersionOf(ApiKey key) => key switch
     {
         ApiKey.Fetch => 12,
-        ApiKey.Produce or ApiKey.Metadata or ApiKey.ListOffsets => 9,
+        ApiKey.Produce or ApiKey.Metadata or ApiKey.ListOffsets or ApiKey.OffsetCommit => 9,
+        ApiKey.ConsumerGroupHeartbeat => 1,
         ApiKey.CreateTopics or ApiKey.DeleteTopics => 5,
         ApiKey.CreateAcls or ApiKey.FindCoordinator => 2,
         _ => 0,

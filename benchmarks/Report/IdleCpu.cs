@@ -25,7 +25,14 @@ internal static class IdleCpu
             return percents;
         }));
 
-    private static double SecondsOf(int pid) =>
+    public static long ThreadNanoseconds()
+    {
+        const int ThreadClock = 3;
+        _ = ReadClock(ThreadClock, out TimeSpec used);
+        return (used.Seconds * 1_000_000_000) + used.Nanoseconds;
+    }
+
+    public static double SecondsOf(int pid) =>
         FindClock(pid, out int clock) == 0 && ReadClock(clock, out TimeSpec used) == 0
             ? used.Seconds + (used.Nanoseconds / 1e9)
             : throw new Win32Exception($"process {pid} has ended");

@@ -17,6 +17,9 @@ internal sealed class Side(string name, string script, string data, int portBase
 
     public string Data => data;
 
+    /// <summary>The arguments before each command, for a program that stands in for the script.</summary>
+    public string[] Prefix { get; init; } = [];
+
     public bool IsKafka => flags.Contains("--kafka");
 
     public int Nodes { get; private set; }
@@ -96,8 +99,10 @@ internal sealed class Side(string name, string script, string data, int portBase
 
     public async Task RunScriptAsync(string[] arguments)
     {
-        using Process command = Process.Start(
-            new ProcessStartInfo(script, [.. arguments, "--data", data]) { RedirectStandardOutput = true })!;
+        using Process command = Process.Start(new ProcessStartInfo(script, [.. Prefix, .. arguments, "--data", data])
+        {
+            RedirectStandardOutput = true,
+        })!;
         await command.WaitForExitAsync();
         if (command.ExitCode != 0)
         {

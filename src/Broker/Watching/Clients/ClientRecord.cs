@@ -1,5 +1,5 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using KRaftSharp.Broker.Events;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
@@ -20,7 +20,9 @@ internal sealed class ClientRecord(Actor actor)
     private const long KeptMs = 60_000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(UseKind Kind, string? Name, Uuid Id), long> _uses = [];
+
+    // All connections of a client come here with each request, so only a new key takes the lock.
+    private readonly ConcurrentDictionary<(UseKind Kind, string? Name, Uuid Id), StrongBox<long>> _uses = new(1, 1);
     private long _lastSeenMs;
     private long _nextSearchMs = long.MinValue;
     private long _errors;
@@ -43,16 +45,17 @@ internal sealed class ClientRecord(Actor actor)
     {
         (UseKind, string?, Uuid) key =
             string.IsNullOrEmpty(name) ? (kind, null, id) : (kind, EventLog.Cut(name), default);
+        if (_uses.TryGetValue(key, out StrongBox<long>? known))
+        {
+            Volatile.Write(ref known.Value, nowMs);
+            return;
+        }
+
         lock (_lock)
         {
-            ref long known = ref CollectionsMarshal.GetValueRefOrNullRef(_uses, key);
-            if (!Unsafe.IsNullRef(ref known))
+            if (_uses.Count < MaxUses || TryMakeRoom(nowMs))
             {
-                known = nowMs;
-            }
-            else if (_uses.Count < MaxUses || TryMakeRoom(nowMs))
-            {
-                _uses[key] = nowMs;
+                _uses[key] = new StrongBox<long>(nowMs);
             }
         }
     }
@@ -66,17 +69,13 @@ internal sealed class ClientRecord(Actor actor)
     /// <param name="wallBaseMs">The wall clock minus the monotonic clock.</param>
     public ClientReport Report(TopicsImage topics, long wallBaseMs)
     {
-        ILookup<UseKind, ClientUse> uses;
-        lock (_lock)
-        {
-            uses = (
-                from use in _uses
-                let name = use.Key.Name ?? (topics.TryGet(use.Key.Id, out TopicImage? topic) ? topic.Name : null)
-                where name is not null
-                select (use.Key.Kind, Use: new ClientUse(name, wallBaseMs + use.Value)))
-                .ToLookup(static one => one.Kind, static one => one.Use);
-        }
-
+        ILookup<UseKind, ClientUse> uses = (
+            from use in _uses
+            let name = use.Key.Name ?? (topics.TryGet(use.Key.Id, out TopicImage? topic) ? topic.Name : null)
+            where name is not null
+            select (use.Key.Kind, Use: new ClientUse(name, wallBaseMs + use.Value.Value)))
+            .OrderBy(static one => one.Use.Name, StringComparer.Ordinal)
+            .ToLookup(static one => one.Kind, static one => one.Use);
         return new ClientReport(
             actor.Client, actor.User, actor.Host, Software, Connections, wallBaseMs + Volatile.Read(ref _lastSeenMs),
             [.. uses[UseKind.Write]], [.. uses[UseKind.Read]], [.. uses[UseKind.Group]], Interlocked.Read(ref _errors),
@@ -90,9 +89,9 @@ internal sealed class ClientRecord(Actor actor)
         if (nowMs >= _nextSearchMs)
         {
             _nextSearchMs = nowMs + KeptMs;
-            foreach (var use in _uses.Where(one => nowMs - one.Value > KeptMs))
+            foreach (var use in _uses.Where(one => nowMs - one.Value.Value > KeptMs))
             {
-                _uses.Remove(use.Key);
+                _uses.TryRemove(use);
             }
         }
 

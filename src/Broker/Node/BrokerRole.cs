@@ -80,6 +80,7 @@ internal sealed class BrokerRole
             SpaceOf = path => (environment.Storage as GuardedStorage)?.Find(path),
             IsCordoned = _directories.IsCordoned,
             Offload = environment.Offload,
+            Spread = environment.Spread,
             OffloadRead = environment.OffloadRead,
             Cores = environment.Cores,
             FetcherCount = NodeOptionsFactory.Fetchers(core.Config, environment),
@@ -109,6 +110,7 @@ internal sealed class BrokerRole
             OnFatalError = environment.OnFatalError,
             ConnectionClosed = _shares.ConnectionClosed,
             Quotas = _quotas,
+            Spread = environment.Spread,
             NewWatcher = core.Watching.NewWatcher,
             LoginFailed = core.Watching.OnLoginFailed,
         };

@@ -78,6 +78,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             SpaceOf = settings.SpaceOf,
             Throttle = _throttles.Leader,
             Offload = settings.Offload,
+            Spread = settings.Spread,
             OffloadRead = settings.OffloadRead,
             OnStorageError = settings.OnStorageError,
         };

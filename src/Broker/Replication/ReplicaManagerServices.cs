@@ -57,6 +57,9 @@ public sealed record ReplicaManagerServices
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
 
+    /// <inheritdoc cref="PartitionServices.Spread"/>
+    public Action<Action>? Spread { get; init; }
+
     /// <inheritdoc cref="PartitionServices.OffloadRead"/>
     public Action<Action>? OffloadRead { get; init; }
 

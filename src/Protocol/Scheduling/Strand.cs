@@ -11,11 +11,18 @@ namespace KRaftSharp.Protocol.Scheduling;
 /// </remarks>
 public sealed class Strand
 {
+    /// <summary>The number of other requests that a strand may complete on its own thread when there are spare cores.
+    /// Two cover a single record: it wakes two followers, and then its producer and one consumer.</summary>
+    public const int InlineCompletions = 2;
+
+    private const int InlineCallbacks = 16;
+
     // Created on first contention: a node has several strands per partition, and most are never contended.
     private ConcurrentQueue<WorkItem>? _queue;
     private int _pending;
     private int _pendingSlow;
     private int _started;
+    private int _completions;
 
     /// <summary>True while others wait for the current thread, so that it must not flush: on a socket thread, and in
     /// every callback that was not posted as one that flushes. The simulated disk enforces this.</summary>
@@ -33,6 +40,10 @@ public sealed class Strand
     /// thread.</summary>
     public Action<Action>? Offload { get; init; }
 
+    /// <summary>Takes the strand over from a shared thread that has run 16 queued callbacks in a row. Otherwise other
+    /// posters could keep that thread from its own work for ever. Null where there are no spare cores.</summary>
+    public Action<Action>? Spread { get; init; }
+
     /// <summary>True if all callbacks may flush. Such a strand needs a <see cref="Dispatcher"/>.</summary>
     public bool MayFlush { get; init; }
 
@@ -42,6 +53,25 @@ public sealed class Strand
     /// <summary>The number of the callback that is running, or null. It stays the same while a callback is blocked.
     /// </summary>
     public int? RunningCallback => IsBusy ? Volatile.Read(ref _started) : null;
+
+    /// <summary>The strand whose callback began first on this thread. Callbacks nest when one posts to another idle
+    /// strand.</summary>
+    [field: ThreadStatic]
+    private static Strand? Outermost { get; set; }
+
+    /// <summary>Counts a request that the current thread is about to complete. Returns false if another thread should
+    /// do that, because this one runs a strand that has used up its <see cref="InlineCompletions"/> since it was last
+    /// idle.</summary>
+    public static bool TryCompleteInline()
+    {
+        if (Outermost is { _completions: >= InlineCompletions })
+        {
+            return false;
+        }
+
+        Outermost?._completions += 1;
+        return true;
+    }
 
     /// <summary>
     /// Runs <paramref name="callback"/> now if the strand is idle, else after everything posted before it; see
@@ -97,6 +127,7 @@ public sealed class Strand
             return false;
         }
 
+        _completions = 0;
         Run(new WorkItem(callback, first, second));
         if (Interlocked.Decrement(ref _pending) != 0)
         {
@@ -128,6 +159,7 @@ public sealed class Strand
             return;
         }
 
+        _completions = 0;
         if (Dispatcher is { } dispatcher)
         {
             dispatcher(Drain);
@@ -146,12 +178,13 @@ public sealed class Strand
     {
         ConcurrentQueue<WorkItem> queue = Queue();
         int pending = Volatile.Read(ref _pending);
+        long ran = 0;
         while (pending != 0)
         {
             // Run only counted items. The poster of an uncounted one may still find the strand idle and run it.
             for (int done = 0; done < pending; done++)
             {
-                if (Volatile.Read(ref _pendingSlow) > 0 && IsThreadShared && Offload is { } offload)
+                if (Successor(ran++) is { } offload && IsThreadShared)
                 {
                     Interlocked.Add(ref _pending, -done);
                     offload(DrainAlone);
@@ -163,6 +196,17 @@ public sealed class Strand
 
             pending = Interlocked.Add(ref _pending, -pending);
         }
+    }
+
+    /// <summary>Returns the way to another thread if a shared one must not run the next callback.</summary>
+    private Action<Action>? Successor(long ran)
+    {
+        if (Volatile.Read(ref _pendingSlow) > 0 && Offload is not null)
+        {
+            return Offload;
+        }
+
+        return ran >= InlineCallbacks ? Spread : null;
     }
 
     private void DrainAlone()
@@ -177,6 +221,8 @@ public sealed class Strand
     {
         bool wasShared = IsThreadShared;
         IsThreadShared = !MayFlush;
+        Strand? outer = Outermost;
+        Outermost = outer ?? this;
         _started++;
         try
         {
@@ -189,6 +235,7 @@ public sealed class Strand
         finally
         {
             IsThreadShared = wasShared;
+            Outermost = outer;
         }
     }
 

@@ -61,7 +61,7 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
             parameters = parameters with
             {
                 MaxBytes = Math.Min(parameters.MaxBytes, quotas.MaxFetchBytes(context)),
-                Admit = bytes => quotas.AdmitFetch(context, bytes),
+                Admit = AdmissionOf(quotas, context),
             };
         }
 
@@ -74,11 +74,7 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
         FetchOperation operation = replicas.Fetch(plan, parameters, context.ReceivedAtMs);
         context.OnAbandoned = operation.Completion.IsCompleted ? null : operation.Waiter.Expire;
         FetchResponse response = await operation.Completion;
-        foreach (IDisposable lease in operation.Leases)
-        {
-            context.OnResponseSent(lease);
-        }
-
+        context.OnResponseSent(operation.Leases);
         if (version >= FirstVersionWithHints)
         {
             AddHints(context, response, parameters.IsFollower);
@@ -86,6 +82,10 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
 
         return response;
     }
+
+    // A method of its own, so that fetches without a quota do not allocate its closure.
+    private static Func<long, int> AdmissionOf(ClientQuotas quotas, RequestContext context) =>
+        bytes => quotas.AdmitFetch(context, bytes);
 
     private bool HasKnownPartition(FetchRequest fetch, RequestContext context) => fetch.Topics.Exists(topic =>
         (context.Version >= FirstVersionWithIds

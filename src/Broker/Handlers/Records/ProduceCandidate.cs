@@ -1,11 +1,14 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
 /// <summary>A validated batch that awaits transaction verification before it is appended.</summary>
-internal sealed class ProduceCandidate(Partition partition, LeaderAppend append, int slot, bool isTransactional)
+internal sealed class ProduceCandidate(
+    Partition partition, LeaderAppend append, int slot, ProduceResponse.PartitionProduceResponse result,
+    bool isTransactional)
 {
     public Partition Partition => partition;
 
@@ -13,6 +16,8 @@ internal sealed class ProduceCandidate(Partition partition, LeaderAppend append,
 
     /// <summary>The position of the partition in the request.</summary>
     public int Slot => slot;
+
+    public ProduceResponse.PartitionProduceResponse Result => result;
 
     public bool IsTransactional => isTransactional;
 

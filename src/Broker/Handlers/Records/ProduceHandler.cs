@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Replication.Partitions;
-using KRaftSharp.Log;
 using KRaftSharp.Log.Producers;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -20,79 +19,59 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
     : IRequestHandler
 {
     private const short FirstVersionWithIds = 13;
-    private const short FirstVersionWithHints = 10;
     private const short AcksAll = -1;
-    private const short NoAcks = 0;
 
     // Kafka allows this client id to write to internal topics.
     private const string AdminClientId = "__admin_client";
 
-    public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
+    public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var produce = (ProduceRequest)request;
         (ErrorCode error, string? message) = ProduceChecks.CheckRequest(produce, out bool isTransactional);
         if (error != ErrorCode.None)
         {
-            return Reject(context, produce, error, message);
+            return new(Reject(context, produce, error, message));
         }
 
-        var response = new ProduceResponse();
-        var operation = new ProduceOperation(produce.Acks);
+        var operation = new PendingProduce(replicas, context, produce.Acks, produce.TimeoutMs);
         List<ProduceCandidate>? candidates = isTransactional ? [] : null;
-        List<(TopicPartition, ProduceResponse.PartitionProduceResponse)> slots = [];
+        List<ProduceResponse.TopicProduceResponse> results = operation.Response.Responses;
+        results.Capacity = produce.TopicData.Count;
+        int slot = 0;
         foreach (ProduceRequest.TopicProduceData topic in RequestTopics.Merge(
             produce.TopicData, static topic => (topic.Name, topic.TopicId), static topic => topic.PartitionData,
             static partition => partition.Index))
         {
-            response.Responses.Add(Prepare(context, produce, topic, operation, slots, candidates));
+            results.Add(Prepare(context, produce, topic, operation, ref slot, candidates));
         }
 
-        if (slots.Exists(static slot => slot.Item2.ErrorCode == ErrorCode.UnknownServerError))
+        if (results.Exists(static topic =>
+            topic.PartitionResponses.Exists(static result => result.ErrorCode == ErrorCode.UnknownServerError)))
         {
             // An unknown codec before v7 fails the whole request, as in Kafka.
-            return Reject(context, produce, ErrorCode.UnknownServerError, null);
+            return new(Reject(context, produce, ErrorCode.UnknownServerError, null));
         }
 
+        context.Work = operation;
         if (candidates is not null)
         {
-            await AdmitAsync(context, produce, candidates, operation, slots);
-        }
-        else if (operation.Appends.Count > 0)
-        {
-            operation.Start();
-            context.Batch.AtEnd(
-                static state =>
-                {
-                    var (handler, context, operation, timeoutMs) =
-                        ((ProduceHandler, RequestContext, ProduceOperation, int))state!;
-                    handler.Write(context, operation, timeoutMs);
-                },
-                (this, context, operation, produce.TimeoutMs));
+            return AdmitAsync(context, produce, candidates, operation);
         }
 
-        if (operation.Appends.Count > 0)
+        if (operation.Appends.Count == 0)
         {
-            context.IsCompleting = operation.HasAllResults;
-            await operation.Completion;
-            foreach (PartitionAppend append in operation.Appends)
-            {
-                Report(context, append, slots[append.Slot].Item2);
-            }
+            return new(operation.Respond());
         }
 
-        if (context.Version >= FirstVersionWithHints)
-        {
-            AddHints(context, response, slots);
-        }
-
-        return Finish(context, produce, response);
+        operation.Start();
+        context.Batch.AtEnd(static operation => ((PendingProduce)operation!).Write(), operation);
+        return new(operation.Task);
     }
 
     /// <summary>Verifies transactional batches with the coordinator, then appends them in the connection's request
     /// order.</summary>
-    private async Task AdmitAsync(
-        RequestContext context, ProduceRequest produce, List<ProduceCandidate> candidates, ProduceOperation operation,
-        List<(TopicPartition, ProduceResponse.PartitionProduceResponse Result)> slots)
+    private async ValueTask<IApiMessage?> AdmitAsync(
+        RequestContext context, ProduceRequest produce, List<ProduceCandidate> candidates, PendingProduce operation)
     {
         TaskCompletionSource queued = new();
         Task before = context.Connection.ProducesQueued;
@@ -117,30 +96,22 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
 
                 (string topic, int index) = candidate.Partition.TopicPartition;
                 replicas.NoteRejected(topic, index, candidate.Append.Records.Span, candidate.Error);
-                slots[candidate.Slot].Result.ErrorCode = candidate.Error;
-                slots[candidate.Slot].Result.ErrorMessage = candidate.Message;
+                candidate.Result.ErrorCode = candidate.Error;
+                candidate.Result.ErrorMessage = candidate.Message;
             }
 
             if (operation.Appends.Count > 0)
             {
                 operation.Start();
-                Write(context, operation, produce.TimeoutMs);
+                operation.Write();
             }
         }
         finally
         {
             queued.SetResult();
         }
-    }
 
-    private void Write(RequestContext context, ProduceOperation operation, int timeoutMs)
-    {
-        replicas.Run(operation, timeoutMs);
-        if (operation.IsWritten)
-        {
-            // The next receive reuses the buffer while it is in the CPU's cache, and slow followers hold no memory.
-            context.ReleaseRequest();
-        }
+        return operation.Appends.Count > 0 ? await operation.Task : operation.Respond();
     }
 
     private ProduceResponse.TopicProduceResponse Prepare(
@@ -148,10 +119,11 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
         ProduceRequest produce,
         ProduceRequest.TopicProduceData topic,
         ProduceOperation operation,
-        List<(TopicPartition, ProduceResponse.PartitionProduceResponse)> slots,
+        ref int slot,
         List<ProduceCandidate>? candidates)
     {
         var results = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
+        results.PartitionResponses.Capacity = topic.PartitionData.Count;
         bool hasId = context.Version >= FirstVersionWithIds;
         TopicsImage topics = replicas.Image.Topics;
         bool isKnown = hasId
@@ -178,13 +150,13 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
                 var append = new LeaderAppend(MemoryMarshal.AsMemory(data.Records!.Value));
                 if (candidates is null)
                 {
-                    operation.Add(partition, append, slots.Count).ExpectedOffset =
+                    operation.Add(partition, append, slot).ExpectedOffset =
                         SchemasTopic.TakeExpectedOffset(name.Topic, append.Records);
                 }
                 else
                 {
                     candidates.Add(new ProduceCandidate(
-                        partition, append, slots.Count, ProduceChecks.IsTransactional(append.Records.Span)));
+                        partition, append, slot, response, ProduceChecks.IsTransactional(append.Records.Span)));
                 }
             }
             else if (hasId || TopicNames.IsValid(topic.Name))
@@ -194,7 +166,7 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
                     data.Records.GetValueOrDefault().Span, response.ErrorCode);
             }
 
-            slots.Add((name, response));
+            slot++;
         }
 
         return results;
@@ -225,77 +197,7 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             : ErrorCode.None;
     }
 
-    private static void Report(
-        RequestContext context, PartitionAppend append, ProduceResponse.PartitionProduceResponse response)
-    {
-        LogAppendResult result = append.Result;
-        if ((result.RecordErrors is [var first, ..] ? first.Message : result.ErrorMessage) is { } cause)
-        {
-            context.NewNote().Causes[append.Partition.TopicPartition] = cause;
-        }
-
-        response.ErrorCode = append.Error;
-        response.BaseOffset = result.BaseOffset;
-        response.LogAppendTimeMs = result.LogAppendTimeMs;
-        bool isBeforeTheLog = append.Error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge
-            or ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError or ErrorCode.NotLeaderOrFollower;
-        response.LogStartOffset = isBeforeTheLog ? -1 : result.LogStartOffset;
-        if (append is { Error: ErrorCode.KafkaStorageError, IsAppended: false })
-        {
-            response.ErrorMessage = append.Partition.Space.Reason;
-        }
-
-        if (result.RecordErrors is { Count: > 0 } errors)
-        {
-            response.ErrorMessage = result.ErrorMessage;
-            foreach (var record in errors)
-            {
-                response.RecordErrors.Add(new ProduceResponse.BatchIndexAndErrorMessage
-                {
-                    BatchIndex = record.BatchIndex,
-                    BatchIndexErrorMessage = record.Message,
-                });
-            }
-        }
-    }
-
-    private void AddHints(
-        RequestContext context, ProduceResponse response,
-        List<(TopicPartition, ProduceResponse.PartitionProduceResponse)> slots)
-    {
-        var hints = new LeaderHints(replicas, context.ListenerName);
-        foreach ((TopicPartition name, ProduceResponse.PartitionProduceResponse result) in slots)
-        {
-            if (result.ErrorCode == ErrorCode.NotLeaderOrFollower)
-            {
-                (result.CurrentLeader.LeaderId, result.CurrentLeader.LeaderEpoch) = hints.LeaderOf(name);
-                hints.AddEndpoint(
-                    response.NodeEndpoints, result.CurrentLeader.LeaderId, static node => node.NodeId,
-                    static (id, host, port, rack) => new() { NodeId = id, Host = host, Port = port, Rack = rack });
-            }
-        }
-    }
-
     private static ProduceResponse? Reject(
         RequestContext context, ProduceRequest produce, ErrorCode error, string? message) =>
-        Finish(context, produce, (ProduceResponse)ErrorResponses.Create(produce, error, message));
-
-    /// <summary>Drops the response for acks=0, where closing the connection is the only way to signal an
-    /// error.</summary>
-    private static ProduceResponse? Finish(RequestContext context, ProduceRequest produce, ProduceResponse response)
-    {
-        if (produce.Acks != NoAcks)
-        {
-            return response;
-        }
-
-        if (response.Responses.Exists(topic =>
-            topic.PartitionResponses.Exists(partition => partition.ErrorCode != ErrorCode.None)))
-        {
-            context.CloseConnection();
-        }
-
-        context.NewNote().Unsent = response;
-        return null;
-    }
+        PendingProduce.Finish(context, produce.Acks, (ProduceResponse)ErrorResponses.Create(produce, error, message));
 }

@@ -69,6 +69,8 @@ internal sealed class PendingRequest(
     /// <summary>Records the request's statistics after the sink has received the response.</summary>
     public void Sent() => entry.StatsOf(context.Version).Record(_times, ThrottleMs, pipeline.Clock);
 
+    public void PostCompletion() => pipeline.PostCompletion(this);
+
     private ValueTask<IApiMessage?> Handle()
     {
         try

@@ -43,6 +43,13 @@ public sealed class RequestContext(
     /// <summary>Disposes <paramref name="buffer"/> when the response has been sent or dropped.</summary>
     public void OnResponseSent(IDisposable buffer) => (_afterSend ??= []).Add(buffer);
 
+    /// <summary>Does the same for several buffers, and takes ownership of their list.</summary>
+    internal void OnResponseSent(List<IDisposable> buffers)
+    {
+        buffers.AddRange(TakeBuffers());
+        _afterSend = buffers;
+    }
+
     /// <summary>Releases the receive buffer, which invalidates the request's byte fields. A handler may call this
     /// early.</summary>
     public void ReleaseRequest() => Interlocked.Exchange(ref _requestBuffer, null)?.Dispose();
@@ -59,9 +66,8 @@ public sealed class RequestContext(
     /// <summary>Ends the wait of a parked request when its connection closes. Set before the first await.</summary>
     public Action? OnAbandoned { get; set; }
 
-    /// <summary>Returns true when the handler no longer waits and is about to complete. Earlier responses then wait
-    /// for this one, to share its send.</summary>
-    internal Func<bool>? IsCompleting { get; set; }
+    /// <summary>The work that the response waits for, if the handler can tell its progress.</summary>
+    internal IPendingWork? Work { get; set; }
 
     /// <summary>Counts a part of the response. For handlers in which one element of the request, which a client can
     /// repeat, produces a part of any size.</summary>
@@ -129,9 +135,7 @@ public sealed class RequestContext(
 
     internal void ReturnBuffers()
     {
-        foreach (IDisposable buffer in TakeBuffers())
-        {
-            buffer.Dispose();
-        }
+        _afterSend?.ForEach(static buffer => buffer.Dispose());
+        _afterSend = null;
     }
 }

@@ -111,10 +111,22 @@ public sealed class RequestPipeline
     internal void Completed(PendingRequest request)
     {
         Interlocked.Increment(ref _postedCompletions);
-        _strand.Post(
-            static (pipeline, request) => ((RequestPipeline)pipeline!).OnCompleted((PendingRequest)request!),
-            this, request);
+
+        // A post to an idle strand encodes and sends on this thread, for example inside a coordinator's shard. The
+        // strand stays free until the other thread runs, because RunTurn would spin while it waits in the pool's queue.
+        if (_processor.Spread is { } spread && !_strand.IsBusy && !Strand.TryCompleteInline())
+        {
+            spread(request.PostCompletion);
+        }
+        else
+        {
+            PostCompletion(request);
+        }
     }
+
+    internal void PostCompletion(PendingRequest request) => _strand.Post(
+        static (pipeline, request) => ((RequestPipeline)pipeline!).OnCompleted((PendingRequest)request!),
+        this, request);
 
     private void Pump() => Pump(NodeScheduler.CurrentLane);
 
@@ -125,7 +137,7 @@ public sealed class RequestPipeline
         _batch.Open();
         Lane? needed = _scheduledLane is null ? StartRequests() : null;
         _batch.Complete();
-        if (!_inFlight.TryPeek(out PendingRequest? next) || next.IsDone || next.Context.IsCompleting?.Invoke() != true)
+        if (!_inFlight.TryPeek(out PendingRequest? next) || next.IsDone || next.Context.Work?.IsCompleting != true)
         {
             Flush();
         }

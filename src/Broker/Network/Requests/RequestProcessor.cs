@@ -37,6 +37,9 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
     /// <summary>Receives the reason of a failed login, which no pipeline sees.</summary>
     internal Action<ConnectionContext, string>? LoginFailed { get; init; }
 
+    /// <summary>Takes over responses that would hold up another strand. Null without spare cores.</summary>
+    internal Action<Action>? Spread { get; init; }
+
     /// <summary>Null if no client quotas apply.</summary>
     public IRequestQuotas? Quotas { get; init; }
 

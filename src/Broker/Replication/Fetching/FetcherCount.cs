@@ -5,7 +5,7 @@ internal readonly record struct FetcherCount(int Quiet, int Busy)
 {
     private const int CoresPerFetcher = 4;
 
-    // An append wakes all waiting fetches of a follower, so each further fetcher costs the leader CPU time.
+    // With each further fetcher, fewer appends share a response, which costs both nodes CPU time.
     private const int MaxPerLeader = 8;
 
     // Each fetcher can hold a response, and so can its twin for the backlog. Together they get a quarter of the heap.

@@ -91,7 +91,7 @@ public sealed partial class Partition : IFlushWaiter
         (_isFlushing, _afterFlush) = (false, null);
         if (CanFlush)
         {
-            using WakeScope wakes = WakeList.Open();
+            using WakeScope wakes = _services.OpenWakes();
             FlushIfDue();
             _leaderAcks?.Release(_state.FlushLimit, ErrorCode.None, wakes);
             if (_state.AdvanceHighWatermark(_services.NowMs))
@@ -101,7 +101,7 @@ public sealed partial class Partition : IFlushWaiter
         }
         else
         {
-            using WakeScope wakes = WakeList.Open();
+            using WakeScope wakes = _services.OpenWakes();
             FailAppends(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower, wakes);
             OnWritten();
         }

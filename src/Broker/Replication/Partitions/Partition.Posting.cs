@@ -62,7 +62,7 @@ public sealed partial class Partition
     // The strand was busy, maybe in a write that hangs. The other partitions of the fetch have not waited for it.
     private void OnFetchedLate(FollowerUpdate update)
     {
-        using WakeScope wakes = WakeList.Open();
+        using WakeScope wakes = _services.OpenWakes();
         OnFetched(update with { Wakes = wakes });
     }
 

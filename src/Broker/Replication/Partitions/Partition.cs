@@ -29,7 +29,12 @@ public sealed partial class Partition
         Traffic = services.TrafficOf(log.TopicPartition.Topic);
         _services = services;
         Fitness = new ReplicaFitness(this);
-        _strand = new Strand { OnFatalError = services.OnStorageError, Offload = services.Offload };
+        _strand = new Strand
+        {
+            OnFatalError = services.OnStorageError,
+            Offload = services.Offload,
+            Spread = services.Spread,
+        };
         log.DeferRetention(Post);
         _state = new ReplicationState(
             services.Options.BrokerId, services.Options.ReplicaLagTimeMaxMs, services.Eligibility);
@@ -254,7 +259,7 @@ public sealed partial class Partition
         appended(result);
         if (result.IsSuccess)
         {
-            using WakeScope wakes = WakeList.Open();
+            using WakeScope wakes = _services.OpenWakes();
             OnGrown(wakes);
         }
 
@@ -270,8 +275,7 @@ public sealed partial class Partition
             MoveHighWatermark(wakes);
         }
 
-        _followerGates.AddChange(Log);
-        _followerGates.Signal(wakes);
+        SignalFollowers(wakes);
     }
 
     private void OnFetched(FollowerUpdate update)
@@ -342,7 +346,7 @@ public sealed partial class Partition
 
     private void MoveHighWatermark()
     {
-        using WakeScope wakes = WakeList.Open();
+        using WakeScope wakes = _services.OpenWakes();
         MoveHighWatermark(wakes);
     }
 
@@ -354,7 +358,7 @@ public sealed partial class Partition
         HighWatermarkGate.Signal(wakes);
         if (_services.Options.HasRackAwareReads)
         {
-            _followerGates.Signal(wakes); // Their consumers wait for the high watermark too.
+            SignalFollowers(wakes); // Their consumers wait for the high watermark too.
         }
 
         foreach (IPartitionObserver observer in Observers)
@@ -374,11 +378,11 @@ public sealed partial class Partition
     /// <summary>Fails or wakes all parked requests after this replica has lost the leadership.</summary>
     private void FailWaiters()
     {
-        using WakeScope wakes = WakeList.Open();
+        using WakeScope wakes = _services.OpenWakes();
         FailAppends(ErrorCode.NotLeaderOrFollower, wakes);
         _deletions.FailAll(ErrorCode.NotLeaderOrFollower);
         HighWatermarkGate.Signal(wakes);
-        _followerGates.Signal(wakes);
+        SignalFollowers(wakes);
     }
 
     private void Publish()

@@ -46,6 +46,9 @@ internal sealed class PartitionServices
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
 
+    /// <summary>Moves work that can run in parallel to another thread. Null without spare cores.</summary>
+    public Action<Action>? Spread { get; init; }
+
     /// <summary>Runs a consumer's read of old records on another thread. Null in a single-threaded environment.
     /// </summary>
     public Action<Action>? OffloadRead { get; init; }
@@ -63,6 +66,11 @@ internal sealed class PartitionServices
     public RejectedBatches Rejected { get; } = new();
 
     public long NowMs => Time.MonotonicMs();
+
+    private WakeThreads? WakeThreads => Spread is null ? null : field ??= new WakeThreads(Spread, OnStorageError);
+
+    /// <summary>Opens a wake list that uses the spare cores if it gets long.</summary>
+    public WakeScope OpenWakes() => WakeList.Open(WakeThreads);
 
     /// <summary>Returns the gate for a follower's fetches. Every partition that it replicates signals this
     /// gate.</summary>

@@ -5,11 +5,11 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>One produce request: appended to its partitions, then parked until it can be acknowledged.</summary>
-internal sealed class ProduceOperation(short requiredAcks) : IWaiter
+/// <remarks>It is its own completion source, so that a small write allocates few objects.</remarks>
+internal class ProduceOperation(short requiredAcks) : TaskCompletionSource<IApiMessage?>, IWaiter
 {
-    private readonly TaskCompletionSource _completion = new();
-    private readonly List<PartitionAppend> _appends = [];
-    private readonly WakeScope _wakes = WakeList.Open();
+    private readonly List<PartitionAppend> _appends = new(1);
+    private WakeScope _wakes;
     private int _pendingCount = 1;
     private int _done;
 
@@ -24,10 +24,10 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
     public bool IsWritten => _appends.TrueForAll(static append => append.IsAppended);
 
     /// <summary>Completes when every append is complete, or at the deadline.</summary>
-    public Task Completion => _completion.Task;
+    public Task Completion => Task;
 
     /// <summary>True when only the wake-up is missing.</summary>
-    public bool HasAllResults() => Volatile.Read(ref _pendingCount) == 0;
+    public bool IsCompleting => Volatile.Read(ref _pendingCount) == 0;
 
     /// <summary>Adds an append, before <see cref="Start"/>.</summary>
     public PartitionAppend Add(Partition partition, LeaderAppend write, int slot)
@@ -37,9 +37,11 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
         return append;
     }
 
-    /// <summary>Queues all appends; nothing is written before <see cref="Run"/>.</summary>
+    /// <summary>Queues all appends, of which there is at least one. Nothing is written before <see cref="Run"/>.
+    /// </summary>
     public void Start()
     {
+        _wakes = _appends[0].Partition.Services.OpenWakes();
         _pendingCount = _appends.Count + 1;
         foreach (PartitionAppend append in _appends)
         {
@@ -79,7 +81,7 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
     {
         if (Interlocked.Exchange(ref _done, 1) == 0)
         {
-            _completion.SetResult();
+            Complete();
         }
     }
 
@@ -92,4 +94,7 @@ internal sealed class ProduceOperation(short requiredAcks) : IWaiter
             append.Partition.Expire(append);
         }
     }
+
+    /// <summary>Completes the task. Called once, when all appends have their results.</summary>
+    protected virtual void Complete() => SetResult(null);
 }

@@ -47,7 +47,7 @@ internal sealed class FetchOperation(
     /// <summary>The response. Its records are valid until the <see cref="Leases"/> are disposed.</summary>
     public Task<FetchResponse> Completion => _completion.Task;
 
-    public IReadOnlyList<IDisposable> Leases => _reader.Leases;
+    public List<IDisposable> Leases => _reader.Leases;
 
     /// <summary>Runs the fetch for the first time.</summary>
     public void Start(List<FetchEntry> active)
@@ -55,6 +55,7 @@ internal sealed class FetchOperation(
         if (fetch.IsFollower)
         {
             FollowerReports.Send(active, fetch, receivedAtMs, services);
+            plan.Subscribe(active);
             plan.Session?.DeactivateIdle();
         }
 
@@ -86,7 +87,7 @@ internal sealed class FetchOperation(
             for (int i = 0; i < _gates.Length; i++)
             {
                 // Kept, because the next request may change the session while this one is still being parked.
-                WaitGate? gate = _followerGate ?? plan.Entries[i].Partition?.HighWatermarkGate;
+                WaitGate? gate = _followerGate?[plan.Slot] ?? plan.Entries[i].Partition?.HighWatermarkGate;
                 _gates[i] = (gate, gate?.Version ?? 0);
             }
 

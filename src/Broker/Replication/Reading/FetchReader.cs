@@ -38,9 +38,24 @@ internal sealed class FetchReader(
     /// <summary>Chooses the partitions of the next read. Returns true if that read may wait for the disk.</summary>
     public bool Prepare()
     {
+        List<FetchEntry> active = plan.ActiveEntries(fetch.ReplicaId, services);
+        if (fetch.IsFollower)
+        {
+            plan.Subscribe(active);
+        }
+
         if (plan.IsIncremental)
         {
-            Entries = InReadOrder(plan.ActiveEntries(fetch.ReplicaId, services).FindAll(static entry => !entry.IsIdle));
+            Entries.Clear();
+            foreach (FetchEntry entry in active)
+            {
+                if (!entry.IsIdle)
+                {
+                    Entries.Add(entry);
+                }
+            }
+
+            Entries = InReadOrder(Entries);
         }
 
         if (fetch.IsFollower)

@@ -20,7 +20,7 @@ internal static class FollowerReports
         }
 
         long lagTimeMaxMs = services.Options.ReplicaLagTimeMaxMs;
-        using WakeScope wakes = WakeList.Open();
+        using WakeScope wakes = services.OpenWakes();
         foreach (FetchEntry entry in entries)
         {
             if (entry.Partition is not { View: var view } partition)

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Sessions;
@@ -13,6 +14,19 @@ internal sealed record FetchPlan(
     ErrorCode Error, FetchSession? Session, bool WantsSession, List<FetchEntry> Entries)
 {
     public bool IsIncremental => Session is not null;
+
+    /// <summary>The place at which a follower's fetch waits in its <see cref="FollowerGate"/>.</summary>
+    public int Slot => FollowerGate.SlotOf(Session?.Id ?? 0);
+
+    /// <summary>Lets the next append to any of these partitions wake a follower's fetch.</summary>
+    public void Subscribe(List<FetchEntry> active)
+    {
+        int slot = Slot;
+        foreach (FetchEntry entry in active)
+        {
+            entry.Partition?.Subscribe(slot);
+        }
+    }
 
     /// <summary>Returns all entries, or only the active ones of a follower's session.</summary>
     public List<FetchEntry> ActiveEntries(int replicaId, PartitionServices services) => Session is null || replicaId < 0

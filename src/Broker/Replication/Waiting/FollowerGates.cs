@@ -13,11 +13,11 @@ internal static class FollowerGates
         }
     }
 
-    public static void Signal(this FollowerGate[] gates, WakeScope wakes)
+    public static void Signal(this FollowerGate[] gates, ulong slots, WakeScope wakes)
     {
         foreach (FollowerGate gate in gates)
         {
-            gate.Signal(wakes);
+            gate.Signal(slots, wakes);
         }
     }
 

@@ -7,6 +7,9 @@ internal sealed class RecentChanges
 {
     public const int Capacity = 2048;
 
+    // Readers take no lock. The extra place is the one that a writer may be filling.
+    private const int Places = Capacity + 1;
+
     private readonly Lock _lock = new();
     private (Uuid TopicId, int Index)[]? _ring;
     private long _end;
@@ -17,8 +20,8 @@ internal sealed class RecentChanges
     {
         lock (_lock)
         {
-            (_ring ??= new (Uuid, int)[Capacity])[_end % Capacity] = (topicId, index);
-            Volatile.Write(ref _end, _end + 1);
+            (_ring ??= new (Uuid, int)[Places])[_end % Places] = (topicId, index);
+            Interlocked.Increment(ref _end);
         }
     }
 
@@ -26,10 +29,8 @@ internal sealed class RecentChanges
     /// <param name="position">Below <see cref="End"/>.</param>
     public bool TryGet(long position, out (Uuid TopicId, int Index) partition)
     {
-        lock (_lock)
-        {
-            partition = _ring![position % Capacity];
-            return _end - position <= Capacity;
-        }
+        partition = _ring![position % Places];
+        Volatile.ReadBarrier();
+        return End - position <= Capacity;
     }
 }

@@ -3,7 +3,7 @@ namespace KRaftSharp.Broker.Replication.Waiting;
 /// <summary>A lock-free stack of waiters for one advancing offset.</summary>
 /// <remarks>A waiter reads <see cref="Version"/>, checks the offset, and parks with that version. A signal in between
 /// wakes it immediately, so no signal is lost. Completed waiters are dropped when they reach the top.</remarks>
-internal class WaitGate
+internal sealed class WaitGate
 {
     private Node? _top;
     private long _version;
@@ -54,7 +54,7 @@ internal class WaitGate
     }
 
     /// <summary>Completes all parked waiters as if their deadlines had passed.</summary>
-    protected void ExpireAll()
+    public void ExpireAll()
     {
         Interlocked.Increment(ref _version);
         for (Node? node = Interlocked.Exchange(ref _top, null); node is not null; node = node.Next)

@@ -53,6 +53,38 @@ public sealed class StrandTests
     }
 
     [Fact]
+    public void Post_StrandStaysBusy_LeavesASharedThreadOnceAndKeepsTheOrder()
+    {
+        List<Action> elsewhere = [];
+        Strand strand = new() { Spread = elsewhere.Add };
+        List<int> ran = [];
+        List<int> all = [.. Enumerable.Range(0, 100)];
+        new Strand().Post(() => strand.Post(() => all.ForEach(one => strand.Post(() => ran.Add(one)))));
+        Assert.Equal(16, ran.Count);
+
+        Assert.Single(elsewhere)();
+        Assert.Equal(all, ran);
+        Assert.False(strand.IsBusy);
+    }
+
+    [Fact]
+    public void TryCompleteInline_InNestedStrands_CountsForTheOutermostUntilItIsIdle()
+    {
+        Strand outer = new();
+        List<bool> allowed = [];
+        void Complete() => new Strand().Post(() => allowed.Add(Strand.TryCompleteInline()));
+        outer.Post(() =>
+        {
+            Complete();
+            Complete();
+            outer.Post(Complete);
+        });
+        outer.Post(Complete);
+
+        Assert.Equal([true, true, false, true], allowed);
+    }
+
+    [Fact]
     public void Post_StrandThatRunsElsewhere_NeverRunsOnThePoster()
     {
         Queue<Action> elsewhere = new();

@@ -10,14 +10,14 @@ internal sealed class OutboxInterceptor : ISaveChangesInterceptor, IDbTransactio
 
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
-        UnsavedEvents.Of(eventData.Context!).SerializeAsync(CancellationToken.None).GetAwaiter().GetResult();
+        UnsavedEvents.Of(eventData.Context!).OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
         return result;
     }
 
     public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken)
     {
-        await UnsavedEvents.Of(eventData.Context!).SerializeAsync(cancellationToken);
+        await UnsavedEvents.Of(eventData.Context!).OnSavingAsync(cancellationToken);
         return result;
     }
 

@@ -12,12 +12,13 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 internal sealed class StrategyAttempts(DbContext db)
 {
     private const string Remedy =
-        "Begin each attempt with ChangeTracker.Clear(), and add the entities and their events inside it";
+        "Begin each attempt with ChangeTracker.Clear(), and create the entities and their events inside it";
 
     // The uncommitted events that were added before the strategy began, and since then.
     private readonly List<KafkaOutboxRow> _addedBefore = [];
     private readonly List<KafkaOutboxRow> _addedInside = [];
     private readonly List<KafkaOutboxRow> _leftovers = [];
+    private readonly Dictionary<object, int> _eventsSavedWith = new(ReferenceEqualityComparer.Instance);
     private (ExecutionStrategy? Strategy, Exception? LastError) _attempt;
 
     /// <summary>True if a failed attempt has left events that this one has not added again.</summary>
@@ -40,6 +41,7 @@ internal sealed class StrategyAttempts(DbContext db)
             _addedBefore.RemoveAll(row => db.Entry(row).State != EntityState.Added);
             _addedBefore.AddRange(_addedInside);
             _addedInside.Clear();
+            _eventsSavedWith.Clear();
         }
         else if (_addedBefore.Exists(row => db.Entry(row).State == EntityState.Unchanged))
         {
@@ -74,9 +76,33 @@ internal sealed class StrategyAttempts(DbContext db)
         bool IsOfSameTopic(KafkaOutboxRow old) => old.Topic == row.Topic && db.Entry(old).State != EntityState.Detached;
     }
 
+    /// <summary>Fails a save that inserts the same object as an earlier attempt, but with fewer events. That happens
+    /// if an order hands out its domain events only once, and the first attempt has taken them.</summary>
+    public void CheckSave()
+    {
+        if (_attempt.Strategy is null || _addedBefore.Count + _addedInside.Count + _eventsSavedWith.Count == 0)
+        {
+            return;
+        }
+
+        object[] added =
+            [.. from it in db.ChangeTracker.Entries() where it.State == EntityState.Added select it.Entity];
+        int events = added.Count(entity => entity is KafkaOutboxRow);
+        foreach (object entity in added)
+        {
+            if (!_eventsSavedWith.TryAdd(entity, events) && _attempt.LastError is not null
+                && events < _eventsSavedWith[entity])
+            {
+                throw new InvalidOperationException("A failed attempt of the execution strategy has taken an event of "
+                    + $"this {entity.GetType().Name}. This attempt would commit without it. {Remedy}");
+            }
+        }
+    }
+
     /// <summary>Forgets the events that were added so far, because no attempt can undo their save.</summary>
     public void Forget()
     {
+        _eventsSavedWith.Clear();
         _addedBefore.Clear();
         _addedInside.Clear();
     }

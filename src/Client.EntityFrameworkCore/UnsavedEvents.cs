@@ -52,9 +52,15 @@ internal sealed class UnsavedEvents(DbContext db)
         return _attempts.Add(row).EventId;
     }
 
-    public async Task SerializeAsync(CancellationToken cancellation)
+    public Task OnSavingAsync(CancellationToken cancellation)
     {
         _attempts.Observe();
+        _attempts.CheckSave();
+        return SerializeAsync(cancellation);
+    }
+
+    private async Task SerializeAsync(CancellationToken cancellation)
+    {
         for (; _unserialized.TryPeek(out var next); _unserialized.Dequeue())
         {
             // The row is gone if the application has cleared the tracker, or if a pool has reset the context.

@@ -147,6 +147,30 @@ public abstract class OutboxSaveTests(PostgresFixture? postgres) : Shop(postgres
     }
 
     [Fact]
+    public async Task Strategy_EntityHandsOutItsEventOnlyOnce_DoesNotSaveItWithout()
+    {
+        Retries = true;
+        IHost host = Build();
+        var (db, outbox) = Open(host);
+        ShopDb.Item item = new("tea");
+        List<string> domainEvents = ["ordered"];
+        _ = HooksOf(host).FailNextAsync("KafkaOutbox\" (");
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => db.Database.CreateExecutionStrategy().ExecuteAsync(() =>
+            {
+                db.ChangeTracker.Clear();
+                db.Add(item);
+                domainEvents.ForEach(name => outbox.Add("a", name));
+                domainEvents.Clear();
+                return db.SaveChangesAsync();
+            }));
+
+        Assert.Contains("an event of this Item", error.Message);
+        Assert.Equal("", await ItemsAsync());
+    }
+
+    [Fact]
     public async Task PooledContext_ReturnedWithAnUnsavedEvent_ForgetsIt()
     {
         IsPooled = true;

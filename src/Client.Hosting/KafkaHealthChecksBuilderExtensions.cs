@@ -16,8 +16,10 @@ public static class KafkaHealthChecksBuilderExtensions
     /// <param name="timeout">The time after which the cluster is reported as unhealthy. Default: 5 s.</param>
     public static IHealthChecksBuilder AddKafka(
         this IHealthChecksBuilder builder, int leastBrokers = 1, object? key = null, string name = "kafka",
-        TimeSpan? timeout = null) =>
-        builder.Add(new HealthCheckRegistration(
+        TimeSpan? timeout = null)
+    {
+        HostStart.Add(builder.Services, provider => _ = LearnBrokersAsync(provider, key));
+        return builder.Add(new HealthCheckRegistration(
             name,
             provider => new KafkaHealthCheck(
                 key is null
@@ -30,4 +32,18 @@ public static class KafkaHealthChecksBuilderExtensions
                 Producer = provider.GetKeyedService<KafkaProducer>(key),
             },
             HealthStatus.Unhealthy, tags: null, timeout ?? TimeSpan.FromSeconds(5)));
+    }
+
+    // If the only bootstrap server falls silent before the first check, the client must already know the others.
+    private static async Task LearnBrokersAsync(IServiceProvider provider, object? key)
+    {
+        try
+        {
+            await provider.GetRequiredKeyedService<KafkaAdmin>(key).Cluster.DescribeAsync();
+        }
+        catch (Exception)
+        {
+            // The check makes the same call, and reports its error.
+        }
+    }
 }

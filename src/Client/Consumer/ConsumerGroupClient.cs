@@ -50,6 +50,8 @@ internal sealed class ConsumerGroupClient
 
     public string? MissingTopic => IsSubscribed ? _missing.Reason : null;
 
+    public TopicIdentities TopicIds { get; private set; } = TopicIdentities.None;
+
     public ReadLoop Reading => _consumer.Loop;
 
     public GroupCommits Commits => _commits;
@@ -101,7 +103,12 @@ internal sealed class ConsumerGroupClient
         if (IsSubscribed)
         {
             _loop.ThrowIfStopped();
-            CheckMetadata();
+            if (_cluster.View is var view && !ReferenceEquals(view, _seen))
+            {
+                OnView(view);
+                await RestartRecreatedTopicsAsync(view, cancellation).NoContext();
+            }
+
             while (_loop.Invoke(static member => member.TakeStep()) is { } step)
             {
                 await ExecuteAsync(step, cancellation).NoContext();
@@ -147,7 +154,7 @@ internal sealed class ConsumerGroupClient
             GroupAction.Send? leaveRequest = _loop.Invoke(member => member.Leave(isPermanent));
             SetTopics(GroupSubscription.Nothing);
             _cluster.Waits.End(GroupLoop.WaitSubject);
-            (_pattern, _listener, _identity) = (null, null, null);
+            (_pattern, _listener, _identity, TopicIds) = (null, null, null, TopicIdentities.None);
             if (leaveRequest is not null && notifiesCoordinator)
             {
                 await _commits.Link.NotifyAsync(leaveRequest.Request, leaveRequest.Versions, cancellation).NoContext();
@@ -182,14 +189,8 @@ internal sealed class ConsumerGroupClient
         _loop.InvokeAndWake(member => member.Subscribe(subscription));
     }
 
-    private void CheckMetadata()
+    private void OnView(ClusterView view)
     {
-        ClusterView view = _cluster.View;
-        if (ReferenceEquals(view, _seen))
-        {
-            return;
-        }
-
         _seen = view;
         if (_pattern is { } pattern)
         {
@@ -204,6 +205,34 @@ internal sealed class ConsumerGroupClient
         }
 
         _loop.InvokeAndWake(member => member.OnView(view));
+    }
+
+    /// <summary>Lets the application lose the partitions of a topic that was created again, and assigns them anew. The
+    /// group itself need not rebalance, because the names of the partitions are the same.</summary>
+    private async ValueTask RestartRecreatedTopicsAsync(ClusterView view, CancellationToken cancellation)
+    {
+        TopicPartition[] owned = [.. _assignment.Partitions];
+        TopicPartition[] stale = Array.FindAll(owned, partition => TopicIds.IsRecreated(partition.Topic, view));
+        if (stale.Length == 0)
+        {
+            TopicIds = TopicIds.Update(view, owned);
+            return;
+        }
+
+        ConsumerLogMessages.TopicsRecreated(_logger, string.Join(", ", stale.Select(it => it.Topic).Distinct()));
+        try
+        {
+            await ReleaseAsync(stale, isLost: true, cancellation).NoContext();
+        }
+        finally
+        {
+            _assignment.Assign(owned.Except(stale));
+            _commits.Forget(_assignment.Partitions);
+            TopicIds = TopicIds.Update(view, owned);
+            _assignment.Assign(owned);
+            Array.ForEach(stale, partition => _assignment[partition].IsNewerThanSubscription = true);
+            await (_listener?.OnAssignedAsync(_consumer, stale) ?? default).NoContext();
+        }
     }
 
     private async ValueTask ExecuteAsync(RebalanceStep step, CancellationToken cancellation)

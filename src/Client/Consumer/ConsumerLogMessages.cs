@@ -37,6 +37,10 @@ internal static partial class ConsumerLogMessages
         + "as soon as it is; check the name, or create the topic")]
     public static partial void TopicMissing(ILogger logger, string topic, ErrorCode error);
 
+    [LoggerMessage(58, LogLevel.Warning, "Topic {Topics} was deleted and created again, so the consumer drops its "
+        + "positions in it")]
+    public static partial void TopicsRecreated(ILogger logger, string topics);
+
     [LoggerMessage(60, LogLevel.Warning, "{Partition}: acknowledgements of {Records} records failed: {Error}: "
         + "{Reason}")]
     public static partial void AcknowledgementFailed(

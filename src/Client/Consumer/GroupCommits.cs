@@ -104,6 +104,7 @@ internal sealed class GroupCommits
     private async Task SendUntilSettledAsync(
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, long deadlineMs, CancellationToken cancellation)
     {
+        TopicIdentities ids = _group.TopicIds;
         for (int attempt = 1; ; attempt++)
         {
             ConsumerGroupMetadata by = _group.Metadata;
@@ -116,7 +117,7 @@ internal sealed class GroupCommits
 
             try
             {
-                await _offsets.CommitAsync(offsets, by, deadlineMs, cancellation).NoContext();
+                await _offsets.CommitAsync(offsets, ids, by, deadlineMs, cancellation).NoContext();
                 return;
             }
             catch (KafkaException error) when (error.Code == ErrorCode.StaleMemberEpoch)

@@ -79,7 +79,7 @@ internal sealed class ClusterClient : IAsyncDisposable
             if (!_channels.TryGetValue((address, lane), out IBrokerChannel? channel))
             {
                 channel = _runtime.Connector.Open(address);
-                (channel as BrokerSocketChannel)?.OnUnconfirmedLoss = () => _ = RefreshAfterLossAsync();
+                (channel as BrokerSocketChannel)?.OnUnconfirmedLoss = () => _ = RefreshQuietlyAsync();
                 _channels.Add((address, lane), channel);
             }
 
@@ -321,7 +321,8 @@ internal sealed class ClusterClient : IAsyncDisposable
         }
     }
 
-    private async Task RefreshAfterLossAsync()
+    /// <summary>Refreshes the metadata for a caller that does not wait for it.</summary>
+    public async Task RefreshQuietlyAsync()
     {
         try
         {
@@ -329,7 +330,7 @@ internal sealed class ClusterClient : IAsyncDisposable
         }
         catch (Exception error) when (error is KafkaException or ObjectDisposedException)
         {
-            // The next record that goes to the wrong broker loses its connection too.
+            // While the metadata is stale, the caller meets the same error and asks again.
         }
     }
 

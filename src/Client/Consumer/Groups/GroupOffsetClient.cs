@@ -10,7 +10,8 @@ namespace KRaftSharp.Client.Consumer.Groups;
 internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
 {
     // Version 10 needs topic ids, which are unknown for topics that this consumer does not read.
-    private static readonly VersionRange CommitVersions = new(6, 9);
+    private static readonly VersionRange ByName = new(6, 9);
+    private static readonly VersionRange ByNameOrId = new(6, 10);
     private static readonly VersionRange OneGroup = new(7, 7);
 
     private readonly CoordinatorLink _link = new(cluster, CoordinatorKind.Group, groupId, ChannelLane.Offsets);
@@ -18,20 +19,36 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
     /// <summary>A coordinator link whose requests do not wait behind a join.</summary>
     public CoordinatorLink Link => _link;
 
-    /// <summary>Commits offsets and retries retriable errors.</summary>
+    /// <summary>Commits offsets and retries retriable errors. It drops those of a topic that was created again.
+    /// </summary>
     /// <exception cref="KafkaException">The commit was rejected or timed out.</exception>
     public async Task CommitAsync(
-        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata by, long deadlineMs,
-        CancellationToken cancellation)
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, TopicIdentities ids, ConsumerGroupMetadata by,
+        long deadlineMs, CancellationToken cancellation)
     {
         OffsetCommitRequest request = OffsetRequests.Commit(groupId, offsets);
         request.GenerationIdOrMemberEpoch = by.GenerationId;
         request.MemberId = by.MemberId;
         request.GroupInstanceId = by.GroupInstanceId;
-        await _link.CallAsync<OffsetCommitResponse>(
-            request, CommitVersions, response => SelectError(response.Topics.SelectMany(topic => topic.Partitions)
-                .Select(partition => partition.ErrorCode)),
-            deadlineMs, cancellation).NoContext();
+        request.Topics.RemoveAll(topic => ids.IsRecreated(topic.Name, cluster.View));
+        request.Topics.ForEach(topic => topic.TopicId = ids.IdOf(topic.Name));
+        VersionRange versions = request.Topics.Exists(topic => topic.TopicId.IsZero) ? ByName : ByNameOrId;
+        await _link.CallAsync<OffsetCommitResponse>(request, versions, Judge, deadlineMs, cancellation).NoContext();
+
+        ErrorCode Judge(OffsetCommitResponse response)
+        {
+            Uuid[] stale =
+                [.. from it in request.Topics where ids.IsRecreated(it.Name, cluster.View) select it.TopicId];
+            ErrorCode error = SelectError(response.Topics.Where(topic => !stale.Contains(topic.TopicId))
+                .SelectMany(topic => topic.Partitions).Select(partition => partition.ErrorCode));
+            if (error == ErrorCode.UnknownTopicId)
+            {
+                // Either the coordinator lags, or the topic is gone. The next attempt can tell by the metadata.
+                _ = cluster.RefreshQuietlyAsync();
+            }
+
+            return error;
+        }
     }
 
     /// <summary>Returns the committed offsets. Partitions without one are omitted.</summary>

@@ -154,7 +154,17 @@ public ref struct WireReader(ReadOnlyMemory<byte> buffer, StringCache? strings =
         // Records and error messages repeat a group id or a topic name for every element that follows it.
         _elementBytes = Math.Max(_elementBytes, length * sizeof(char));
         ReadOnlySpan<byte> utf8 = _bytes.Slice(at, length);
-        return _strings is null ? Encoding.UTF8.GetString(utf8) : _strings.Get(utf8);
+        string text = _strings is null ? Encoding.UTF8.GetString(utf8) : _strings.Get(utf8);
+
+        // An invalid byte becomes U+FFFD, which takes three. The string must still fit when a node writes it again, or
+        // it would fail a record or a request that it shares with other clients.
+        if (length > short.MaxValue / 3 && Encoding.UTF8.GetByteCount(text) > short.MaxValue)
+        {
+            Fail(WireErrorKind.InvalidLength);
+            return "";
+        }
+
+        return text;
     }
 
     public ReadOnlyMemory<byte> ReadBytes(bool compact)

@@ -4,18 +4,22 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>Builds the record batch of a decision. The batch is valid until the next call. One instance per
+/// <summary>Builds the record batches of decisions. A batch is valid until the next call. One instance per
 /// shard.</summary>
 internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
 {
     private const int MaxKeptBytes = 256 * 1024;
 
+    private readonly List<EncodedRecord> _encoded = [];
     private RecordBatchBuilder _builder = new();
+    private int _room;
+    private long _nowMs;
 
-    /// <summary>Returns the batch; empty when it is too large to be held in memory.</summary>
+    /// <summary>Begins a batch with a decision. Returns false if it is too large to be held in memory, or has a
+    /// string that is too long.</summary>
     /// <param name="maxBytes">The log's limit, which each batch of a divisible decision keeps.</param>
     /// <param name="next">The index of the first record to write. It is moved past the batch.</param>
-    public Memory<byte> Write(CoordinatorDecision decision, long nowMs, int maxBytes, ref int next)
+    public bool TryBegin(CoordinatorDecision decision, long nowMs, int maxBytes, ref int next)
     {
         ProducerStamp? producer = decision.End?.Producer ?? decision.Producer;
         _builder.Reset(new RecordBatchOptions
@@ -29,35 +33,59 @@ internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
         if (decision.End is { } end)
         {
             ControlRecords.AppendEndTxnMarker(_builder, nowMs, end.IsCommit, end.CoordinatorEpoch);
-            return _builder.Build();
+            return true;
         }
 
         // Half of the limit leaves room for a codec that expands its input.
-        int room = Math.Min(maxBytes / 2, MaxKeptBytes);
+        _room = Math.Min(maxBytes / 2, MaxKeptBytes);
+        _nowMs = nowMs;
         for (; next < decision.Records.Count; next++)
         {
-            CoordinatorRecord record = decision.Records[next];
-            byte[] key = CoordinatorRecordCodec.EncodeKey(record.Key);
+            if (TryEncode(decision.Records[next]) is not { } record)
+            {
+                return false;
+            }
 
-            // A null array would convert to an empty value instead of a tombstone.
-            ReadOnlyMemory<byte>? value = record.Value is { } body
-                ? CoordinatorRecordCodec.EncodeValue(body, record.Version).AsMemory()
-                : default(ReadOnlyMemory<byte>?);
-            if (decision.IsDivisible && _builder.Count > 0
-                && _builder.UncompressedSize + key.Length + (value?.Length ?? 0) > room)
+            if (decision.IsDivisible && _builder.Count > 0 && _builder.UncompressedSize + record.MaxSize > _room)
             {
                 break;
             }
 
-            _builder.Append(nowMs, key, value);
+            _builder.Append(nowMs, record.Key, record.Value);
             if (_builder.UncompressedSize > RecordReader.MaxHeldBytes)
             {
-                return default;
+                return false;
             }
         }
 
-        return _builder.Build();
+        return true;
     }
+
+    /// <summary>Adds all records of another decision, or none if they do not fit.</summary>
+    public bool TryAdd(IReadOnlyList<CoordinatorRecord> records)
+    {
+        _encoded.Clear();
+        int size = _builder.UncompressedSize;
+        for (int i = 0; i < records.Count; i++)
+        {
+            if (TryEncode(records[i]) is not { } record || size + record.MaxSize > _room)
+            {
+                return false;
+            }
+
+            size += record.MaxSize;
+            _encoded.Add(record);
+        }
+
+        foreach (EncodedRecord record in _encoded)
+        {
+            _builder.Append(_nowMs, record.Key, record.Value);
+        }
+
+        return true;
+    }
+
+    public Memory<byte> Build() => _builder.Build();
 
     /// <summary>Frees the buffers of a large batch after its append.</summary>
     public void Trim()
@@ -70,4 +98,26 @@ internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
     }
 
     public void Dispose() => _builder.Dispose();
+
+    private static EncodedRecord? TryEncode(CoordinatorRecord record)
+    {
+        try
+        {
+            // A null array would convert to an empty value instead of a tombstone.
+            ReadOnlyMemory<byte>? value = record.Value is { } body
+                ? CoordinatorRecordCodec.EncodeValue(body, record.Version).AsMemory()
+                : default(ReadOnlyMemory<byte>?);
+            return new EncodedRecord(CoordinatorRecordCodec.EncodeKey(record.Key), value);
+        }
+        catch (UnsupportedFieldException)
+        {
+            // A client can cause this: a member id is its client id, which may have the full length, and a suffix.
+            return null;
+        }
+    }
+
+    private readonly record struct EncodedRecord(byte[] Key, ReadOnlyMemory<byte>? Value)
+    {
+        public int MaxSize => RecordBatchBuilder.MaxSizeOf(Key.Length, Value?.Length ?? 0, headers: default);
+    }
 }

@@ -10,6 +10,7 @@ internal sealed class CommitQueue : IDisposable
     private readonly TimeProvider _time;
     private readonly long _timeoutMs;
     private readonly ITimer _timer;
+    private bool _isTimerSet;
 
     public CommitQueue(TimeProvider time, long timeoutMs, Action expired)
     {
@@ -19,39 +20,30 @@ internal sealed class CommitQueue : IDisposable
     }
 
     /// <param name="offset">The high watermark at which the decision is committed.</param>
-    public void Add(long offset, CoordinatorDecision decision, Action<ErrorCode> failed)
-    {
-        _waiting.Enqueue(new Entry(offset, decision, failed, _time.MonotonicMs() + _timeoutMs));
-        if (_waiting.Count == 1)
-        {
-            _timer.Change(TimeSpan.FromMilliseconds(_timeoutMs), Timeout.InfiniteTimeSpan);
-        }
-    }
+    public void Add(long offset, PendingWrite write) =>
+        _waiting.Enqueue(new Entry(offset, write, _time.MonotonicMs() + _timeoutMs));
 
+    /// <summary>Commits the decisions up to the high watermark, and watches the deadline of the others.</summary>
     public void Release(long highWatermark)
     {
-        bool any = false;
-        while (_waiting.TryPeek(out Entry? first) && first.Offset <= highWatermark)
+        while (_waiting.TryPeek(out Entry first) && first.Offset <= highWatermark)
         {
-            any = true;
             _waiting.Dequeue();
-            first.CoordinatorDecision.Committed?.Invoke();
+            first.Write.Decision.Committed?.Invoke();
         }
 
-        if (any)
-        {
-            Arm();
-        }
+        Arm();
     }
 
     /// <summary>Fails the decisions that timed out. Their records may still be committed later.</summary>
-    public void Expire()
+    public void Expire(Action<PendingWrite, ErrorCode> fail)
     {
+        _isTimerSet = false;
         long now = _time.MonotonicMs();
-        while (_waiting.TryPeek(out Entry? first) && first.DeadlineMs <= now)
+        while (_waiting.TryPeek(out Entry first) && first.DeadlineMs <= now)
         {
             _waiting.Dequeue();
-            first.Failed(ErrorCode.RequestTimedOut);
+            fail(first.Write, ErrorCode.RequestTimedOut);
         }
 
         Arm();
@@ -63,14 +55,16 @@ internal sealed class CommitQueue : IDisposable
         _waiting.Clear();
     }
 
+    // A timer for a decision that is committed by now stays set, which is cheaper than a change for each commit.
     private void Arm()
     {
-        TimeSpan due = _waiting.TryPeek(out Entry? first)
-            ? TimeSpan.FromMilliseconds(Math.Max(1, first.DeadlineMs - _time.MonotonicMs()))
-            : Timeout.InfiniteTimeSpan;
-        _timer.Change(due, Timeout.InfiniteTimeSpan);
+        if (!_isTimerSet && _waiting.TryPeek(out Entry first))
+        {
+            _isTimerSet = true;
+            long dueMs = Math.Max(1, first.DeadlineMs - _time.MonotonicMs());
+            _timer.Change(TimeSpan.FromMilliseconds(dueMs), Timeout.InfiniteTimeSpan);
+        }
     }
 
-    private sealed record Entry(
-        long Offset, CoordinatorDecision CoordinatorDecision, Action<ErrorCode> Failed, long DeadlineMs);
+    private readonly record struct Entry(long Offset, PendingWrite Write, long DeadlineMs);
 }

@@ -34,4 +34,7 @@ internal sealed record CoordinatorOptions<TState>
 
     /// <summary>Runs a shard on another thread while it has many pending responses. Null keeps it inline.</summary>
     public Action<Action>? Offload { get; init; }
+
+    /// <summary>Delivers responses that are committed together on another thread. Null keeps them inline.</summary>
+    public Action<Action>? Spread { get; init; }
 }

@@ -35,14 +35,16 @@ internal sealed class CoordinatorRuntime<TState>(CoordinatorOptions<TState> opti
 
     /// <summary>Runs an operation on the shard of <paramref name="partition"/>. The operation sets its pending response
     /// or parks it in the state, and returns the records to write. The task completes on any thread.</summary>
+    /// <param name="isIndependent">True if the operation reads nothing that the records of other independent operations
+    /// change, so that they can share a batch. Its decision must not be transactional or divisible.</param>
     public Task<CoordinatorResult<T>> Run<T>(
-        int partition, Func<TState, DeferredResponse<T>, CoordinatorDecision> operation)
+        int partition, Func<TState, DeferredResponse<T>, CoordinatorDecision> operation, bool isIndependent = false)
         where T : class
     {
         DeferredResponse<T> deferred = new();
         if (_shards.TryGetValue(partition, out CoordinatorShard<TState>? shard))
         {
-            shard.Run(deferred, state => operation(state, deferred));
+            shard.Run(deferred, state => operation(state, deferred), isIndependent);
         }
         else
         {

@@ -9,7 +9,8 @@ namespace KRaftSharp.Broker.Coordination;
 
 /// <summary>Holds the state of one partition while this node leads it, and runs operations on that state.</summary>
 /// <remarks>Runs on one strand. An operation's records are appended and replayed before the next operation runs.
-/// Decisions therefore see all earlier writes, and responses reflect only committed state.</remarks>
+/// Decisions therefore see all earlier writes, and responses reflect only committed state. The exception is a run
+/// of queued operations that are independent of each other: all are decided first, and then share a batch.</remarks>
 internal sealed class CoordinatorShard<TState>
     where TState : class, ICoordinatorState
 {
@@ -23,10 +24,11 @@ internal sealed class CoordinatorShard<TState>
     private readonly ShardFailures _failures;
     private readonly TState _state;
     private readonly Queue<Operation> _queue = [];
-    private readonly HashSet<IDeferredResponse> _pendingResponses = [];
+    private readonly Queue<PendingWrite> _decided = [];
+    private readonly List<PendingWrite> _batch = [];
+    private readonly ShardResponses _responses;
     private ITimer? _start;
     private long _writtenTo;
-    private bool _isAppending;
     private int _leaderEpoch;
     private int _status = (int)ErrorCode.CoordinatorLoadInProgress;
 
@@ -42,6 +44,7 @@ internal sealed class CoordinatorShard<TState>
         };
         _timers = new ShardTimers(options.Time, operation => Run(null, _ => operation()));
         _commits = new CommitQueue(options.Time, options.WriteTimeoutMs, () => _strand.Post(ExpireCommits));
+        _responses = new ShardResponses(options.Spread);
         _writer = new BatchWriter(options.Compression);
         _failures = new ShardFailures(options.Conditions, partition, () => IsClosed);
         _state = options.NewState(Index, _timers);
@@ -63,6 +66,8 @@ internal sealed class CoordinatorShard<TState>
 
     private bool IsClosed => Status == ErrorCode.NotCoordinator;
 
+    private bool IsAppending => _batch.Count > 0;
+
     /// <inheritdoc cref="CoordinatorRuntime{TState}.Count"/>
     public int Count(Func<TState, int> counter) => counter(_state);
 
@@ -72,7 +77,8 @@ internal sealed class CoordinatorShard<TState>
 
     /// <summary>Queues an operation. It runs after the records of earlier operations are appended. Any
     /// thread.</summary>
-    public void Run(IDeferredResponse? deferred, Func<TState, CoordinatorDecision> operation)
+    public void Run(
+        IDeferredResponse? deferred, Func<TState, CoordinatorDecision> operation, bool isIndependent = false)
     {
         if (Status is var status && status != ErrorCode.None)
         {
@@ -80,7 +86,9 @@ internal sealed class CoordinatorShard<TState>
             return;
         }
 
-        _strand.Post(() => Enqueue(new Operation(deferred, operation)));
+        _strand.Post(
+            static (shard, queued) => ((CoordinatorShard<TState>)shard!).Enqueue((Operation)queued!),
+            this, new Operation(deferred, operation, isIndependent));
     }
 
     /// <summary>Any thread.</summary>
@@ -97,7 +105,7 @@ internal sealed class CoordinatorShard<TState>
     // keep producers or replication waiting. Offloading every callback would cost each heartbeat a wake-up.
     private void Dispatch(Action drain)
     {
-        if (_pendingResponses.Count > MaxInlineResponses)
+        if (_responses.Count > MaxInlineResponses)
         {
             _options.Offload!(drain);
         }
@@ -159,61 +167,81 @@ internal sealed class CoordinatorShard<TState>
 
     private void Pump()
     {
-        while (!_isAppending && !IsClosed && _queue.TryDequeue(out Operation? operation))
+        while (!IsAppending && !IsClosed)
         {
-            TrackResponse(operation.Response);
-            _state.Committed(Partition.HighWatermark);
-            CoordinatorDecision decision = operation.Decide(_state);
-            if (decision.HasWrites)
+            if (_decided.TryDequeue(out PendingWrite write))
             {
-                Append(decision, operation.Response, first: 0);
-                continue;
+                Append(write, first: 0);
             }
-
-            decision.Appended?.Invoke();
-            if (decision.Committed is not null)
+            else if (_queue.TryDequeue(out Operation? operation))
             {
-                Await(decision, operation.Response);
+                Decide(operation);
+                while (operation.IsIndependent && _queue.TryPeek(out Operation? next) && next.IsIndependent)
+                {
+                    Decide(_queue.Dequeue());
+                }
+            }
+            else
+            {
+                return;
             }
         }
     }
 
-    private void TrackResponse(IDeferredResponse? deferred)
+    private void Decide(Operation operation)
     {
-        if (deferred is not null && _pendingResponses.Add(deferred))
+        _responses.Track(operation.Response);
+        _state.Committed(Partition.HighWatermark);
+        CoordinatorDecision decision = operation.Decide(_state);
+        PendingWrite write = new(decision, operation.Response);
+        if (decision.HasWrites)
         {
-            deferred.OnCompleted(completed => _pendingResponses.Remove(completed));
-        }
-    }
-
-    private void Append(CoordinatorDecision decision, IDeferredResponse? deferred, int first)
-    {
-        LogOptions log = Partition.Log.Options;
-        int next = first;
-        Memory<byte> batch = _writer.Write(
-            decision, _options.Time.WallClockMs(), Math.Min(log.MaxMessageBytes, log.SegmentBytes), ref next);
-        if (batch.IsEmpty)
-        {
-            _writer.Trim();
-            Fail(decision, deferred, ErrorCode.MessageTooLarge);
+            _decided.Enqueue(write);
             return;
         }
 
-        _isAppending = true;
+        decision.Appended?.Invoke();
+        if (decision.Committed is not null)
+        {
+            _commits.Add(_writtenTo, write);
+            ReleaseCommits();
+        }
+    }
+
+    /// <summary>Appends the records of a decision from the index <paramref name="first"/> on, together with the next
+    /// decisions that fit into the batch.</summary>
+    private void Append(PendingWrite write, int first)
+    {
+        CoordinatorDecision decision = write.Decision;
+        LogOptions log = Partition.Log.Options;
+        int next = first;
+        if (!_writer.TryBegin(
+            decision, _options.Time.WallClockMs(), Math.Min(log.MaxMessageBytes, log.SegmentBytes), ref next))
+        {
+            _writer.Trim();
+            Fail(write, ErrorCode.MessageTooLarge);
+            return;
+        }
+
+        _batch.Add(write);
+        while (_decided.TryPeek(out PendingWrite other) && _writer.TryAdd(other.Decision.Records))
+        {
+            _batch.Add(_decided.Dequeue());
+        }
+
         var append = new LeaderAppend(
-            batch,
+            _writer.Build(),
             AppendOrigin.Coordinator,
             IsVerificationRequired: decision.Verification is not null,
             Verification: decision.Verification ?? 0,
             BumpsEpoch: decision.End?.BumpsEpoch ?? false);
-        Partition.Append(
-            append, LeaderEpoch, result => _strand.Post(() => OnAppended(decision, deferred, first, next, result)));
+        Partition.Append(append, LeaderEpoch, result => _strand.Post(() => OnAppended(first, next, result)));
     }
 
-    private void OnAppended(
-        CoordinatorDecision decision, IDeferredResponse? deferred, int first, int next, LogAppendResult result)
+    private void OnAppended(int first, int next, LogAppendResult result)
     {
-        _isAppending = false;
+        PendingWrite[] writes = [.. _batch];
+        _batch.Clear();
         _writer.Trim();
         if (IsClosed)
         {
@@ -222,29 +250,44 @@ internal sealed class CoordinatorShard<TState>
 
         if (result.IsSuccess)
         {
-            Replay(decision, first, next, result.BaseOffset);
             _writtenTo = result.LastOffset + 1;
-            if (deferred is null)
+            OnWritten(writes[0], first, next, result.BaseOffset);
+            long offset = result.BaseOffset + next - first;
+            foreach (PendingWrite write in writes.AsSpan(1))
             {
-                _failures.Written();
+                OnWritten(write, 0, write.Decision.Records.Count, offset);
+                offset += write.Decision.Records.Count;
             }
 
-            if (next < decision.Records.Count)
-            {
-                Append(decision, deferred, next);
-            }
-            else
-            {
-                decision.Appended?.Invoke();
-                Await(decision, deferred);
-            }
+            ReleaseCommits();
         }
         else
         {
-            Fail(decision, deferred, result.Error);
+            foreach (PendingWrite write in writes)
+            {
+                Fail(write, result.Error);
+            }
         }
 
         Pump();
+    }
+
+    private void OnWritten(PendingWrite write, int first, int next, long baseOffset)
+    {
+        Replay(write.Decision, first, next, baseOffset);
+        if (write.Response is null)
+        {
+            _failures.Written();
+        }
+
+        if (next < write.Decision.Records.Count)
+        {
+            Append(write, next);
+            return;
+        }
+
+        write.Decision.Appended?.Invoke();
+        _commits.Add(_writtenTo, write);
     }
 
     private void Replay(CoordinatorDecision decision, int first, int next, long baseOffset)
@@ -267,17 +310,13 @@ internal sealed class CoordinatorShard<TState>
         }
     }
 
-    private void Await(CoordinatorDecision decision, IDeferredResponse? deferred)
-    {
-        _commits.Add(_writtenTo, decision, error => Fail(decision, deferred, error));
-        _commits.Release(Partition.HighWatermark);
-    }
-
     private void ReleaseCommits()
     {
         if (!IsClosed)
         {
+            _responses.BeginRound();
             _commits.Release(Partition.HighWatermark);
+            _responses.EndRound();
         }
     }
 
@@ -285,12 +324,13 @@ internal sealed class CoordinatorShard<TState>
     {
         if (!IsClosed)
         {
-            _commits.Expire();
+            _commits.Expire(Fail);
         }
     }
 
-    private void Fail(CoordinatorDecision decision, IDeferredResponse? deferred, ErrorCode error)
+    private void Fail(PendingWrite write, ErrorCode error)
     {
+        (CoordinatorDecision decision, IDeferredResponse? deferred) = write;
         if (deferred is null && decision.HasWrites && error != ErrorCode.NotLeaderOrFollower)
         {
             // No client gets this error. After a change of the leader, the new one does the work.
@@ -309,16 +349,13 @@ internal sealed class CoordinatorShard<TState>
         _commits.Dispose();
         foreach (Operation operation in _queue)
         {
-            TrackResponse(operation.Response);
+            _responses.Track(operation.Response);
         }
 
         _queue.Clear();
-        foreach (IDeferredResponse deferred in _pendingResponses.ToArray())
-        {
-            deferred.Fail(error);
-        }
-
-        if (!_isAppending)
+        _decided.Clear();
+        _responses.FailAll(error);
+        if (!IsAppending)
         {
             _writer.Dispose();
         }
@@ -326,5 +363,6 @@ internal sealed class CoordinatorShard<TState>
         CoordinatorLogMessages.Closed(_options.Logger, Partition.TopicPartition, LeaderEpoch);
     }
 
-    private sealed record Operation(IDeferredResponse? Response, Func<TState, CoordinatorDecision> Decide);
+    private sealed record Operation(
+        IDeferredResponse? Response, Func<TState, CoordinatorDecision> Decide, bool IsIndependent);
 }

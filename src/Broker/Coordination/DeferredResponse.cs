@@ -10,7 +10,8 @@ internal sealed class DeferredResponse<T> : IDeferredResponse
     where T : class
 {
     private readonly TaskCompletionSource<CoordinatorResult<T>> _completion = new();
-    private Action<IDeferredResponse>? _completed;
+    private Action<IDeferredResponse> _completed = static response => response.Deliver();
+    private CoordinatorResult<T> _result;
 
     public bool IsSet { get; private set; }
 
@@ -32,13 +33,15 @@ internal sealed class DeferredResponse<T> : IDeferredResponse
 
     void IDeferredResponse.OnCompleted(Action<IDeferredResponse> completed) => _completed = completed;
 
+    void IDeferredResponse.Deliver() => _completion.SetResult(_result);
+
     private void Complete(CoordinatorResult<T> result)
     {
         if (!IsSet)
         {
             IsSet = true;
-            _completed?.Invoke(this);
-            _completion.SetResult(result);
+            _result = result;
+            _completed(this);
         }
     }
 }

@@ -7,6 +7,9 @@ internal interface IDeferredResponse
 {
     void Fail(ErrorCode error);
 
-    /// <summary>Registers the callback that runs on completion.</summary>
+    /// <summary>Registers the callback that runs on completion. It has to call <see cref="Deliver"/>.</summary>
     void OnCompleted(Action<IDeferredResponse> completed);
+
+    /// <summary>Continues the caller with the result. Any thread.</summary>
+    void Deliver();
 }

@@ -1,3 +1,5 @@
+using KRaftSharp.Protocol.Scheduling;
+
 namespace KRaftSharp.Broker.Coordination;
 
 /// <summary>The keyed timers of one shard. Strand-owned and disposed with the shard.</summary>
@@ -14,10 +16,26 @@ internal sealed class ShardTimers(TimeProvider time, Action<Func<CoordinatorDeci
     {
         Cancel(key);
         Entry entry = new(retryOnFailure ? () => operation() with { Failed = _ => Retry(key, operation) } : operation);
+        entry.DueMs = time.MonotonicMs() + delayMs;
         _timers[key] = entry;
         entry.Timer = time.CreateTimer(
             _ => run(() => Due(key, entry)), null, TimeSpan.FromMilliseconds(Math.Max(0, delayMs)),
             Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Moves a timer to a later time and keeps its operation. This is cheap enough for each request of a
+    /// member, because the timer is set again only when it fires.</summary>
+    /// <returns>False if there is no such timer, or if it fires after that time.</returns>
+    public bool TryPostpone(string key, long delayMs)
+    {
+        long dueMs = time.MonotonicMs() + delayMs;
+        if (!_timers.TryGetValue(key, out Entry? entry) || dueMs < entry.DueMs)
+        {
+            return false;
+        }
+
+        entry.PostponedToMs = dueMs;
+        return true;
     }
 
     public bool IsSet(string key) => _timers.ContainsKey(key);
@@ -55,6 +73,12 @@ internal sealed class ShardTimers(TimeProvider time, Action<Func<CoordinatorDeci
             return CoordinatorDecision.Nothing;
         }
 
+        if (entry.PostponedToMs - time.MonotonicMs() is > 0 and long leftMs)
+        {
+            Set(key, leftMs, entry.Operation);
+            return CoordinatorDecision.Nothing;
+        }
+
         Cancel(key);
         return entry.Operation();
     }
@@ -64,5 +88,9 @@ internal sealed class ShardTimers(TimeProvider time, Action<Func<CoordinatorDeci
         public Func<CoordinatorDecision> Operation => operation;
 
         public ITimer? Timer { get; set; }
+
+        public long DueMs { get; set; }
+
+        public long? PostponedToMs { get; set; }
     }
 }

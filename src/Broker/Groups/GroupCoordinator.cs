@@ -150,7 +150,14 @@ internal sealed class GroupCoordinator(
         string groupId, CommitOrigin origin, IReadOnlyList<PartitionCommit> commits, long retentionMs,
         CommitTransaction? transaction)
     {
-        CoordinatorResult<OffsetWriteResult> result = await Run<OffsetWriteResult>(groupId, (shard, deferred) =>
+        // A copy and a reset look at the offsets before them, and a transaction needs a batch with its producer id.
+        bool isIndependent = transaction is null && !origin.IsCopy && !origin.IsReset;
+        var result = await runtime.Run<OffsetWriteResult>(PartitionOf(groupId), Decide, isIndependent);
+        return result.Value is { } value
+            ? (value.RequestError, value.Errors)
+            : (AppendErrors.ForClients(result.Error), []);
+
+        CoordinatorDecision Decide(GroupShard shard, DeferredResponse<OffsetWriteResult> deferred)
         {
             // A group has moved for each topic on which it has committed here. The source's offsets are outdated.
             bool hasMoved = origin.IsCopy
@@ -164,8 +171,7 @@ internal sealed class GroupCoordinator(
             return groupError == ErrorCode.None
                 ? shard.Commits.Commit(groupId, commits, retentionMs, transaction, deferred, origin.IsCopy)
                 : deferred.AfterPendingWrites(OffsetWriteResult.Reject(groupError));
-        });
-        return result.Value is { } value ? (value.RequestError, value.Errors) : (result.Error, []);
+        }
     }
 
     public async Task<OffsetQueryResult> FetchAsync(OffsetQuery query)

@@ -45,6 +45,7 @@ internal sealed class GroupPart : IBrokerPart
             Conditions = core.Conditions,
             OnFatalError = environment.OnFatalError,
             WriteTimeoutMs = core.Config.GetInt("offsets.commit.timeout.ms"),
+            Spread = environment.Spread,
             Compression = (CompressionCodec)core.Config.GetInt("offsets.topic.compression.codec"),
             Offload = environment.Offload,
         });

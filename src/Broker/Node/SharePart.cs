@@ -117,6 +117,7 @@ internal sealed class SharePart : IBrokerPart
             Conditions = _core.Conditions,
             OnFatalError = environment.OnFatalError,
             WriteTimeoutMs = _core.Config.GetInt("share.coordinator.write.timeout.ms"),
+            Spread = environment.Spread,
             Compression = (CompressionCodec)_core.Config.GetInt("share.coordinator.state.topic.compression.codec"),
         });
         _replicas.Observe(runtime);

@@ -19,6 +19,9 @@ internal sealed class ClassicMember(string id, string? instanceId, string client
 
     public int SessionTimeoutMs { get; set; }
 
+    /// <summary>The key of the session's timer; null before the first renewal.</summary>
+    public string? SessionKey { get; set; }
+
     public string ProtocolType { get; init; } = "";
 
     /// <summary>In the order of preference.</summary>

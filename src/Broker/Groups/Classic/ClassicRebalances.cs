@@ -41,8 +41,15 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
     }
 
     /// <summary>Restarts the member's session timer.</summary>
-    public void RenewSession(ClassicGroup group, ClassicMember member) =>
-        StartSessionTimer(group, member.Id, member.SessionTimeoutMs);
+    public void RenewSession(ClassicGroup group, ClassicMember member)
+    {
+        // The first renewal sets a new timer: an older one may belong to a group that this one has replaced.
+        if (member.SessionKey is null || !timers.TryPostpone(member.SessionKey, member.SessionTimeoutMs))
+        {
+            member.SessionKey = SessionKey(group.Id, member.Id);
+            StartSessionTimer(group, member.Id, member.SessionTimeoutMs);
+        }
+    }
 
     /// <summary>Expires the member unless it sends a request within <paramref name="timeoutMs"/>.</summary>
     public void StartSessionTimer(ClassicGroup group, string memberId, int timeoutMs) =>

@@ -44,10 +44,9 @@ internal sealed class OffsetCommits(GroupServices services)
             }));
         }
 
-        return deferred.After(records, new OffsetWriteResult(errors)) with
-        {
-            Producer = transaction?.Producer,
-            Verification = transaction?.Verification,
-        };
+        CoordinatorDecision decision = deferred.After(records, new OffsetWriteResult(errors));
+        return transaction is { } open
+            ? decision with { Producer = open.Producer, Verification = open.Verification }
+            : decision;
     }
 }

@@ -22,8 +22,9 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
     {
         var commit = (OffsetCommitRequest)request;
         OffsetCommitResponse response = new();
-        List<PartitionCommit> commits = [];
-        List<OffsetCommitResponse.OffsetCommitResponsePartition> open = [];
+        int count = commit.Topics.Sum(static topic => topic.Partitions.Count);
+        List<PartitionCommit> commits = new(count);
+        List<OffsetCommitResponse.OffsetCommitResponsePartition> open = new(count);
         MetadataImage now = image();
         bool hasUnknown = false;
         foreach (OffsetCommitRequest.OffsetCommitRequestTopic topic in commit.Topics)

@@ -21,9 +21,12 @@ internal static class CommonApis
         HandlerTable table = new(
             kind, (key, handler) => AccessTable.Guard(key, kind, node.Own.Before(kind, key, handler), node.Access));
         int nodeId = node.Config.NodeId;
+        ApiVersionsHandler versions = new(table, node.Image, () => node.Quorum.KRaftVersion, node.ClusterId, nodeId);
+
+        // With an older metadata.version, a broker asks for the controller's versions before each Envelope. These
+        // requests must not keep the envelopes from overlapping.
         return table
-            .Add(ApiKey.ApiVersions, new ApiVersionsHandler(
-                table, node.Image, () => node.Quorum.KRaftVersion, node.ClusterId, nodeId))
+            .Add(ApiKey.ApiVersions, versions, mayOverlap: kind == ListenerKind.Controller)
             .Add(ApiKey.DescribeConfigs, new DescribeConfigsHandler(
                 new EffectiveConfigs(node.Config.Properties, nodeId), node.Image, node.Loggers, nodeId))
             .Add(ApiKey.DescribeUserScramCredentials, new DescribeScramHandler(node.Image))

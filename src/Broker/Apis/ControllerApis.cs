@@ -41,7 +41,7 @@ internal static class ControllerApis
             .Add(DecidedApis, decided)
             .Add(CommonApis.AclChanges, new AclsHandler(node.Access.Authorizer.IsEnabled ? decided : null))
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(decided))
-            .Add(ApiKey.Envelope, new EnvelopeHandler(table, controller, logger))
+            .Add(ApiKey.Envelope, new EnvelopeHandler(table, controller, logger), mayOverlap: true)
             .Add(ApiKey.IncrementalAlterConfigs, new ControllerConfigsHandler(decided, node.Loggers))
             .Add(ApiKey.DescribeCluster, new DescribeClusterHandler(
                 ListenerKind.Controller, node.ClusterId, node.Image, () => node.Quorum.Leader.LeaderId));

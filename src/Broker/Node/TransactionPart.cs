@@ -23,7 +23,7 @@ internal sealed class TransactionPart : IBrokerPart
     private readonly NodeCore _core;
     private readonly GroupCoordinator _groups;
     private readonly TransactionOptions _options;
-    private readonly BrokerRequests _brokers;
+    private readonly BrokerRequests _leaders;
     private readonly MarkerSender _markers;
     private readonly MarkerWriter _writer;
     private readonly ProducerIdSource _ids;
@@ -37,7 +37,7 @@ internal sealed class TransactionPart : IBrokerPart
         Func<MetadataImage> image = () => core.Loader.Current;
         _ids = new ProducerIdSource(replicas);
         TimeSpan timeout = TimeSpan.FromMilliseconds(_options.RequestTimeoutMs);
-        _brokers = new BrokerRequests(core.Peers, "transactions", timeout) { StaysInline = true };
+        _leaders = new BrokerRequests(core.Peers, "markers", timeout);
         _writer = new MarkerWriter(replicas, _options, groups.Runtime.EndTransactionAsync);
         _markers = new MarkerSender(new MarkerSenderServices
         {
@@ -70,13 +70,16 @@ internal sealed class TransactionPart : IBrokerPart
             Conditions = core.Conditions,
             OnFatalError = environment.OnFatalError,
             WriteTimeoutMs = _options.RequestTimeoutMs,
+            Spread = environment.Spread,
         });
         Coordinator = new TransactionCoordinator(runtime, image, _ids, _options);
         DynamicValue<bool> verifies = new(
             () => core.Loader.Current.Configs, new EffectiveConfigs(core.Config.Properties, core.Config.NodeId),
             "transaction.partition.verification.enable", bool.Parse);
+        RemoteCoordinators remote = new(
+            new BrokerRequests(core.Peers, "transactions", timeout) { StaysInline = true }, environment.OnFatalError);
         Verifier = new PartitionVerifier(
-            Coordinator, _brokers, core.Config.NodeId, environment.Time, () => verifies.Value);
+            Coordinator, remote, core.Config.NodeId, environment.Time, () => verifies.Value);
         replicas.Observe(runtime);
     }
 
@@ -94,11 +97,11 @@ internal sealed class TransactionPart : IBrokerPart
     }
 
     private void SendMarkers(
-        int broker, WriteTxnMarkersRequest request, Action<WriteTxnMarkersResponse?> completion)
+        int broker, int connection, WriteTxnMarkersRequest request, Action<WriteTxnMarkersResponse?> completion)
     {
         if (broker != _core.Config.NodeId)
         {
-            _brokers.Send(broker, request, MarkersVersion, completion);
+            _leaders.OnConnection(connection).Send(broker, request, MarkersVersion, completion);
             return;
         }
 

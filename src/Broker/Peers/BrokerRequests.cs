@@ -16,6 +16,10 @@ internal sealed class BrokerRequests(BrokerConnections connections, string purpo
     /// only for callers that do little with the response.</summary>
     public bool StaysInline { get; init; }
 
+    /// <summary>Returns a sender that uses one of several connections of this purpose, counted from 0.</summary>
+    public BrokerRequests OnConnection(int index) =>
+        index == 0 ? this : new(connections, $"{purpose}-{index}", timeout) { StaysInline = StaysInline };
+
     /// <inheritdoc cref="BrokerConnections.ChannelTo"/>
     public IRpcChannel? ChannelTo(int broker) => connections.ChannelTo(broker, purpose);
 

@@ -8,10 +8,9 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Transactions;
 
 /// <summary>Sends markers to partition leaders, batching many transactions into one request.</summary>
-/// <remarks>One request per broker is in flight. A failed marker is retried with the current leader.</remarks>
+/// <remarks>A failed marker is retried with the current leader.</remarks>
 internal sealed class MarkerSender : ITransactionMarkers, IDisposable
 {
-    private const int MaxMarkersPerRequest = 1000;
     private const int RetryBackoffMs = 50;
 
     private static readonly ConditionKind Undelivered = new(
@@ -25,8 +24,7 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
     private readonly Strand _strand;
     private readonly ITimer _timer;
     private readonly HashSet<Delivery> _deliveries = [];
-    private readonly SortedDictionary<int, Queue<Part>> _waiting = [];
-    private readonly HashSet<int> _busy = [];
+    private readonly SortedDictionary<int, CallBatches<Part, long>> _waiting = [];
     private List<Part> _later = [];
     private bool _isTimerSet;
     private bool _isClosed;
@@ -95,41 +93,25 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
                 continue;
             }
 
-            if (!_waiting.TryGetValue(leader, out Queue<Part>? queue))
+            if (!_waiting.TryGetValue(leader, out CallBatches<Part, long>? batches))
             {
-                _waiting.Add(leader, queue = new Queue<Part>());
+                _waiting.Add(leader, batches = new(static one => one.Delivery.Job.Prepared.ProducerId));
             }
 
-            queue.Enqueue(routed);
+            batches.Add(routed);
         }
     }
 
     private void Pump()
     {
-        foreach ((int broker, Queue<Part> queue) in _waiting)
+        foreach ((int broker, CallBatches<Part, long> batches) in _waiting)
         {
-            if (queue.Count == 0 || _isClosed || !_busy.Add(broker))
+            while (!_isClosed && batches.TryTake(out int connection, out List<Part>? parts))
             {
-                continue;
+                _services.Send(
+                    broker, connection, RequestOf(parts),
+                    response => _strand.Post(() => OnResponse(broker, connection, parts, response)));
             }
-
-            List<Part> parts = [];
-            while (parts.Count < MaxMarkersPerRequest && queue.TryDequeue(out Part? part))
-            {
-                if (_deliveries.Contains(part.Delivery))
-                {
-                    parts.Add(part);
-                }
-            }
-
-            if (parts.Count == 0)
-            {
-                _busy.Remove(broker);
-                continue;
-            }
-
-            _services.Send(
-                broker, RequestOf(parts), response => _strand.Post(() => OnResponse(broker, parts, response)));
         }
     }
 
@@ -163,9 +145,9 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
 
     /// <param name="response">Null if no response arrived. The result is then unknown, so all markers are sent
     /// again.</param>
-    private void OnResponse(int broker, List<Part> parts, WriteTxnMarkersResponse? response)
+    private void OnResponse(int broker, int connection, List<Part> parts, WriteTxnMarkersResponse? response)
     {
-        _busy.Remove(broker);
+        parts.AddRange(_waiting[broker].Release(connection, hasResponse: response is not null));
         Dictionary<(long Producer, TopicPartition Partition), ErrorCode> errors = [];
         foreach (WriteTxnMarkersResponse.WritableTxnMarkerResult marker in response?.Markers ?? [])
         {
@@ -229,8 +211,14 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         _services.Conditions.Raise(Undelivered, $"{partition}", cause with { IsGone = () => part.Delivery.IsEnded });
     }
 
-    private void End(Func<Delivery, bool> isEnded) =>
+    private void End(Func<Delivery, bool> isEnded)
+    {
         _deliveries.RemoveWhere(delivery => delivery.IsEnded = isEnded(delivery));
+        foreach (CallBatches<Part, long> batches in _waiting.Values)
+        {
+            batches.RemoveAll(static part => part.Delivery.IsEnded);
+        }
+    }
 
     private void CompletePartition(Delivery delivery, TopicPartition partition)
     {

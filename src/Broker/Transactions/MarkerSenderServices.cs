@@ -10,9 +10,9 @@ internal sealed record MarkerSenderServices
 {
     public required Func<MetadataImage> Image { get; init; }
 
-    /// <summary>Sends to any broker, including this one. Calls back once on any thread, with null if there is no
-    /// response.</summary>
-    public required Action<int, WriteTxnMarkersRequest, Action<WriteTxnMarkersResponse?>> Send { get; init; }
+    /// <summary>Sends to any broker, including this one, on the connection with the given index. Calls back once on
+    /// any thread, with null if there is no response.</summary>
+    public required Action<int, int, WriteTxnMarkersRequest, Action<WriteTxnMarkersResponse?>> Send { get; init; }
 
     public required TimeProvider Time { get; init; }
 

@@ -1,19 +1,15 @@
-using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
-using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Transactions;
 
 /// <summary>Verifies with the coordinator that a write belongs to an open transaction (KIP-890).</summary>
 internal sealed class PartitionVerifier(
-    TransactionCoordinator coordinator, BrokerRequests brokers, int brokerId, TimeProvider time,
+    TransactionCoordinator coordinator, RemoteCoordinators remote, int brokerId, TimeProvider time,
     Func<bool> isConfigured)
 {
-    private const short RequestVersion = 5;
     private const short FirstVersionWithAbortable = 11;
     private const short FirstVersionWithAdding = 12;
 
@@ -37,7 +33,7 @@ internal sealed class PartitionVerifier(
             {
                 null => PartitionErrors.All(partitions, ErrorCode.CoordinatorNotAvailable),
                 { } local when local == brokerId => await CallLocalAsync(producer, partitions, adds),
-                { } broker => await CallRemoteAsync(broker, producer, partitions, adds),
+                { } broker => await remote.CallAsync(broker, producer, partitions, adds),
             };
             bool isEarly = adds && result.Errors.Any(static entry => entry.Error == ErrorCode.ConcurrentTransactions);
             if (!isEarly || time.MonotonicMs() >= deadlineMs)
@@ -92,53 +88,4 @@ internal sealed class PartitionVerifier(
                 partitions,
                 await coordinator.AddPartitionsAsync(producer, partitions, TransactionRules.EpochBumpVersion))
             : await coordinator.VerifyAsync(producer, partitions);
-
-    private async Task<PartitionErrors> CallRemoteAsync(
-        int broker, TransactionalProducerId producer, IReadOnlyList<TopicPartition> partitions, bool adds)
-    {
-        var request = new AddPartitionsToTxnRequest
-        {
-            Transactions =
-            [
-                new AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction
-                {
-                    TransactionalId = producer.TransactionalId,
-                    ProducerId = producer.ProducerId,
-                    ProducerEpoch = producer.ProducerEpoch,
-                    VerifyOnly = !adds,
-                    Topics =
-                    [
-                        .. partitions.GroupBy(static partition => partition.Topic).Select(
-                            static topic => new AddPartitionsToTxnRequest.AddPartitionsToTxnTopic
-                            {
-                                Name = topic.Key,
-                                Partitions = [.. topic.Select(static partition => partition.Partition)],
-                            }),
-                    ],
-                },
-            ],
-        };
-        (RpcStatus status, var response) =
-            await brokers.TrySendAsync<AddPartitionsToTxnResponse>(broker, request, RequestVersion);
-        if (response is null)
-        {
-            // A coordinator before Kafka 3.6 cannot verify, so the write goes on without it, as in Kafka.
-            bool isSkipped = status == RpcStatus.UnsupportedVersion && !adds;
-            return PartitionErrors.All(partitions, isSkipped ? ErrorCode.None : ErrorCode.NetworkException);
-        }
-
-        Dictionary<TopicPartition, ErrorCode> errors = [];
-        foreach (var topic in response.ResultsByTransaction.SelectMany(static result => result.TopicResults))
-        {
-            foreach (var result in topic.ResultsByPartition)
-            {
-                errors[new TopicPartition(topic.Name, result.PartitionIndex)] =
-                    (ErrorCode)result.PartitionErrorCode;
-            }
-        }
-
-        ErrorCode missing = response.ErrorCode == ErrorCode.None ? ErrorCode.UnknownServerError : response.ErrorCode;
-        return new PartitionErrors(
-            [.. partitions.Select(partition => (partition, errors.GetValueOrDefault(partition, missing)))]);
-    }
 }

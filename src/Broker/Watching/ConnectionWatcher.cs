@@ -20,8 +20,8 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
     private bool _isNode;
     private bool _isClosed;
 
-    // No other request runs beside a change.
-    private PendingChanges? _changes;
+    // The changes of each running request. There can be several, because commits of offsets overlap.
+    private Dictionary<RequestContext, PendingChanges>? _changes;
     private Exchange _now;
 
     public void OnRequest(RequestContext context, IApiMessage request)
@@ -34,14 +34,17 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
 
         // A node asks a broker only for a caller of its admin endpoint, and tells that change itself.
         bool isTold = _isNode && context.Connection.Kind == ListenerKind.Broker;
-        _changes = isTold ? null : watch.Changes.Begin(request, context.ClientId);
-        _changes?.Why = _isNode ? "the cluster needs it" : null;
+        if (!isTold && watch.Changes.Begin(request, context.ClientId) is { } changes)
+        {
+            changes.Why = _isNode ? "the cluster needs it" : null;
+            (_changes ??= [])[context] = changes;
+        }
     }
 
     public void OnResponse(RequestContext context, IApiMessage request, IApiMessage? response, bool hasFailed)
     {
-        PendingChanges? changes = _changes;
-        _changes = null;
+        PendingChanges? changes = null;
+        _changes?.Remove(context, out changes);
         if (changes?.End(response, context.Actor, context.Notes) is { } refusal)
         {
             _client?.NoteError(watch.Events.Stamp(refusal));

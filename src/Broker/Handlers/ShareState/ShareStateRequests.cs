@@ -7,27 +7,26 @@ namespace KRaftSharp.Broker.Handlers.ShareState;
 /// <summary>The common steps of the five APIs of the share coordinator.</summary>
 internal static class ShareStateRequests
 {
-    /// <summary>Runs an operation for each partition, topic by topic. As in Kafka, a request without a group or with an
+    /// <summary>Runs an operation for all partitions at once. As in Kafka, a request without a group or with an
     /// empty topic has no results.</summary>
     public static async Task<List<(Uuid Id, List<TResult> Results)>> RunAsync<TTopic, TPartition, TResult>(
         string groupId, List<TTopic> topics, Func<TTopic, Uuid> idOf, Func<TTopic, List<TPartition>> partitionsOf,
         Func<TPartition, int> indexOf, Func<SharePartitionKey, TPartition, Task<ShareStateResult>> run,
         Func<int, ShareStateResult, TResult> describe)
     {
-        List<(Uuid, List<TResult>)> all = [];
         if (groupId.Length == 0 || topics.Exists(topic => partitionsOf(topic).Count == 0))
         {
-            return all;
+            return [];
         }
 
-        foreach (TTopic topic in RequestTopics.Merge(topics, idOf, partitionsOf, indexOf))
+        return [.. await Task.WhenAll(RequestTopics.Merge(topics, idOf, partitionsOf, indexOf).Select(RunTopicAsync))];
+
+        async Task<(Uuid, List<TResult>)> RunTopicAsync(TTopic topic)
         {
             List<TPartition> partitions = partitionsOf(topic);
             ShareStateResult[] results = await Task.WhenAll(
                 partitions.Select(one => run(new SharePartitionKey(groupId, idOf(topic), indexOf(one)), one)));
-            all.Add((idOf(topic), [.. partitions.Select(indexOf).Zip(results, describe)]));
+            return (idOf(topic), [.. partitions.Select(indexOf).Zip(results, describe)]);
         }
-
-        return all;
     }
 }

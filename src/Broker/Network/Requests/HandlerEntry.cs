@@ -5,8 +5,8 @@ namespace KRaftSharp.Broker.Network.Requests;
 /// <summary>One served API.</summary>
 /// <param name="Lowest">The lowest version that is served and advertised.</param>
 /// <param name="Highest">The highest version that is served and advertised.</param>
-/// <param name="MayOverlap">True if a request may start while earlier ones of the same API are pending on its
-/// connection.</param>
+/// <param name="MayOverlap">True if a request may start while earlier ones with this flag are pending on its
+/// connection, so that they share a round of replication. Produce overlaps only with Produce.</param>
 public sealed record HandlerEntry(
     ApiKey Key, short Lowest, short Highest, IRequestHandler Handler, bool MayOverlap = false)
 {

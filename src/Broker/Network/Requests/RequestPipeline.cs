@@ -5,8 +5,8 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>Starts the requests of one connection and sends their responses, both in arrival order. Produce requests
-/// may overlap each other; any other request waits for all earlier ones.</summary>
+/// <summary>Starts the requests of one connection and sends their responses, both in arrival order. A request waits
+/// for all earlier ones, unless they <see cref="HandlerEntry.MayOverlap"/>.</summary>
 /// <remarks>
 /// Thread-safe and independent of sockets, so the simulator uses it too. A frame is decoded only when it can start, and
 /// nothing starts while the sink is congested. When <see cref="LanePolicy"/> names a lane for a request, the
@@ -214,8 +214,10 @@ public sealed class RequestPipeline
         return null;
     }
 
+    // A client that sends a write and then a commit of offsets relies on their order.
     private bool MayStart(ApiKey key) =>
-        _running == 0 || (_onlyOverlappingRun && _processor.Table.Find((short)key) is { MayOverlap: true });
+        _running == 0 || (_onlyOverlappingRun && _processor.Table.Find((short)key) is { MayOverlap: true }
+            && (key == ApiKey.Produce) == (_oldest?.Entry.Key == ApiKey.Produce));
 
     /// <summary>Starts a request, or returns the lane that it needs. It is decoded again there, so that a waiting
     /// request holds only its frame.</summary>

@@ -23,7 +23,8 @@ public sealed class MarkerSenderTests : IDisposable
     public MarkerSenderTests() => _sender = new MarkerSender(new MarkerSenderServices
     {
         Image = () => _image,
-        Send = (broker, request, completion) => _sent.Add(new Sent(broker, request, completion)),
+        Send = (broker, connection, request, completion) =>
+            _sent.Add(new Sent(broker, connection, request, completion)),
         Time = _time,
         Logger = NullLogger.Instance,
         Conditions = ConditionLog.NewBoard(_time, NullLogger.Instance),
@@ -50,15 +51,31 @@ public sealed class MarkerSenderTests : IDisposable
     [Fact]
     public void MarkersForABusyBroker_GoTogetherInTheNextRequest()
     {
-        _sender.Send(Job(7, 0));
+        OccupyConnections();
         _sender.Send(Job(8, 0));
         _sender.Send(Job(9, 0));
-        Assert.Single(_sent);
+        _sender.Send(Job(10, 0) with { CoordinatorPartition = 1 });
+        _sender.Cancel(coordinatorPartition: 1, coordinatorEpoch: 5);
+        Assert.Equal([0, 1, 2, 3], _sent.Select(static sent => sent.Connection));
 
-        _sent[0].Respond(ErrorCode.None);
-        Assert.Equal([8L, 9L], _sent[1].Request.Markers.Select(static marker => marker.ProducerId));
-        _sent[1].Respond(ErrorCode.None);
-        Assert.Equal(3, _finished);
+        _sent[2].Respond(ErrorCode.None);
+        Assert.Equal([8L, 9L], _sent[4].Request.Markers.Select(static marker => marker.ProducerId));
+        _sent[4].Respond(ErrorCode.None);
+        Assert.Equal((2, 3), (_sent[4].Connection, _finished));
+    }
+
+    [Fact]
+    public void WaitingMarker_BrokerDoesNotRespond_GoesToTheNextLeader()
+    {
+        _image = ImageOf(leaderOfLast: 1);
+        OccupyConnections();
+        _sender.Send(Job(8, 2));
+
+        _image = ImageOf(leaderOfLast: 2);
+        _sent[0].Completion(null);
+        _time.Advance(BackoffMs);
+
+        Assert.Equal(2, _sent.Single(static sent => sent.Request.Markers.Exists(one => one.ProducerId == 8)).Broker);
     }
 
     [Theory]
@@ -131,6 +148,14 @@ public sealed class MarkerSenderTests : IDisposable
         Assert.Equal(1, _finished);
     }
 
+    private void OccupyConnections()
+    {
+        for (int producer = 0; producer < 4; producer++)
+        {
+            _sender.Send(Job(producer, 0));
+        }
+    }
+
     private MarkerJob Job(long producerId, params int[] partitions) => new(
         4,
         5,
@@ -171,7 +196,7 @@ public sealed class MarkerSenderTests : IDisposable
     }
 
     private sealed record Sent(
-        int Broker, WriteTxnMarkersRequest Request, Action<WriteTxnMarkersResponse?> Completion)
+        int Broker, int Connection, WriteTxnMarkersRequest Request, Action<WriteTxnMarkersResponse?> Completion)
     {
         public void Respond(ErrorCode error) => Completion(new WriteTxnMarkersResponse
         {

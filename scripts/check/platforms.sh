@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs one portable build on the runtimes of other platforms: check.sh platforms [PLATFORM...] [STEP...] [--no-build]
 # Platforms (default: both): win-x64 under Wine, linux-arm64 under qemu-user. Steps (default: all):
-#   tests     the unit tests of log, storage, ports and signals
+#   tests     the unit tests of log, storage, checksums, ports and signals
 #   node      a node under compaction, retention, deletions and kills; then every acknowledged record is read
 #   cluster   the same for the three nodes of KRaftSharp.Testing
 #   dev       kraftsharp dev up, status, kill, start and down; only on win-x64

@@ -9,7 +9,7 @@ using Xunit.Runner.InProc.SystemConsole;
 
 namespace KRaftSharp.Platforms;
 
-/// <summary>Runs the unit tests of the log, the storage and the system calls in this process.</summary>
+/// <summary>Runs the unit tests of the log, storage, checksums and system calls in this process.</summary>
 /// <remarks><c>dotnet test</c> would need an SDK for the emulated platform.</remarks>
 internal static class UnitTests
 {
@@ -25,6 +25,7 @@ internal static class UnitTests
             [
                 "-reporter", "lines", "-noColor",
                 "-class", "KRaftSharp.Tests.Unit.Log.*", "-class", "KRaftSharp.Tests.Unit.Platforms.*",
+                "-class", "KRaftSharp.Tests.Unit.Protocol.Crc32CTests",
             ],
             typeof(LogManagerTests).Assembly);
         using Echo output = new();

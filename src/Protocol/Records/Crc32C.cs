@@ -4,11 +4,12 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Runtime.Intrinsics.X86;
+using Arm = System.Runtime.Intrinsics.Arm;
 
 namespace KRaftSharp.Protocol.Records;
 
 /// <summary>Hardware-accelerated CRC-32C (Castagnoli), the checksum of record batches.</summary>
-/// <remarks>The CRC instruction has a latency of three cycles, but one can start every cycle. Long inputs are therefore
+/// <remarks>The CRC instruction has a latency of up to three cycles, but one can start every cycle. So long inputs are
 /// split into three parallel lanes, which are combined by carry-less multiplication.</remarks>
 public static class Crc32C
 {
@@ -32,7 +33,8 @@ public static class Crc32C
     private static readonly ulong ShortFirst = ShiftFactor((2 * ShortLane) + sizeof(ulong));
     private static readonly ulong ShortSecond = ShiftFactor(ShortLane + sizeof(ulong));
 
-    private static bool HasLanes => Sse42.X64.IsSupported && Pclmulqdq.IsSupported;
+    private static bool HasLanes =>
+        (Sse42.X64.IsSupported && Pclmulqdq.IsSupported) || (Arm.Crc32.Arm64.IsSupported && Arm.Aes.IsSupported);
 
     public static uint Compute(ReadOnlySpan<byte> bytes) => Append(0, bytes);
 
@@ -84,7 +86,7 @@ public static class Crc32C
             if ((secondLength >> bit & 1) != 0)
             {
                 moved = bit >= WordBits && HasLanes
-                    ? (uint)Sse42.X64.Crc32(0, Product(moved, WordFactors[bit - WordBits]).ToScalar())
+                    ? (uint)AppendWord(0, Product(moved, WordFactors[bit - WordBits]).ToScalar())
                     : Multiply(moved, BytePowers[bit]);
             }
         }
@@ -93,8 +95,16 @@ public static class Crc32C
     }
 
     /// <summary>Returns the carry-less product of a checksum and a <see cref="ShiftFactor"/>.</summary>
-    internal static Vector128<ulong> Product(ulong left, ulong right) =>
-        Pclmulqdq.CarrylessMultiply(Vector128.CreateScalar(left), Vector128.CreateScalar(right), 0);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static Vector128<ulong> Product(ulong left, ulong right) => Arm.Aes.IsSupported
+        ? Arm.Aes.PolynomialMultiplyWideningLower(Vector64.Create(left), Vector64.Create(right))
+        : Pclmulqdq.CarrylessMultiply(Vector128.CreateScalar(left), Vector128.CreateScalar(right), 0);
+
+    // The state has 64 bits, as in the instruction of x64, so that the lanes need no conversions there.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong AppendWord(ulong state, ulong word) => Arm.Crc32.Arm64.IsSupported
+        ? Arm.Crc32.Arm64.ComputeCrc32C((uint)state, word)
+        : Sse42.X64.Crc32(state, word);
 
     private static uint AppendLanes(uint state, ref byte at, ref int left, int lane, ulong first, ulong second)
     {
@@ -106,16 +116,16 @@ public static class Crc32C
             ulong c = 0;
             do
             {
-                a = Sse42.X64.Crc32(a, Unsafe.ReadUnaligned<ulong>(ref at));
-                b = Sse42.X64.Crc32(b, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, lane)));
-                c = Sse42.X64.Crc32(c, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, 2 * lane)));
+                a = AppendWord(a, Unsafe.ReadUnaligned<ulong>(ref at));
+                b = AppendWord(b, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, lane)));
+                c = AppendWord(c, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, 2 * lane)));
                 at = ref Unsafe.Add(ref at, sizeof(ulong));
             }
             while (Unsafe.IsAddressLessThan(ref at, ref end));
 
             at = ref Unsafe.Add(ref at, 2 * lane);
             Vector128<ulong> joined = Product(a, first) ^ Product(b, second);
-            a = Sse42.X64.Crc32(c, Unsafe.ReadUnaligned<ulong>(ref at) ^ joined.ToScalar());
+            a = AppendWord(c, Unsafe.ReadUnaligned<ulong>(ref at) ^ joined.ToScalar());
             at = ref Unsafe.Add(ref at, sizeof(ulong));
             left -= (3 * lane) + sizeof(ulong);
         }

@@ -9,9 +9,11 @@ internal sealed class BacklogPace(FetchPriority priority) : IFetchPace
     private const int TimeShares = 8;
     private const int MaxPauseMs = 10_000;
 
-    // A response cannot be interrupted, so its size decides how far the ISR falls behind.
+    // A response cannot be interrupted, so its size decides how far the ISR falls behind. The limit starts
+    // here, and doubles while the ISR keeps up.
     private const int ContestedBytes = 1024 * 1024;
 
+    private long _maxBytes = ContestedBytes;
     private long _sentMs;
     private long _nextTurnMs = long.MinValue;
 
@@ -21,14 +23,13 @@ internal sealed class BacklogPace(FetchPriority priority) : IFetchPace
     {
         _sentMs = nowMs;
         priority.AddBacklog(this);
-        if (priority.IsContested(nowMs))
-        {
-            request.MaxBytes = Math.Min(request.MaxBytes, ContestedBytes);
-        }
+        _maxBytes = Math.Min(request.MaxBytes, priority.IsContested(nowMs) ? ContestedBytes : _maxBytes);
+        request.MaxBytes = (int)_maxBytes;
     }
 
     public void OnResponse(ResponseSize size, long nowMs)
     {
+        _maxBytes = Math.Max(_maxBytes, 2 * size.Bytes);
         long usedMs = size.Bytes > 0 ? Math.Max(1, nowMs - _sentMs) : 0;
         _nextTurnMs = nowMs + Math.Min(MaxPauseMs, usedMs * ((TimeShares * priority.Backlogs) - 1));
     }

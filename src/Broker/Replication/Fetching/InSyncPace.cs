@@ -39,9 +39,7 @@ internal sealed class InSyncPace(FetchPriority priority) : IFetchPace
 
         long elapsedMs = nowMs - _sent.TimeMs;
         _roundTripMs = Math.Min(_roundTripMs, elapsedMs);
-
-        // Batches are not split, so a response of just over half its limit can be full.
-        bool isFull = size.Bytes > _sent.MaxBytes / 2 || size.LargestBytes > _sent.PartitionMaxBytes / 2;
+        bool isFull = size.IsFull(_sent.MaxBytes, _sent.PartitionMaxBytes);
         bool isSlow = size.Bytes >= LargeBytes && elapsedMs > (2 * _roundTripMs) + ToleratedMs;
         if (!(isFull || isSlow) || priority.Backlogs == 0)
         {

@@ -1,11 +1,14 @@
+using System.Buffers.Binary;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
 /// <summary>The amount of records in a fetch response.</summary>
 /// <param name="Partitions">The number of partitions with records.</param>
 /// <param name="LargestBytes">The most bytes of one partition.</param>
-internal readonly record struct ResponseSize(int Partitions, long Bytes, int LargestBytes)
+/// <param name="BatchBytes">The size of a typical batch: the first one of that partition.</param>
+internal readonly record struct ResponseSize(int Partitions, long Bytes, int LargestBytes, int BatchBytes)
 {
     public static ResponseSize Of(FetchResponse response)
     {
@@ -14,13 +17,28 @@ internal readonly record struct ResponseSize(int Partitions, long Bytes, int Lar
         {
             foreach (FetchResponse.PartitionData data in topic.Partitions)
             {
-                if (data.Records is { Length: > 0 and int bytes })
+                if (data.Records is { Length: >= RecordBatchLayout.LogOverhead } records)
                 {
-                    size = new(size.Partitions + 1, size.Bytes + bytes, Math.Max(size.LargestBytes, bytes));
+                    size = size.Add(records.Span);
                 }
             }
         }
 
         return size;
+    }
+
+    /// <summary>True if one more batch might have exceeded a limit of the request.</summary>
+    public bool IsFull(int maxBytes, int partitionMaxBytes) =>
+        IsNear(Bytes, maxBytes) || IsNear(LargestBytes, partitionMaxBytes);
+
+    // Batches differ in size, so the last eighth counts as full in any case.
+    private bool IsNear(long bytes, int limit) => bytes + Math.Max(BatchBytes, limit / 8) > limit;
+
+    private ResponseSize Add(ReadOnlySpan<byte> records)
+    {
+        int batchBytes = records.Length > LargestBytes
+            ? RecordBatchLayout.LogOverhead + BinaryPrimitives.ReadInt32BigEndian(records[sizeof(long)..])
+            : BatchBytes;
+        return new(Partitions + 1, Bytes + records.Length, Math.Max(LargestBytes, records.Length), batchBytes);
     }
 }

@@ -40,8 +40,8 @@ public sealed class FetcherCountTests
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData(16, 4)]
-    [InlineData(2, 1)]
     [InlineData(16, 1, "num.replica.fetchers=1")]
     public void Count_UnderLoad_GrowsWithTheCoresUnlessSet(int cores, int expected, params string[] configs)
     {
@@ -72,6 +72,7 @@ public sealed class FetcherCountTests
     }
 
     [Theory]
+    [InlineData(2, 8192, 3, 1)]
     [InlineData(32, 8192, 3, 8)]
     [InlineData(128, 8192, 3, 8)]
     [InlineData(32, 8192, 9, 4)]

@@ -43,6 +43,7 @@ internal sealed class TransactionPart : IBrokerPart
         {
             Image = image,
             Send = SendMarkers,
+            Spread = environment.Spread,
             Time = environment.Time,
             Logger = core.Logger,
             Conditions = core.Conditions,

@@ -108,10 +108,24 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         {
             while (!_isClosed && batches.TryTake(out int connection, out List<Part>? parts))
             {
-                _services.Send(
+                RunOutside(() => _services.Send(
                     broker, connection, RequestOf(parts),
-                    response => _strand.Post(() => OnResponse(broker, connection, parts, response)));
+                    response => _strand.Post(() => OnResponse(broker, connection, parts, response))));
             }
+        }
+    }
+
+    // All transactions of a node pass through this strand. A send to this node and the end of a job both append to a
+    // log, so they run on spare cores while other transactions are waiting.
+    private void RunOutside(Action work)
+    {
+        if (_services.Spread is { } spread && _deliveries.Count > Strand.InlineCompletions)
+        {
+            spread(work);
+        }
+        else
+        {
+            work();
         }
     }
 
@@ -226,7 +240,7 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         delivery.Open.Remove(partition);
         if (delivery.Open.Count == 0 && _deliveries.Remove(delivery))
         {
-            delivery.Job.Finished();
+            RunOutside(delivery.Job.Finished);
         }
     }
 

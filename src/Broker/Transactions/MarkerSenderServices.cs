@@ -14,6 +14,9 @@ internal sealed record MarkerSenderServices
     /// any thread, with null if there is no response.</summary>
     public required Action<int, int, WriteTxnMarkersRequest, Action<WriteTxnMarkersResponse?>> Send { get; init; }
 
+    /// <summary>Runs work on another thread. Null without spare cores.</summary>
+    public Action<Action>? Spread { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     public required ILogger Logger { get; init; }

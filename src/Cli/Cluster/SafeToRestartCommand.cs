@@ -14,19 +14,25 @@ internal static class SafeToRestartCommand
 {
     private const int MaxExamples = 3;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan NoticeTimeout = TimeSpan.FromSeconds(5);
 
     public static Command Create(ClusterOptions options)
     {
         Argument<int> node = new("node") { Description = "Node id" };
         Option<int> limit = WaitOption.Create();
+        Option<bool> stopping = new("--stopping")
+        {
+            Description = "The node stops after this wait. If all running nodes say so, their waits end",
+        };
         Command command = new("safe-to-restart", "Wait until the other nodes can take over from a node")
         {
-            node, limit,
+            node, limit, stopping,
         };
         return command.Run(options, async (context, cancellation) =>
         {
             (int id, int limitMs) = (context.Required(node), WaitOption.Read(context, limit));
-            return await WaitOption.RunAsync(limitMs, token => WaitAsync(context, id, token), cancellation)
+            bool isStopping = context.Value(stopping);
+            return await WaitOption.RunAsync(limitMs, token => WaitAsync(context, id, isStopping, token), cancellation)
                 ? context.Done($"node {id} can be restarted", ("node", id))
                 : throw new ToolException(
                     $"node {id} is not safe to restart after {limitMs} ms",
@@ -34,12 +40,27 @@ internal static class SafeToRestartCommand
         });
     }
 
-    private static async Task WaitAsync(ToolContext context, int id, CancellationToken cancellation)
+    private static async Task WaitAsync(ToolContext context, int id, bool isStopping, CancellationToken cancellation)
     {
         HealthResult check;
         while ((check = await CheckAsync(context, id, cancellation)).WaitFor is [_, ..] awaited)
         {
-            SayWhy(context, string.Join("; ", awaited.Select(Describe)));
+            string cause = string.Join("; ", awaited.Select(Describe));
+            try
+            {
+                if (isStopping && await AnnounceStopAsync(context, id, cancellation))
+                {
+                    context.Warn("all running nodes are stopping, so none waits for another");
+                    return;
+                }
+            }
+            catch (KafkaException error)
+            {
+                // The wait goes on, because its end would let the node stop while the others need it.
+                cause += $"; cannot tell all brokers of the stop: {error.Message}";
+            }
+
+            SayWhy(context, cause);
             await Task.Delay(Interval, cancellation);
         }
 
@@ -47,6 +68,12 @@ internal static class SafeToRestartCommand
         {
             context.Warn($"warning: waiting cannot mend this: {Describe(reason)}");
         }
+    }
+
+    private static async Task<bool> AnnounceStopAsync(ToolContext context, int id, CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.SideAdmin(NoticeTimeout);
+        return await admin.Cluster.AnnounceStopAsync(id, cancellation);
     }
 
     /// <summary>Outlasts an election, but not a cluster that is down: that may need this very restart.</summary>

@@ -86,6 +86,9 @@ public static class OwnMessages
     public static readonly OwnMessage<byte[], byte[]> RestartCheck =
         new(ApiKey.DescribeCluster, 10_000, OwnRight.Describe, Bytes, Bytes) { Prefix = 4 };
 
+    public static readonly OwnMessage<byte[], byte[]> StopNotice =
+        new(ApiKey.DescribeCluster, 10_000, OwnRight.Alter, Bytes, Bytes) { Prefix = 5 };
+
     public static readonly OwnMessage<byte[], byte[]> MirrorStatus =
         new(ApiKey.DescribeCluster, 10_100, OwnRight.Describe, Bytes, Bytes) { Prefix = 1 };
 
@@ -140,7 +143,7 @@ public static class OwnMessages
 
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
-        AcceptLoss, TierIncarnation,
+        AcceptLoss, TierIncarnation, StopNotice,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

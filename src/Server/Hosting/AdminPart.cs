@@ -41,6 +41,7 @@ internal sealed class AdminPart(
         node.Conditions, TimeProvider.System);
 
     private readonly NodeBalancer _balancer = new(node);
+    private readonly StoppingNodes _stopping = new(TimeProvider.System);
     private LocalRegistry? _registry;
     private RegistryServer? _registryServer;
     private Lazy<AdminServices>? _services;
@@ -85,6 +86,7 @@ internal sealed class AdminPart(
         own.Serve(ListenerKind.Broker, OwnMessages.Outage, (_, _) => ReportAsync(isFull: false));
         own.Serve(ListenerKind.Broker, OwnMessages.Health, (_, _) => ReportAsync(isFull: true));
         own.Serve(ListenerKind.Broker, OwnMessages.RestartCheck, (id, _) => Task.Run(() => CheckRestartAsync(id)));
+        own.Serve(ListenerKind.Broker, OwnMessages.StopNotice, (id, _) => AnnounceStopAsync(id));
         foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
         {
             own.Serve(kind, OwnMessages.NodeSample, (_, _) => Task.Run<byte[]?>(
@@ -120,6 +122,11 @@ internal sealed class AdminPart(
     private async Task<byte[]?> CheckRestartAsync(byte[] digits) => JsonSerializer.SerializeToUtf8Bytes(
         int.TryParse(digits, out int id) ? await RestartCheck.RunAsync(_services!.Value, id) : null,
         AdminJson.Default.HealthResult!);
+
+    private async Task<byte[]?> AnnounceStopAsync(byte[] digits) =>
+        int.TryParse(digits, out int id) && _stopping.Announce(id, await new ReachabilityCheck(node).LookAsync())
+            ? [1]
+            : [0];
 
     private void StartAdmin()
     {

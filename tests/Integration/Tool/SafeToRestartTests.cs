@@ -17,7 +17,10 @@ public sealed class SafeToRestartTests
 
         await cluster.Nodes[2].KillAsync();
         Task<ToolRun> waiting = RunAsync(cluster, $"cluster safe-to-restart 1 {Hour} --timeout-ms 3600000");
-        await ExpectAsync(cluster, "1 --wait-ms 1500", 1, "waiting: The quorum would have 1 of 3 voters");
+        await ExpectAsync(cluster, "1 --stopping --wait-ms 1500", 1, "waiting: The quorum would have 1 of 3 voters");
+        await Task.WhenAll(
+            ExpectAsync(cluster, $"1 --stopping {Hour}", 0, "all running nodes are stopping"),
+            ExpectAsync(cluster, $"2 --stopping {Hour}", 0, "all running nodes are stopping"));
         Assert.False(waiting.IsCompleted);
         await cluster.Nodes[2].StartAsync();
         Assert.Equal(0, (await waiting).Code);

@@ -49,6 +49,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.Health, [], "10000:02");
         Pin(OwnMessages.NodeSample, [], "10000:03");
         Pin(OwnMessages.RestartCheck, [55], "10000:0437");
+        Pin(OwnMessages.StopNotice, [55], "10000:0537");
         Pin(OwnMessages.Health.Response, [123, 125], "10000:7B7D");
         Pin(OwnMessages.ClusterActivity, [123, 125], "10200:017B7D");
         Pin(OwnMessages.NodeActivity, [123, 125], "10200:027B7D");

@@ -1,3 +1,4 @@
+using System.Text;
 using KRaftSharp.Client.Admin.Calls;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Protocol;
@@ -105,6 +106,21 @@ public sealed class ClusterAdmin
     /// <summary>Returns the JSON of the route <c>/v1/health</c>, or null if no broker reports it.</summary>
     internal Task<byte[]?> DescribeHealthAsync(CancellationToken cancellation) =>
         AskAsync(OwnMessages.Health, [], cancellation);
+
+    /// <summary>Tells all brokers that a node waits for its stop. Returns true if one of them has heard the same of
+    /// all running nodes.</summary>
+    internal async Task<bool> AnnounceStopAsync(int nodeId, CancellationToken cancellation)
+    {
+        OwnMessage<byte[], byte[]> notice = OwnMessages.StopNotice;
+        DescribeClusterRequest request = new() { UnknownTags = notice.ToFields(Encoding.ASCII.GetBytes($"{nodeId}")) };
+        bool[] answers = await Task.WhenAll(
+            from id in await _calls.BrokerIdsAsync(cancellation).NoContext()
+            select _calls.BrokerAsync<DescribeClusterResponse, bool>(id, request, Read, cancellation)).NoContext();
+        return answers.Contains(true);
+
+        Outcome<bool> Read(DescribeClusterResponse response) =>
+            Outcome.Of(response.ErrorCode, response.ErrorMessage, notice.Response.Read(response.UnknownTags) is [1]);
+    }
 
     /// <summary>Sends a message that DescribeCluster carries. Returns null if no broker knows it.</summary>
     internal async Task<byte[]?> AskAsync(

@@ -42,7 +42,8 @@ jobs:
           VERSION: ${{ steps.version.outputs.version }}
         run: |
           chart=packaging/helm/kraftsharp
-          sed -i "s|^  repository: .*|  repository: ${IMAGE:-kraftsharp}|; s|^  tag: .*|  tag: $VERSION|" $chart/values.yaml
+          sed -i "s|^  repository: .*|  repository: ${IMAGE:-kraftsharp}|" $chart/values.yaml
+          sed -i "s|^appVersion: .*|appVersion: $VERSION|" $chart/Chart.yaml
           helm lint --strict $chart
           helm package $chart --version "$VERSION" --app-version "$VERSION" --destination artifacts/release
           scripts/publish.sh manifests artifacts/release

@@ -4,6 +4,11 @@ apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: kraftsharp-backup
+  labels:
+    app.kubernetes.io/component: backup
+    app.kubernetes.io/instance: kraftsharp
+    app.kubernetes.io/name: kraftsharp
+    app.kubernetes.io/version: 0.6.0
 spec:
   schedule: "*/5 * * * *"
   concurrencyPolicy: Forbid
@@ -12,9 +17,13 @@ spec:
       backoffLimit: 0 # the next restore point has the records of a failed one
       activeDeadlineSeconds: 86400 # also for a pod that never starts; the CLI gives up after 15 minutes without progress
       template:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/instance: kraftsharp
+            app.kubernetes.io/name: kraftsharp-backup
+            app.kubernetes.io/version: 0.6.0
         spec:
-          restartPolicy: Never
-          automountServiceAccountToken: false
           enableServiceLinks: false # a Service named kafka would add KAFKA_* variables
           securityContext:
             fsGroup: 1000
@@ -24,14 +33,21 @@ spec:
             runAsUser: 1000
             seccompProfile:
               type: RuntimeDefault
+          automountServiceAccountToken: false
           volumes:
             - {name: tmp, emptyDir: {}}
+          restartPolicy: Never
           containers:
             - name: create
-              image: kraftsharp:latest
+              image: kraftsharp:0.6.0
               imagePullPolicy: IfNotPresent
               terminationMessagePolicy: FallbackToLogsOnError
-              securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
               resources:
                 limits:
                   memory: 512Mi
@@ -53,6 +69,11 @@ apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: kraftsharp-backup-prune
+  labels:
+    app.kubernetes.io/component: backup
+    app.kubernetes.io/instance: kraftsharp
+    app.kubernetes.io/name: kraftsharp
+    app.kubernetes.io/version: 0.6.0
 spec:
   schedule: "32 3 * * *"
   concurrencyPolicy: Forbid
@@ -61,9 +82,13 @@ spec:
       backoffLimit: 1
       activeDeadlineSeconds: 43200
       template:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/instance: kraftsharp
+            app.kubernetes.io/name: kraftsharp-backup
+            app.kubernetes.io/version: 0.6.0
         spec:
-          restartPolicy: Never
-          automountServiceAccountToken: false
           enableServiceLinks: false # a Service named kafka would add KAFKA_* variables
           securityContext:
             fsGroup: 1000
@@ -73,14 +98,21 @@ spec:
             runAsUser: 1000
             seccompProfile:
               type: RuntimeDefault
+          automountServiceAccountToken: false
           volumes:
             - {name: tmp, emptyDir: {}}
+          restartPolicy: Never
           containers:
             - name: prune
-              image: kraftsharp:latest
+              image: kraftsharp:0.6.0
               imagePullPolicy: IfNotPresent
               terminationMessagePolicy: FallbackToLogsOnError
-              securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
               resources:
                 limits:
                   memory: 512Mi

@@ -3,17 +3,31 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: kraftsharp
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: kraftsharp
+    app.kubernetes.io/name: kraftsharp
+    app.kubernetes.io/version: 0.6.0
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: kraftsharp}
+    matchLabels:
+      app.kubernetes.io/name: "kraftsharp"
+      strimzi.io/cluster: "kraftsharp"
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: kraftsharp
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: kraftsharp
+    app.kubernetes.io/name: kraftsharp
+    app.kubernetes.io/version: 0.6.0
 spec:
-  selector: {app.kubernetes.io/name: kraftsharp}
+  selector:
+    app.kubernetes.io/name: "kraftsharp"
+    strimzi.io/cluster: "kraftsharp"
   ports:
     - {name: kafka, port: 9092}
     - {name: admin, port: 8080}
@@ -23,11 +37,18 @@ apiVersion: v1
 kind: Service
 metadata:
   name: kraftsharp-nodes
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: kraftsharp
+    app.kubernetes.io/name: kraftsharp
+    app.kubernetes.io/version: 0.6.0
 spec:
   clusterIP: None
   # The voters must find each other before any of them is ready, and while one shuts down.
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: kraftsharp}
+  selector:
+    app.kubernetes.io/name: "kraftsharp"
+    strimzi.io/cluster: "kraftsharp"
   ports:
     - {name: kafka, port: 9092}
     - {name: controller, port: 9093}
@@ -37,6 +58,11 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: kraftsharp
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: kraftsharp
+    app.kubernetes.io/name: kraftsharp
+    app.kubernetes.io/version: 0.6.0
 spec:
   serviceName: kraftsharp-nodes
   replicas: 3
@@ -45,12 +71,16 @@ spec:
   # With the partition, a pod that is deleted during an update returns with the new revision.
   updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   selector:
-    matchLabels: {app.kubernetes.io/name: kraftsharp}
+    matchLabels:
+      app.kubernetes.io/name: "kraftsharp"
   template:
     metadata:
       # Strimzi's dashboards need its two labels, and the container name kafka.
       labels:
+        app.kubernetes.io/component: node
+        app.kubernetes.io/instance: kraftsharp
         app.kubernetes.io/name: kraftsharp
+        app.kubernetes.io/version: 0.6.0
         strimzi.io/cluster: kraftsharp
         strimzi.io/name: kraftsharp-kafka
       annotations:
@@ -73,13 +103,20 @@ spec:
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:
-            matchLabels: {app.kubernetes.io/name: kraftsharp}
+            matchLabels:
+              app.kubernetes.io/name: "kraftsharp"
+              strimzi.io/cluster: "kraftsharp"
       containers:
         - name: kafka
-          image: kraftsharp:latest
+          image: kraftsharp:0.6.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
-          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           args:
             - bash
             - -euc
@@ -162,9 +199,11 @@ spec:
                 command:
                   - /bin/bash
                   - -c
-                  - >-
-                    kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --timeout-ms 45s
-                    --wait-ms 3480s &>/proc/1/fd/1 && sleep 3
+                  - |
+                    exec &>/proc/1/fd/1
+                    check=(kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --timeout-ms 45s --wait-ms 3480s)
+                    # An image before 0.6 rejects the option with exit code 2.
+                    "${check[@]}" --stopping || { [ $? = 2 ] && "${check[@]}"; } && sleep 3
           resources:
             limits:
               memory: 2Gi

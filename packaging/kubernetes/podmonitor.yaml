@@ -4,10 +4,18 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: kraftsharp
-  labels: {"app":"strimzi"} # must match the podMonitorSelector of your Prometheus
+  # The labels must match the podMonitorSelector of your Prometheus.
+  labels:
+    app: strimzi
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: kraftsharp
+    app.kubernetes.io/name: kraftsharp
+    app.kubernetes.io/version: 0.6.0
 spec:
   selector:
-    matchLabels: {app.kubernetes.io/name: kraftsharp}
+    matchLabels:
+      app.kubernetes.io/name: "kraftsharp"
+      strimzi.io/cluster: "kraftsharp"
   podTargetLabels: [strimzi.io/cluster, strimzi.io/name]
   podMetricsEndpoints:
     - port: admin

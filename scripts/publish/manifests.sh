@@ -11,10 +11,11 @@ command -v helm >/dev/null 2>&1 || fail "helm is missing: run scripts/lib/instal
 # render FILE OPTION...
 render() {
   local text
-  text=$(helm template kraftsharp "$root/packaging/helm/kraftsharp" --kube-version 1.28.0 --no-hooks "${@:2}")
+  text=$(helm template kraftsharp "$root/packaging/helm/kraftsharp" --kube-version 1.28.0 --no-hooks \
+    --set secret=kraftsharp "${@:2}")
   {
     echo "# Rendered from packaging/helm by 'scripts/publish.sh manifests'. docs/operate/kubernetes.md names the Secrets."
-    sed '1d; /^# Source: /d; /^$/d' <<<"$text"
+    sed '1d; /^# Source: /d; /^$/d; /managed-by: Helm$/d; /helm.sh.chart: /d' <<<"$text"
   } >"$out/$1.yaml"
 }
 

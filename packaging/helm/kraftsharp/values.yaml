@@ -1,11 +1,21 @@
-# docs/operate/kubernetes.md has the procedures. NAME is the name of the release.
+# docs/operate/kubernetes.md has the procedures. NAME is the name of the objects.
+
+# NAME is the release's name, or RELEASE-nameOverride, or fullnameOverride. Set one of the two in a parent chart.
+# The claims are named after it, so never change it for an existing installation.
+nameOverride: ""
+fullnameOverride: ""
+commonLabels: {}
+
+global:
+  imageRegistry: "" # replaces the registry in image.repository
+  imagePullSecrets: []
 
 # One, or three and more. The first three pods vote, and the others are only brokers.
 replicas: 3
 
 image:
   repository: kraftsharp
-  tag: latest
+  tag: "" # by default, the chart's appVersion
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
@@ -13,7 +23,7 @@ imagePullSecrets: []
 config: {}
 
 # A Secret with admin-token and reader-token for the console and the metrics, and optionally cluster-id.
-# By default it is NAME, which a Job creates if it is missing.
+# By default it is NAME, which the chart creates if it is missing.
 secret: ""
 
 tls:
@@ -42,6 +52,26 @@ external:
   annotations: {}
   loadBalancerSourceRanges: []
 
+# Sets broker.rack, in one of two ways.
+rack:
+  # A label of the pod. Kubernetes 1.35 copies topology.kubernetes.io/zone there from the machine.
+  podLabel: ""
+  # The pods take these in turn. That does not place them: create each claim data-NAME-N in its zone first.
+  names: []
+
+# A Job applies these after each installation and upgrade.
+provisioning:
+  # The lists topics, acls and quotas are those of 'kraftsharp apply'. "acls: []" removes all ACLs.
+  # topics: [{name: orders, partitions: 6}]
+  # SCRAM users, such as {name: shop, secret: shop-kafka, key: password}. A user that you remove here stays.
+  users: []
+  # Gives --yes to 'kraftsharp apply'.
+  allowDestructive: false
+
+# A Job tries the image and the settings before a node is touched.
+check:
+  enabled: true
+
 storage:
   size: 20Gi
   className: ""
@@ -65,6 +95,8 @@ backup:
   schedule: "*/5 * * * *"
   pruneSchedule: "32 3 * * *"
   keep: 14d
+  # Suspends both CronJobs and the provisioning, and starts the Deployment NAME-restore for your commands.
+  restore: false
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 512Mi}
@@ -72,7 +104,13 @@ backup:
   volumes: []
   volumeMounts: []
 
-# These go to all pods as they are.
+# These go to all pods.
+podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+serviceAccountName: "" # backups have their own, because it is their identity at the store
+affinity: {} # pods that are no nodes take only nodeAffinity
+securityContext: {} # of the containers, which by default have a read-only root and no capabilities
 nodeSelector: {}
 tolerations: []
 podSecurityContext:
@@ -83,13 +121,15 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
 
+# Exceptions for the pods that are no nodes, such as to turn off a sidecar.
+jobs:
+  podAnnotations: {}
+  podLabels: {}
+  # For all but the backups. By default they request nothing, and take the nodes' amounts where the namespace needs that.
+  resources: {}
+
 # These go to the pods of the nodes.
-affinity: {}
 topologySpreadConstraints: [] # by default, evenly over the machines
-priorityClassName: ""
-serviceAccountName: ""
-podAnnotations: {}
-podLabels: {}
 env: []
 volumes: []
 volumeMounts: []

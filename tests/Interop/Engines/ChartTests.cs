@@ -9,7 +9,8 @@ namespace KRaftSharp.Tests.Interop.Engines;
 public sealed class ChartTests
 {
     private const string Everything = "tls.secret=t,auth.secret=a,backup.secret=b,podMonitor.enabled=true,"
-        + "external.type=NodePort,external.hosts={a},resources.limits.cpu=0.5,resources.limits.memory=2048Mi";
+        + "external.type=NodePort,external.hosts={a},resources.limits.cpu=0.5,resources.limits.memory=2048Mi,"
+        + "rack.names={a,b},provisioning.topics[0].name=t";
 
     [Fact]
     public Task PlainManifests_RenderedAgain_AreUnchanged() => RunAsync(
@@ -44,8 +45,35 @@ public sealed class ChartTests
     [InlineData("transition.step=1", "cannot lead from PLAINTEXT to PLAINTEXT")]
     [InlineData("resources.limits.memory=2G", "resources: the request of memory")]
     [InlineData("backup.resources.requests.cpu=1,backup.resources.limits.cpu=900m", "request of cpu")]
+    [InlineData("rack.names={a},config.broker.rack=b", "only one of")]
+    [InlineData("provisioning.users[0].name=a,provisioning.users[0].secret=b", "need auth.secret")]
     public async Task Template_WrongValue_NamesIt(string values, string text) =>
         Assert.Matches($"(?s)^Error: .*{text}", await RenderAsync(values));
+
+    [Theory]
+    [InlineData("tls=null,external=null,backup=null,jobs=null,transition=null", "serviceName: k-nodes")]
+    [InlineData("fullnameOverride=k", """matchLabels: app.kubernetes.io/name: "k" template:""")]
+    [InlineData("nameOverride=kafka", "0@k-kafka-0.")]
+    [InlineData("global.imageRegistry=b.test,image.repository=a.test/x/y,image.tag=v", "image: b.test/x/y:v")]
+    [InlineData("config.log.retention.hours=72", "KAFKA_LOG_RETENTION_HOURS value: \"72\"")]
+    [InlineData("tls.secret=t", "secret: optional: true secretName: t")]
+    public async Task Template_Value_HasItsEffect(string values, string text) =>
+        Assert.Contains(text, await RenderAsync(values));
+
+    [Theory]
+    [InlineData("podLabels.a=b", " a: b ")]
+    [InlineData("podAnnotations.a=b", " a: b ")]
+    [InlineData("priorityClassName=p", "priorityClassName: p")]
+    [InlineData("global.imagePullSecrets={s}", "imagePullSecrets: - name: s")]
+    [InlineData("resources.limits.cpu=7", "limits: cpu: 7")]
+    public async Task Template_PodValue_ReachesEveryPod(string values, string text)
+    {
+        string[] objects = (await RenderAsync($"{Everything},{values}")).Split("# Source:");
+        string[] pods = [.. objects.Where(one => one.Contains("containers:", StringComparison.Ordinal))];
+
+        Assert.InRange(pods.Length, 6, 7);
+        Assert.All(pods, pod => Assert.Contains(text, pod));
+    }
 
     [Fact]
     public async Task Config_LargeNumbersAndEscapes_StayAsWritten()

@@ -8,13 +8,6 @@ internal static class KubernetesRun
     private const string Password = "a \"b\" \\c ${d:e} $(ADDRESS)";
 
     private const string Functions = """
-        k() { kubectl --context "$context" -n "$name" "$@"; }
-        h() { helm --kube-context "$context" -n "$name" "$@"; }
-        ks() { k exec -i kraftsharp-1 -- kraftsharp "$@" --timeout-ms 60s; }
-        chart=(packaging/helm/kraftsharp --set-string "image.repository=${image%:*},image.tag=${image##*:}")
-        change() { h upgrade kraftsharp "${chart[@]}" --reuse-values --set "$@"; }
-        rolled() { k rollout status statefulset/kraftsharp --timeout 15m; soon 'ks cluster health >&2'; }
-        host() { k get pod kraftsharp-1 -o 'jsonpath={.status.hostIP}'; }
         issue() {
           openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=kafka -set_serial "$1" -CA "$work/ca.crt" \
             -CAkey "$work/ca.key" -keyout "$work/tls.key" -out "$work/tls.crt" -addext basicConstraints=CA:false \
@@ -52,10 +45,8 @@ internal static class KubernetesRun
 
     public static async Task RunAsync(string context, string image, string oldImage)
     {
-        using EngineShell shell = new(context, image, oldImage, Functions);
-        Console.WriteLine($"The namespace is {shell.Name}. It stays after a failure.");
-        await shell.RunAsync(
-            "k create namespace $name; k label namespace $name pod-security.kubernetes.io/enforce=restricted");
+        await ChartUpgradeRun.RunAsync(context, image, oldImage);
+        using EngineShell shell = await ChartShell.OpenAsync(context, image, oldImage, "kraftsharp", Functions);
         await TakeOverAsync(shell);
         await using (CountedWrites writes = new(new ClientConfig
         {

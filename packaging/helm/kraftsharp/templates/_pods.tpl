@@ -1,8 +1,35 @@
 {{/* The fields of every pod. */}}
 {{- define "kraftsharp.pod" -}}
+{{- $secrets := .Values.imagePullSecrets | default list }}
+{{- range .Values.global.imagePullSecrets }}
+  {{- $secrets = kindIs "string" . | ternary (dict "name" .) . | append $secrets | uniq }}
+{{- end -}}
 enableServiceLinks: false # a Service named kafka would add KAFKA_* variables
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
-{{- include "kraftsharp.given" (pick .Values "imagePullSecrets" "nodeSelector" "tolerations") }}
+{{- include "kraftsharp.given" (set (pick .Values "nodeSelector" "tolerations" "priorityClassName") "imagePullSecrets" $secrets) }}
+{{- end }}
+
+{{/*
+Takes the root, a component and a service account. Begins a pod that is no node; more fields of its spec follow.
+The pod has a name label of its own, because older Services select the nodes by that label alone. It takes no affinity
+to pods: a rule that keeps the nodes apart could leave no machine for it.
+*/}}
+{{- define "kraftsharp.jobPod" -}}
+{{- $root := first . }}{{ $values := $root.Values }}
+{{- $name := dict "app.kubernetes.io/name" (print (include "kraftsharp.fullname" $root) "-" (index . 1)) -}}
+metadata:
+  labels: {{- include "kraftsharp.labels" (list $root (index . 1) $values.podLabels $values.jobs.podLabels $name) | nindent 4 }}
+  {{- with include "kraftsharp.merged" (list $values.podAnnotations $values.jobs.podAnnotations) | fromYaml }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  {{- include "kraftsharp.pod" $root | nindent 2 }}
+  {{- with ($values.affinity).nodeAffinity }}
+  affinity: {nodeAffinity: {{ toJson . }}}
+  {{- end }}
+  {{- with last . }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
 {{- end }}
 
 {{/* The entries of a map that are not empty, each on a new line. */}}
@@ -14,28 +41,27 @@ securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 
 {{/* The fields of every container. */}}
 {{- define "kraftsharp.container" -}}
-image: {{ .Values.image.repository }}:{{ .Values.image.tag }}
+{{- $context := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+image: {{ include "kraftsharp.image" . }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
-securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+securityContext: {{- include "kraftsharp.merged" (list $context .Values.securityContext) | nindent 2 }}
 {{- end }}
 
-{{/* Helm drops a null only where the chart has a default, and Kubernetes would read the others as 0. */}}
-{{- define "kraftsharp.resources" }}
-{{- range $amounts := . }}{{ range $kind, $amount := $amounts }}
-  {{- if kindIs "invalid" $amount }}{{ $_ := unset $amounts $kind }}{{ end }}
-{{- end }}{{ end }}
-{{- default dict . | toYaml }}
+{{/* global.imageRegistry replaces the repository's registry. As for Docker, that is a first part with a dot or a port. */}}
+{{- define "kraftsharp.image" }}
+{{- $repository := .Values.image.repository }}
+{{- with .Values.global.imageRegistry }}
+  {{- $prefix := print (trimSuffix "/" .) "/" }}
+  {{- $repository = regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" (trimPrefix $prefix $repository) "" | print $prefix }}
 {{- end }}
-
-{{- define "kraftsharp.smallResources" -}}
-resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 256Mi}}
+{{- $repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
 {{/* Takes the root and names in files/. The lines of those that the values need, each after a line break. */}}
 {{- define "kraftsharp.files" }}
 {{- $values := (first .).Values }}
-{{- $needed := dict "external" $values.external.type "security" (or $values.tls.secret $values.auth.secret) }}
+{{- $needed := dict "rack" (or $values.rack.names $values.rack.podLabel) "external" $values.external.type "security" (or $values.tls.secret $values.auth.secret) }}
 {{- range rest . }}{{ if dig . true $needed }}
 {{ (first $).Files.Lines (printf "files/%s.sh" .) | rest | join "\n" | trim }}
 {{- end }}{{ end }}

@@ -21,4 +21,4 @@
 {{- end }}
 
 {{- define "kraftsharp.scheme" }}http{{ if .Values.tls.secret }}s{{ end }}{{ end }}
-{{- define "kraftsharp.secret" }}{{ .Values.secret | default .Release.Name | quote }}{{ end }}
+{{- define "kraftsharp.secret" }}{{ .Values.secret | default (include "kraftsharp.fullname" .) | quote }}{{ end }}

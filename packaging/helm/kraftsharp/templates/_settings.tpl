@@ -11,7 +11,7 @@
 {{- end }}
 {{- $port := include "kraftsharp.port" (first $protocols) | add1 }}
 {{- range until (min .Values.replicas 3 | int) }}
-  {{- $voters = append $voters (printf "%d@%s-%d.$(DOMAIN):%d" . $.Release.Name . $port) }}
+  {{- $voters = append $voters (printf "%d@%s-%d.$(DOMAIN):%d" . (include "kraftsharp.fullname" $) . $port) }}
 {{- end }}
 {{- $listeners := concat $brokers $controllers | join "," }}
 process.roles: broker,controller
@@ -117,12 +117,19 @@ listener.name.{{ lower . }}.scram-sha-512.sasl.jaas.config: org.apache.kafka.com
 - name: READER_TOKEN
   valueFrom: {secretKeyRef: {name: {{ include "kraftsharp.secret" . }}, key: reader-token}}
 - {name: KRAFTSHARP_ADMIN_TOKEN, value: $(ADMIN_TOKEN)}
-- {name: DOMAIN, value: "{{ .Release.Name }}-nodes.$(NAMESPACE).svc"}
-- {name: ADDRESS, value: "{{ .Release.Name }}-$(KAFKA_NODE_ID).$(DOMAIN)"}
+- {name: DOMAIN, value: "{{ include "kraftsharp.fullname" . }}-nodes.$(NAMESPACE).svc"}
+- {name: ADDRESS, value: "{{ include "kraftsharp.fullname" . }}-$(KAFKA_NODE_ID).$(DOMAIN)"}
 - {name: VOTERS, value: "{{ min .Values.replicas 3 }}"}
 {{ include "kraftsharp.clientEnv" (list . "$(ADDRESS)") }}
 {{- if .Values.auth.secret }}
 - {name: PLAIN_LISTENERS, value: {{ include "kraftsharp.saslListeners" . }}}
+{{- end }}
+{{- with .Values.rack.names }}
+- {name: RACKS, value: {{ join " " . | quote }}}
+{{- end }}
+{{- with .Values.rack.podLabel }}
+- name: RACKS
+  valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ . }}']"}}
 {{- end }}
 {{- with .Values.external }}{{ if .type }}
 - {name: EXTERNAL_HOSTS, value: {{ join " " .hosts | quote }}}

@@ -1,22 +1,28 @@
+{{- include "kraftsharp.completeValues" . }}
+{{- /* Takes the root and a component. */}}
 {{- define "kraftsharp.backupPod" -}}
-restartPolicy: Never
-automountServiceAccountToken: false
-{{ include "kraftsharp.pod" . }}
-{{- include "kraftsharp.given" (pick .Values.backup "serviceAccountName") }}
-volumes: {{- include "kraftsharp.volumes" (list . .Values.backup.volumes) | nindent 2 }}
+{{- $backup := (first .).Values.backup }}
+{{- include "kraftsharp.jobPod" (append . $backup.serviceAccountName) }}
+  automountServiceAccountToken: false
+  volumes: {{- include "kraftsharp.volumes" (list (first .) $backup.volumes) | nindent 4 }}
 {{- end }}
 {{- define "kraftsharp.backupContainer" -}}
 {{ include "kraftsharp.container" . }}
-resources: {{- include "kraftsharp.resources" .Values.backup.resources | nindent 2 }}
+resources: {{- include "kraftsharp.admittedResources" (list . .Values.backup.resources) | nindent 2 }}
 volumeMounts: {{- include "kraftsharp.mounts" (list . .Values.backup.volumeMounts) | nindent 2 }}
 {{- end }}
+{{- $name := include "kraftsharp.fullname" . }}
 {{- with .Values.backup }}{{ if .secret -}}
 # A job has no place for --metrics-file. With kube-state-metrics, the rule KafkaBackupOld watches the CronJob instead.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ $.Release.Name }}-backup
+  name: {{ $name }}-backup
+  labels: {{- include "kraftsharp.labels" (list $ "backup") | nindent 4 }}
 spec:
+  {{- if .restore }}
+  suspend: true
+  {{- end }}
   schedule: {{ quote .schedule }}
   concurrencyPolicy: Forbid
   jobTemplate:
@@ -24,21 +30,25 @@ spec:
       backoffLimit: 0 # the next restore point has the records of a failed one
       activeDeadlineSeconds: 86400 # also for a pod that never starts; the CLI gives up after 15 minutes without progress
       template:
-        spec:
-          {{- include "kraftsharp.backupPod" $ | nindent 10 }}
+        {{- include "kraftsharp.backupPod" (list $ "backup") | nindent 8 }}
+          restartPolicy: Never
           containers:
             - name: create
               {{- include "kraftsharp.backupContainer" $ | nindent 14 }}
               {{- include "kraftsharp.script" (list $ "security") | nindent 14 }}
                   exec kraftsharp backup create "$BACKUP_URL"
-              env: {{- include "kraftsharp.clientEnv" (list $ $.Release.Name) | nindent 16 }}
+              env: {{- include "kraftsharp.clientEnv" (list $ $name) | nindent 16 }}
               envFrom: [{secretRef: {name: {{ quote .secret }}}}]
 ---
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ $.Release.Name }}-backup-prune
+  name: {{ $name }}-backup-prune
+  labels: {{- include "kraftsharp.labels" (list $ "backup") | nindent 4 }}
 spec:
+  {{- if .restore }}
+  suspend: true
+  {{- end }}
   schedule: {{ quote .pruneSchedule }}
   concurrencyPolicy: Forbid
   jobTemplate:
@@ -46,13 +56,34 @@ spec:
       backoffLimit: 1
       activeDeadlineSeconds: 43200
       template:
-        spec:
-          {{- include "kraftsharp.backupPod" $ | nindent 10 }}
+        {{- include "kraftsharp.backupPod" (list $ "backup") | nindent 8 }}
+          restartPolicy: Never
           containers:
             - name: prune
               {{- include "kraftsharp.backupContainer" $ | nindent 14 }}
               args: [kraftsharp, backup, prune, $(BACKUP_URL), --older-than, {{ .keep }}, --execute]
               envFrom:
                 - secretRef: {name: {{ quote .secret }}}
-                - secretRef: {name: {{ $.Release.Name }}-backup-prune, optional: true}
+                - secretRef: {name: {{ $name }}-backup-prune, optional: true}
+{{- if .restore }}
+---
+# An idle pod that reaches both the store and the brokers, for 'kubectl exec'.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}-restore
+  labels: {{- include "kraftsharp.labels" (list $ "restore") | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {app.kubernetes.io/name: {{ $name }}-restore}
+  template:
+    {{- include "kraftsharp.backupPod" (list $ "restore") | nindent 4 }}
+      containers:
+        - name: restore
+          {{- include "kraftsharp.backupContainer" $ | nindent 10 }}
+          {{- include "kraftsharp.script" (list $ "security") | nindent 10 }}
+              exec tail -f /dev/null
+          env: {{- include "kraftsharp.clientEnv" (list $ $name) | nindent 12 }}
+          envFrom: [{secretRef: {name: {{ quote .secret }}}}]
+{{- end }}
 {{- end }}{{ end }}

@@ -1,18 +1,21 @@
-{{- $name := .Release.Name }}
+{{- include "kraftsharp.completeValues" . }}
+{{- $name := include "kraftsharp.fullname" . }}
 {{- $scheme := include "kraftsharp.scheme" . | upper -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
+  labels: {{- include "kraftsharp.labels" (list . "node") | nindent 4 }}
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: {{ $name }}}
+    matchLabels: {{- include "kraftsharp.selector" . | nindent 6 }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
+  labels: {{- include "kraftsharp.labels" (list . "node") | nindent 4 }}
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ .Values.replicas }}
@@ -21,19 +24,18 @@ spec:
   # With the partition, a pod that is deleted during an update returns with the new revision.
   updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   selector:
-    matchLabels: {app.kubernetes.io/name: {{ $name }}}
+    matchLabels: {{- include "kraftsharp.ownerSelector" . | nindent 6 }}
   template:
     metadata:
-      {{- $labels := dict "app.kubernetes.io/name" $name "strimzi.io/cluster" $name "strimzi.io/name" (print $name "-kafka") }}
       {{- $annotations := dict "kraftsharp/protocols" (include "kraftsharp.protocols" .) }}
       # Strimzi's dashboards need its two labels, and the container name kafka.
-      labels: {{- merge $labels .Values.podLabels | toYaml | nindent 8 }}
-      annotations: {{- merge $annotations .Values.podAnnotations | toYaml | nindent 8 }}
+      labels: {{- include "kraftsharp.nodeLabels" . | nindent 8 }}
+      annotations: {{- include "kraftsharp.merged" (list .Values.podAnnotations $annotations) | nindent 8 }}
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
       {{- include "kraftsharp.pod" . | nindent 6 }}
-      {{- with include "kraftsharp.given" (pick .Values "affinity" "priorityClassName" "serviceAccountName") }}
+      {{- with include "kraftsharp.given" (pick .Values "affinity" "serviceAccountName") }}
       {{- trim . | nindent 6 }}
       {{- end }}
       topologySpreadConstraints:
@@ -43,12 +45,12 @@ spec:
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:
-            matchLabels: {app.kubernetes.io/name: {{ $name }}}
+            matchLabels: {{- include "kraftsharp.selector" . | nindent 14 }}
         {{- end }}
       containers:
         - name: kafka
           {{- include "kraftsharp.container" . | nindent 10 }}
-          {{- include "kraftsharp.script" (list . "node" "external" "security") | nindent 10 }}
+          {{- include "kraftsharp.script" (list . "node" "rack" "external" "security") | nindent 10 }}
               exec /etc/kafka/docker/run
           ports:
             {{- $port := include "kraftsharp.protocol" . | include "kraftsharp.port" }}
@@ -81,9 +83,11 @@ spec:
                 command:
                   - /bin/bash
                   - -c
-                  - >-
-                    kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --timeout-ms 45s
-                    --wait-ms {{ sub .Values.terminationGracePeriodSeconds 120 }}s &>/proc/1/fd/1 && sleep 3
+                  - |
+                    exec &>/proc/1/fd/1
+                    check=(kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --timeout-ms 45s --wait-ms {{ sub .Values.terminationGracePeriodSeconds 120 }}s)
+                    # An image before 0.6 rejects the option with exit code 2.
+                    "${check[@]}" --stopping || { [ $? = 2 ] && "${check[@]}"; } && sleep 3
           resources: {{- include "kraftsharp.resources" .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}

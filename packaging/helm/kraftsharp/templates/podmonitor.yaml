@@ -1,20 +1,22 @@
+{{- include "kraftsharp.completeValues" . }}
 {{- if .Values.podMonitor.enabled -}}
 # For the Prometheus Operator: scrapes the nodes, and adds the labels that Strimzi's dashboards select by.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name }}
-  labels: {{ toJson .Values.podMonitor.labels }} # must match the podMonitorSelector of your Prometheus
+  name: {{ include "kraftsharp.fullname" . }}
+  # The labels must match the podMonitorSelector of your Prometheus.
+  labels: {{- include "kraftsharp.labels" (list . "node" .Values.podMonitor.labels) | nindent 4 }}
 spec:
   selector:
-    matchLabels: {app.kubernetes.io/name: {{ .Release.Name }}}
+    matchLabels: {{- include "kraftsharp.selector" . | nindent 6 }}
   podTargetLabels: [strimzi.io/cluster, strimzi.io/name]
   podMetricsEndpoints:
     - port: admin
       {{- with .Values.tls.secret }}
       scheme: https
       tlsConfig:
-        serverName: {{ $.Release.Name }}
+        serverName: {{ include "kraftsharp.fullname" $ }}
         ca: {secret: {name: {{ quote . }}, key: ca.crt}}
       {{- end }}
       authorization:

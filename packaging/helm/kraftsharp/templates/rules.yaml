@@ -1,9 +1,10 @@
+{{- include "kraftsharp.completeValues" . }}
 {{- /* The rules between values, which the schema cannot word. This file has no output. */}}
-{{- $name := .Release.Name }}
+{{- $name := include "kraftsharp.fullname" . }}
 {{- $replicas := int .Values.replicas }}
 {{- $protocol := include "kraftsharp.protocol" . }}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,38}$" $name) }}
-  {{- fail "The release's name must begin with a letter, and have no dot and at most 39 characters." }}
+  {{- fail "The release's name, or the name from fullnameOverride or nameOverride, must begin with a letter, and have no dot and at most 39 characters." }}
 {{- end }}
 {{- with .Values.external }}
   {{- if and .hosts (not .type) }}{{ fail "external.hosts needs external.type: NodePort or LoadBalancer." }}{{ end }}
@@ -25,6 +26,13 @@
     {{- fail (printf "transition: it adds tls or auth, and so cannot lead from %s to %s." .from $protocol) }}
   {{- end }}
 {{- end }}
+{{- if gt (list .Values.rack.names .Values.rack.podLabel (get .Values.config "broker.rack") | compact | len) 1 }}
+  {{- fail "rack: give only one of rack.names, rack.podLabel and broker.rack in config." }}
+{{- end }}
+{{- if and (or .Values.provisioning.users .Values.provisioning.acls) (not .Values.auth.secret) }}
+  {{- fail "provisioning: users and acls need auth.secret." }}
+{{- end }}
+{{- if and .Values.backup.restore (not .Values.backup.secret) }}{{ fail "backup.restore needs backup.secret." }}{{ end }}
 {{- range $key, $value := .Values.config }}
   {{- if and (regexMatch "(replication.factor|min.insync.replicas|min.isr)$" $key) (gt (int $value) $replicas) }}
     {{- fail (printf "config: %s is %v, but replicas is only %d." $key $value $replicas) }}
@@ -40,12 +48,7 @@
     {{- end }}
   {{- end }}
 {{- end }}{{ end }}
-{{- define "kraftsharp.amount" }}
-  {{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 }}
-  {{- $unit := toString . | regexFind "[A-Za-z]*$" }}
-  {{- toString . | trimSuffix $unit | mulf (get $units $unit) }}
-{{- end }}
-{{- range $path, $resources := dict "resources" .Values.resources "backup.resources" .Values.backup.resources }}
+{{- range $path, $resources := dict "resources" .Values.resources "backup.resources" .Values.backup.resources "jobs.resources" .Values.jobs.resources }}
   {{- $resources = include "kraftsharp.resources" $resources | fromYaml }}
   {{- range $resources }}
     {{- if and .memory (lt (include "kraftsharp.amount" (.memory | default 0) | float64) 16e6) }}
@@ -54,7 +57,7 @@
   {{- end }}
   {{- range $kind, $limit := ($resources).limits }}
     {{- $request := dig "requests" $kind 0 $resources }}
-    {{- if gt (include "kraftsharp.amount" $request | float64) (include "kraftsharp.amount" $limit | float64) }}
+    {{- if include "kraftsharp.exceeds" (list $request $limit) }}
       {{- fail (printf "%s: the request of %s is %v, above its limit of %v. Change both." $path $kind $request $limit) }}
     {{- end }}
   {{- end }}
@@ -69,13 +72,30 @@
 {{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
   {{- $claim := (first .spec.volumeClaimTemplates).spec }}
-  {{- $storage := dict "size" $claim.resources.requests.storage "className" ($claim.storageClassName | default "") }}
-  {{- if ne (toJson $storage) (toJson $.Values.storage) }}
-    {{- fail (printf "storage: a StatefulSet keeps its values, here %s. Resize the claims themselves." (toJson $storage)) }}
+  {{- $size := $claim.resources.requests.storage }}{{ $class := $claim.storageClassName | default "" }}
+  {{- /* Kubernetes stores a quantity in its shortest form, and rounds fractions of a byte. */}}
+  {{- $growth := subf (include "kraftsharp.amount" $.Values.storage.size) (include "kraftsharp.amount" $size) | int64 }}
+  {{- if or $growth (ne $class ($.Values.storage.className | default "")) }}
+    {{- $cause := printf "storage: a StatefulSet keeps its size and className, here %s and %q." $size $class }}
+    {{- fail (printf "%s Resize the claims, run 'kubectl delete statefulset %s --cascade=orphan', and upgrade again." $cause $name) }}
+  {{- end }}
+{{- else }}
+  {{- /* A parent can have this chart under several aliases. Only an older chart's StatefulSet does not name its own. */}}
+  {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+    {{- $isOurs := dig "spec" "template" "metadata" "annotations" "kraftsharp/protocols" "" . }}
+    {{- $release := dig "annotations" "meta.helm.sh/release-name" "" .metadata }}
+    {{- $alias := regexReplaceAll `-v?\d+\.\d+.*` (dig "labels" "helm.sh/chart" $.Chart.Name .metadata) "" }}
+    {{- if and $isOurs (eq $release $.Release.Name) (eq $alias $.Chart.Name) }}
+      {{- fail (printf "The name %s would start empty pods beside the volumes of %s. Set fullnameOverride to %[2]s." $name .metadata.name) }}
+    {{- end }}
   {{- end }}
 {{- end }}
 {{- $new := include "kraftsharp.protocols" . | splitList "," }}
 {{- range until $replicas }}{{ with lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name .) }}
+  {{- $pod := .metadata }}
+  {{- range $key, $value := include "kraftsharp.ownerSelector" $ | fromYaml }}{{ if ne (dig "labels" $key "" $pod) $value }}
+    {{- fail (printf "Pod %s lacks the label %s=%s, so this release cannot take it over. Keep the release's name and nameOverride." $pod.name $key $value) }}
+  {{- end }}{{ end }}
   {{- $unknown := regexMatch "SSL|SASL" (toJson (first .spec.containers).env) | ternary "listeners of its own" "PLAINTEXT" }}
   {{- $old := dig "metadata" "annotations" "kraftsharp/protocols" $unknown . | splitList "," }}
   {{- if not (and (has (first $new) $old) (has (first $old) $new)) }}

@@ -1,11 +1,13 @@
-{{- $name := .Release.Name }}
+{{- include "kraftsharp.completeValues" . }}
+{{- $name := include "kraftsharp.fullname" . }}
 {{- $protocols := include "kraftsharp.protocols" . | splitList "," | sortAlpha -}}
 apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
+  labels: {{- include "kraftsharp.labels" (list . "node") | nindent 4 }}
 spec:
-  selector: {app.kubernetes.io/name: {{ $name }}}
+  selector: {{- include "kraftsharp.selector" . | nindent 4 }}
   ports:
     {{- range $protocols }}
     - {name: kafka{{ include "kraftsharp.suffix" . }}, port: {{ include "kraftsharp.port" . }}}
@@ -17,11 +19,12 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-nodes
+  labels: {{- include "kraftsharp.labels" (list . "node") | nindent 4 }}
 spec:
   clusterIP: None
   # The voters must find each other before any of them is ready, and while one shuts down.
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: {{ $name }}}
+  selector: {{- include "kraftsharp.selector" . | nindent 4 }}
   ports:
     {{- range $protocols }}
     - {name: kafka{{ include "kraftsharp.suffix" . }}, port: {{ include "kraftsharp.port" . }}}
@@ -35,6 +38,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-{{ $id }}-external
+  labels: {{- include "kraftsharp.labels" (list $ "node") | nindent 4 }}
   {{- with .annotations }}
   annotations: {{ toJson . | replace "{host}" $host }}
   {{- end }}

@@ -1,0 +1,60 @@
+{{/*
+The name of the StatefulSet, from which the claims, the addresses and the cluster id derive. Unlike in Helm's starter
+chart, the default is the release's name alone. Existing installations have that name, and 'helm template' cannot tell
+them from new ones, so another default would start empty pods beside their volumes.
+*/}}
+{{- define "kraftsharp.fullname" }}
+{{- $name := .Values.nameOverride | default "" }}
+{{- .Values.fullnameOverride | default (contains $name .Release.Name | ternary .Release.Name (print .Release.Name "-" $name)) }}
+{{- end }}
+
+{{/* The selector of the StatefulSet. It is immutable, so under the default name it stays without the instance. */}}
+{{- define "kraftsharp.ownerSelector" }}
+{{- $name := include "kraftsharp.fullname" . }}
+{{- if eq $name .Release.Name -}}
+app.kubernetes.io/name: {{ quote $name }}
+{{- else -}}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
+app.kubernetes.io/name: {{ .Values.nameOverride | default $name | quote }}
+{{- end }}
+{{- end }}
+
+{{/*
+Selects the nodes, and no pod of another chart with the same name. The pods of older charts have these labels too, so
+the Services keep them during an upgrade.
+*/}}
+{{- define "kraftsharp.selector" -}}
+{{ include "kraftsharp.ownerSelector" . }}
+strimzi.io/cluster: {{ include "kraftsharp.fullname" . | quote }}
+{{- end }}
+
+{{/* Takes the root, a component, and maps with more labels. */}}
+{{- define "kraftsharp.labels" }}
+{{- $root := first . }}
+{{- $usual := dict
+  "app.kubernetes.io/component" (index . 1)
+  "app.kubernetes.io/instance" $root.Release.Name
+  "app.kubernetes.io/managed-by" $root.Release.Service
+  "app.kubernetes.io/version" ($root.Chart.AppVersion | replace "+" "_")
+  "helm.sh/chart" (print $root.Chart.Name "-" $root.Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_.") }}
+{{- $owner := include "kraftsharp.ownerSelector" $root | fromYaml }}
+{{- include "kraftsharp.merged" (concat (list $root.Values.commonLabels $usual $owner) (rest (rest .))) }}
+{{- end }}
+
+{{/* The labels of a node's pod. */}}
+{{- define "kraftsharp.nodeLabels" }}
+{{- $fixed := include "kraftsharp.selector" . | fromYaml }}
+{{- $_ := print (include "kraftsharp.fullname" .) "-kafka" | set $fixed "strimzi.io/name" }}
+{{- /* Under the default name, the instance would complete the selector of a parent that is named like its release. */}}
+{{- $omitted := include "kraftsharp.isDependency" . | empty | ternary dict (dict "app.kubernetes.io/instance" nil) }}
+{{- include "kraftsharp.labels" (list . "node" $omitted .Values.podLabels $fixed) }}
+{{- end }}
+
+{{/* A suffix for the name of a Job or Pod. Kubernetes cannot update their specs, so a changed one needs a new name. */}}
+{{- define "kraftsharp.hash" }}-{{ sha256sum . | trunc 8 }}{{ end }}
+
+{{/* Takes the root, a component and a pod. Helm deletes a hook before it runs it again, but 'kubectl apply' does not. */}}
+{{- define "kraftsharp.hookName" }}
+{{- include "kraftsharp.fullname" (first .) }}-{{ index . 1 }}
+{{- if not (include "kraftsharp.isLive" (first .)) }}{{ include "kraftsharp.hash" (toJson (last .)) }}{{ end }}
+{{- end }}

@@ -6,7 +6,7 @@ namespace KRaftSharp.Server.Configuration;
 /// <summary>Turns the KAFKA_CFG_ variables of the bitnami/kafka image into Kafka's keys.</summary>
 internal static class BitnamiKeys
 {
-    private const string Prefix = "cfg.";
+    public const string Prefix = "cfg.";
 
     // packaging/image/bitnami has the same list. Any other variable is often a leftover in a file for another image.
     private static readonly string[] Describing =

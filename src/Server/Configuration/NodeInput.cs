@@ -15,6 +15,7 @@ internal sealed class NodeInput(IConfigSources sources)
     private const string BitnamiVolume = "/bitnami/kafka";
 
     private readonly Dictionary<string, string> _properties = new(StringComparer.Ordinal);
+    private readonly BitnamiLeftovers _leftovers = new();
     private bool _isBitnami;
 
     /// <summary>The data directory of the bitnami/kafka image, if the keys are for it and its volume exists.</summary>
@@ -32,7 +33,7 @@ internal sealed class NodeInput(IConfigSources sources)
     public void Add(Dictionary<string, string> source)
     {
         _isBitnami |= BitnamiKeys.DescribeNode(source);
-        foreach ((string key, string value) in BitnamiKeys.WithoutPrefix(source))
+        foreach ((string key, string value) in BitnamiKeys.WithoutPrefix(_leftovers.Sift(source)))
         {
             _properties[key] = value;
         }
@@ -45,10 +46,12 @@ internal sealed class NodeInput(IConfigSources sources)
 
     /// <param name="defaultData">The data directory for <see cref="ServerDefaults"/>; null for none of them.</param>
     /// <exception cref="NodeConfigException">The configuration is invalid.</exception>
-    public NodeSetup Complete(string? defaultData)
+    public NodeSetup Complete(string? defaultData) => _leftovers.Complete(dropped => Complete(defaultData, dropped));
+
+    private NodeSetup Complete(string? defaultData, string[] dropped)
     {
-        GivenKeys given = new(Resolve(_properties, sources));
-        Dictionary<string, Func<string>> readers = _properties.Keys
+        GivenKeys given = new(Resolve(_properties.ExceptBy(dropped, one => one.Key), sources));
+        Dictionary<string, Func<string>> readers = _properties.Keys.Except(dropped)
             .Where(key => given.Properties[key] != _properties[key]).ToDictionary(key => key, ReaderOf);
         HashSet<string> defaults = [.. given.List(ImageDefaults)];
         given.Properties.Remove(ImageDefaults);

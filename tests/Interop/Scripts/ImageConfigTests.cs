@@ -78,6 +78,8 @@ public sealed class ImageConfigTests : IDisposable
     [Theory]
     [InlineData(Bitnami, "", "process.roles=broker")]
     [InlineData(Bitnami, "", "kraftsharp.image.defaults=bitnami")]
+    [InlineData(Bitnami, "", "kraftsharp.image.variables=KAFKA_CFG_PROCESS_ROLES")]
+    [InlineData($"{Bitnami} KAFKA_SSL_KEYSTORE_FILENAME=missing", "", "process.roles=broker")]
     [InlineData(Bitnami, "var/lib/kafka/data/meta.properties", "log.dirs=ROOT/var/lib/kafka/data")]
     [InlineData(Bitnami, "bitnami/kafka/config/server.properties", "mounted=yes")]
     [InlineData(Bitnami, "bitnami/kafka/config/server.properties", "cfg.process.roles=broker")]

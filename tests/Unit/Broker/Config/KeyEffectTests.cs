@@ -16,7 +16,7 @@ public sealed class KeyEffectTests
     [
         "ConfigTable.cs", "ConfigRules.cs", "/ConfigChecks.cs", "/GroupConfigs.cs", "/OwnConfigs.cs", "/IgnoredKeys.cs",
         "/UnsupportedFeatures.cs", "/ConfigWarnings.cs", "/ServerDefaults.cs", "/BrokerConfigs.cs",
-        "/AssignorNames.cs", "/BitnamiQuorum.cs", "/BitnamiTls.cs",
+        "/AssignorNames.cs", "/BitnamiLeftovers.cs", "/BitnamiQuorum.cs", "/BitnamiTls.cs",
     ];
 
     private static readonly string[] Readers =

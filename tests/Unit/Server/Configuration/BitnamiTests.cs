@@ -77,6 +77,29 @@ public sealed class BitnamiTests
     public void Variables_ThatCannotBeFollowed_AreRefusedWithTheRemedy(string variables, string message) =>
         Assert.Contains(message, new Container(variables).Error());
 
+    [Theory]
+    [InlineData("LOG_RETENTION_MS=60000", "log.retention.ms", "60000", "applies here")]
+    [InlineData("LOG_RETENTION_MS=60000 CFG_LOG_RETENTION_HOURS=720", "log.retention.ms", null, "is ignored")]
+    [InlineData("LOG_ROLL_MS=5 CFG_LOG_ROLL_MS=7", "log.roll.ms", "7", "is ignored")]
+    [InlineData("SECURITY_INTER_BROKER_PROTOCOL=PLAINTEXT", "security.inter.broker.protocol", null, "is ignored")]
+    [InlineData("COMPRESSION_TYPE=x LOG_ROLL_MS=5 MIN_INSYNC_REPLICAS=x", "log.roll.ms", "5", "is ignored")]
+    public void Variable_ThatThatImageIgnores_WarnsAndGivesWayInAConflict(
+        string variables, string key, string? value, string warning)
+    {
+        NodeSetup setup = InImage(variables).Load();
+
+        Assert.Equal(value, setup.Config.Properties.GetValueOrDefault(key));
+        Assert.StartsWith($"KAFKA_{variables.Split('=')[0]} {warning}", setup.Warnings[0]);
+        Assert.Empty(setup.Config.UnknownKeys);
+    }
+
+    [Fact]
+    public void Variable_ThatThatImageFollows_NeitherWarnsNorGivesWay()
+    {
+        Assert.Empty(InImage("NUM_PARTITIONS=3 ENABLE_KRAFT=yes").Load().Warnings);
+        Assert.Contains("num.partitions", InImage("NUM_PARTITIONS=x LOG_ROLL_MS=5").Error());
+    }
+
     [Fact]
     public void Users_OnASingleNode_AreTheOnlyOnesWithAKnownPassword()
     {
@@ -171,6 +194,9 @@ public sealed class BitnamiTests
         Assert.Contains("Set KAFKA_INITIAL_CONTROLLERS", Assert.Throws<NodeConfigException>(
             () => FirstStart.FormatIfNew(new MemoryStorage(), unknown, null)).Message);
     }
+
+    private static Container InImage(string variables) => new($"{Node} {variables} KRAFTSHARP_IMAGE_VARIABLES="
+        + string.Join(',', variables.Split(' ').Select(one => "KAFKA_" + one.Split('=')[0])));
 
     private static NodeSetup Load(string variables) => new Container(variables).Load();
 

@@ -70,7 +70,7 @@ internal sealed class LateWrites(KafkaNode node, MirrorDefinition mirror)
     {
         HashSet<string> leftOut = [.. _notes.Of(MirrorNotes.Foreign).Keys, .. _notes.Of(MirrorNotes.Blocked).Keys];
         Dictionary<string, SourceTopic> topics = (await round.ReadSourceAsync(null))
-            .Where(topic => IsSwitched(topic.Name!) && !CopyOrigins.ComesFrom(topic, node.ClusterId))
+            .Where(topic => IsSwitched(topic.Name!) && !CopyOrigins.ComesFrom(topic, round.OwnCluster))
             .ToDictionary(topic => topic.Name!);
         var ends = await round.Source.EndsAsync(
             from topic in topics.Values

@@ -5,6 +5,7 @@ using KRaftSharp.Mirror.Copies;
 using KRaftSharp.Mirror.State;
 using KRaftSharp.Mirror.Sync;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Metadata;
 
@@ -67,11 +68,11 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
     private static async Task<string> CheckSourceAsync(MirrorDefinition mirror, SourceOptions options, int timeoutMs)
     {
         await using SourceReader source = new(options, TimeSpan.FromMilliseconds(timeoutMs));
-        string found = (await source.DescribeRightsAsync(default)).ClusterId ?? "";
-        return found == mirror.SourceClusterId
+        ClusterIdentity found = ClusterIdentity.Of(await source.DescribeRightsAsync(default));
+        return !found.DiffersFrom(ClusterIdentity.SourceOf(mirror))
             ? source.Servers
             : throw Refused($"{source.Servers} leads to the cluster {found}, and mirror '{mirror.Name}' copies the "
-                + $"cluster {mirror.SourceClusterId}. Another cluster needs another mirror");
+                + $"cluster {ClusterIdentity.SourceOf(mirror)}. Another cluster needs another mirror");
     }
 
     // Otherwise a user could learn the password, by letting the brokers send it to a server of that user.

@@ -7,6 +7,7 @@ using KRaftSharp.Mirror.State;
 using KRaftSharp.Mirror.Sync;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
@@ -31,19 +32,14 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
         await using SourceReader source =
             new(logins.Read(command.Source ?? "", login), TimeSpan.FromMilliseconds(command.TimeoutMs));
         MetadataResponse found = await source.DescribeRightsAsync(default);
-        if (found.ClusterId == node.ClusterId)
-        {
-            throw Invalid($"The source is this cluster: both have the cluster id {node.ClusterId}. Check -b, "
-                + "which names the cluster that gets the copy. If they are two clusters, format the empty one again "
-                + "with another CLUSTER_ID");
-        }
-
+        RequireOtherCluster(found);
         await CheckClusterRightAsync(source, command.CopiesAcls);
         (List<string> topics, List<PlanItem> forbidden) = CheckTopics(found, pattern);
         MirrorDefinition mirror = new(name, node.Environment.Random.NextUuid(), source.Servers, found.ClusterId ?? "")
         {
             TopicPattern = command.Topics,
             CopiesAcls = command.CopiesAcls,
+            SourceFoundedMs = ClusterIdentity.Of(found).FoundedMs,
         };
         (Original original, Destination here) =
             await new MirrorSurvey(SyncRound.Of(node, mirror, source, default)).ReadAsync(isNew: true);
@@ -126,6 +122,23 @@ internal sealed class MirrorCreation(KafkaNode node, MirrorLogins logins, Mirror
 
         return ([.. topics.Select(topic => topic.Name!).Order(StringComparer.Ordinal)],
             forbidden.ConvertAll(one => MirrorGaps.NoCopy(one.Topic, one.Cause)));
+    }
+
+    private void RequireOtherCluster(MetadataResponse source)
+    {
+        ClusterIdentity own = ClusterIdentity.Of(node.ClusterId, node.Quorum.History);
+        ClusterIdentity theirs = ClusterIdentity.Of(source);
+
+        // Without the time of both bootstraps, as with Apache Kafka, only the random topic ids tell two clusters apart.
+        bool lacksTime = own.FoundedMs is null || theirs.FoundedMs is null;
+        bool hasOtherTopics = source.Topics.Count > 0
+            && !source.Topics.Exists(topic => node.Image.Topics.ById.ContainsKey(topic.TopicId));
+        if (!own.DiffersFrom(theirs) && !(lacksTime && hasOtherTopics))
+        {
+            throw Invalid($"The source is this cluster, or a clone of its disks: both have the cluster id {own}. "
+                + "Check -b, which names the cluster that gets the copy"
+                + (lacksTime && source.Topics is [] ? ". If they are two clusters, create a topic in the source" : ""));
+        }
     }
 
     private void Check(string name, MirrorCommand command, byte[] login)

@@ -124,7 +124,7 @@ internal sealed class MirrorVerifications(KafkaNode node, MirrorLogins logins, T
                let name = topic.Name!
                where !round.Notes.HasEnded && chosen.Matches(name) && round.Pattern.Matches(name)
                let copy = ours.Find(name)
-               where copy?.IsClosed ?? !CopyOrigins.ComesFrom(topic, node.ClusterId)
+               where copy?.IsClosed ?? !CopyOrigins.ComesFrom(topic, round.OwnCluster)
                let count = copy is null ? 0 : image.Topics.ById[copy.TopicId].Partitions.Count
                where count < topic.Partitions.Count
                select new VerifyFinding(name, -1, -1, -1, VerifyStates.Missing, count == 0

@@ -51,7 +51,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         Secrets = options.Secure ? new ClusterSecrets() : null;
         Clock = new TestClock(options.StartTime ?? DateTimeOffset.UtcNow);
         RemoteStore = new MemoryStore(Clock);
-        ClusterId = new Prng((ulong)Random.Shared.NextInt64()).NextUuid().ToString();
+        ClusterId = options.ClusterId ?? new Prng((ulong)Random.Shared.NextInt64()).NextUuid().ToString();
         _folder = options.Storage == TestStorage.Disk
             ? Directory.CreateTempSubdirectory("kraftsharp-test-").FullName
             : null;

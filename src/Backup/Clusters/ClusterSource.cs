@@ -6,6 +6,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Topics;
@@ -24,7 +25,15 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     public async Task<SourceIdentity> IdentifyAsync(CancellationToken cancellation)
     {
         ClusterDescription cluster = await DescribeAsync(cancellation);
-        return new SourceIdentity(cluster.ClusterId, [.. cluster.Brokers.Select(broker => $"{broker.Address}")]);
+        MetadataResponse metadata =
+            await link.RetryAsync(() => Admin.Topics.MetadataAsync([], withRights: false, cancellation), cancellation);
+        TopicView[] topics = [.. (await _topics.ListAsync(cancellation)).Where(topic => !topic.Id.IsZero)];
+        return new SourceIdentity(cluster.ClusterId, [.. cluster.Brokers.Select(broker => $"{broker.Address}")])
+        {
+            FoundedMs = ClusterIdentity.Of(metadata).FoundedMs,
+            TopicIds = Array.ConvertAll(topics, topic => topic.Id.ToString()),
+            OffsetsTopicId = Array.Find(topics, topic => topic.Name == TopicNames.ConsumerOffsets)?.Id.ToString(),
+        };
     }
 
     public async Task<SourceState> ReadStateAsync(

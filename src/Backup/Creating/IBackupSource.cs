@@ -56,7 +56,17 @@ internal sealed record SourceState(
 }
 
 /// <param name="Brokers">The addresses, which tell a cluster from its clone.</param>
-internal sealed record SourceIdentity(string ClusterId, string[] Brokers);
+internal sealed record SourceIdentity(string ClusterId, string[] Brokers)
+{
+    /// <inheritdoc cref="BackupPoint.FoundedMs"/>
+    public long? FoundedMs { get; init; }
+
+    /// <inheritdoc cref="BackupPoint.OffsetsTopicId"/>
+    public string? OffsetsTopicId { get; init; }
+
+    /// <summary>The ids of all topics that the user may see, including the internal ones.</summary>
+    public string[] TopicIds { get; init; } = [];
+}
 
 /// <param name="Configs">All configs, also those with their default.</param>
 internal sealed record SourceTopic(

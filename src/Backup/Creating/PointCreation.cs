@@ -24,12 +24,9 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         PointList points = await ListAsync(cancellation);
         BackupPoint? previous = await ReadNewestAsync(points, cancellation);
         await (previous is null ? BackupOwner.RequireOwnPlaceAsync(archive, cancellation) : Task.CompletedTask);
-        if (previous is not null && previous.Summary.ClusterId != cluster.ClusterId)
-        {
-            throw new BackupException(
-                $"{archive.Name} is a backup of the cluster {previous.Summary.ClusterId}, and this is the cluster "
-                + cluster.ClusterId, "give each cluster its own directory or prefix");
-        }
+        ClusterContinuity? continuity = previous is null ? null : new(previous, archive.Name, TakesOver);
+        continuity?.Check(cluster);
+        continuity?.WarnIfInDoubt(cluster, archive.Services.Warn);
 
         string run = BackupKeys.Run(points.Next, archive.Services.Random.NextBits());
         BackupPoint point;
@@ -39,6 +36,9 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
                 BackupKeys.Started(run), Encoding.UTF8.GetBytes(archive.Services.Process + "\n"), cancellation);
             point = await new PointRounds(archive, source, run, cluster) { TakesOver = TakesOver }
                 .RunAsync(topics, previous, cancellation);
+
+            // A run waits for brokers that are down, and those can return as a new cluster.
+            continuity?.Check(await source.IdentifyAsync(cancellation));
             if (!await RunClaim.TryKeepAsync(archive, run, cancellation))
             {
                 throw new OvertakenException("a prune took this run for dead, and has removed its files");

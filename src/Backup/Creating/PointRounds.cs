@@ -60,6 +60,8 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
                     Unsaved = state.Unsaved,
                     Absent = await Coverage.FindAbsentAsync(point, pattern, previous, source, cancellation),
                     Brokers = cluster.Brokers,
+                    FoundedMs = cluster.FoundedMs,
+                    OffsetsTopicId = cluster.OffsetsTopicId,
                     Change = owner.FindChange(_warn),
                     Listing = files.Checksum,
                 };

@@ -32,6 +32,12 @@ internal sealed record BackupPoint(
     /// <summary>The addresses of the brokers. They tell a cluster from its clone, which has the same ids.</summary>
     public string[]? Brokers { get; init; }
 
+    /// <summary>The time of the cluster's bootstrap, or null if the cluster does not tell it.</summary>
+    public long? FoundedMs { get; init; }
+
+    /// <summary>The id of the topic with the group offsets, or null if the user sees no such topic.</summary>
+    public string? OffsetsTopicId { get; init; }
+
     /// <summary>The last time that a point was made from other brokers than the one before it, or null.</summary>
     public BrokerChange? Change { get; init; }
 }

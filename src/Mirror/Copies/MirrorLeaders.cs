@@ -97,7 +97,7 @@ internal sealed class MirrorLeaders(MirrorServices services, ReplicaManager repl
             return CopyOrigins.LacksOf(origin).Any() ? origin : null;
         }
 
-        origin.Clusters = [.. copy.Upstream.Prepend(mirror.SourceClusterId).Distinct()];
+        origin.Clusters = [.. ClusterIdentity.SourceOf(mirror).Entries.Union(copy.Upstream)];
         foreach (Partition partition in LeadersOf(copy.TopicId))
         {
             CopyReportData.Report report = Describe(partition, inspected: null);

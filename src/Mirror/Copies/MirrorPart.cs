@@ -1,9 +1,9 @@
-using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Mirror.Sources;
 using KRaftSharp.Mirror.State;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Registry.Storage;
@@ -27,7 +27,7 @@ internal sealed class MirrorPart : IBrokerPart
             _leaders = new MirrorLeaders(services, broker.Replicas);
             broker.Replicas.Observe(_leaders);
             broker.Repairs.Origins = new TopicOrigins(services);
-            Serve(core.OwnHandlers, _leaders, core.Watching.Events);
+            Serve(core, _leaders);
         }
 
         Operations = new MirrorOperations(services, _leaders);
@@ -48,19 +48,26 @@ internal sealed class MirrorPart : IBrokerPart
         return Task.CompletedTask;
     }
 
-    private static void Serve(OwnHandlers own, MirrorLeaders leaders, EventLog events)
+    private static void Serve(NodeCore core, MirrorLeaders leaders)
     {
+        OwnHandlers own = core.OwnHandlers;
         own.Serve(ListenerKind.Broker, OwnMessages.CopyQuery, async (query, _) => await leaders.RespondAsync(query));
         own.Serve(ListenerKind.Broker, OwnMessages.Restore, async (step, context) =>
-            await new RestoreSteps(step, leaders, events, context.Actor).RunAsync());
-        own.Amend(ListenerKind.Broker, OwnMessages.CopyOrigin, (_, response) => AddOrigins(response, leaders));
+            await new RestoreSteps(step, leaders, core.Watching.Events, context.Actor).RunAsync());
+        own.Amend(ListenerKind.Broker, OwnMessages.CopyOrigin, (_, response) =>
+            AddOrigins(response, leaders, ClusterIdentity.Of(core.ClusterId, core.Quorum.History)));
     }
 
-    private static void AddOrigins(IApiMessage response, MirrorLeaders leaders)
+    private static void AddOrigins(IApiMessage response, MirrorLeaders leaders, ClusterIdentity cluster)
     {
         if (response is not MetadataResponse { ErrorCode: ErrorCode.None } metadata)
         {
             return;
+        }
+
+        if (cluster.FoundedMs is { } foundedMs)
+        {
+            metadata.UnknownTags = OwnMessages.Founding.ToFields(new() { FoundedMs = foundedMs });
         }
 
         foreach (MetadataResponse.MetadataResponseTopic topic in metadata.Topics)

@@ -63,13 +63,14 @@ internal sealed class SourceChannel(
     {
         MetadataRequest request = CopyOrigins.Request(topics);
         MetadataResponse? response = await AskAsync<MetadataResponse>(request, MetadataRequest.HighestVersion);
+        ClusterIdentity expected = ClusterIdentity.SourceOf(mirror);
         Error = response switch
         {
             null => Error,
             { ErrorCode: not ErrorCode.None } or { Brokers: [] } => new($"The source at {Address} is not ready."),
-            _ when (response.ClusterId ?? "") != mirror.SourceClusterId => new(
-                $"The address {Address} now leads to the cluster with the id {response.ClusterId}, and the source has "
-                + $"the cluster id {mirror.SourceClusterId}. Correct the address, or run a failover.",
+            _ when ClusterIdentity.Of(response).DiffersFrom(expected) => new(
+                $"The address {Address} now leads to the cluster with the id {ClusterIdentity.Of(response)}, and the "
+                + $"source has the cluster id {expected}. Correct the address, or run a failover.",
                 NeedsOperator: true),
             _ => null,
         };

@@ -24,6 +24,8 @@ internal sealed record SyncRound(
 
     public MirrorStore Store => Node.Mirrors().Store;
 
+    public ClusterIdentity OwnCluster => ClusterIdentity.Of(Node.ClusterId, Node.Quorum.History);
+
     public MirroredTopics Topics => new(Node.Image, Mirror.Name);
 
     public static SyncRound Of(
@@ -41,7 +43,7 @@ internal sealed record SyncRound(
         List<SourceTopic> chosen = [];
         foreach (SourceTopic topic in source.Where(topic => Pattern.Matches(topic.Name!)))
         {
-            if (ours.Find(topic.Name!) is null && CopyOrigins.ComesFrom(topic, Node.ClusterId))
+            if (ours.Find(topic.Name!) is null && CopyOrigins.ComesFrom(topic, OwnCluster))
             {
                 if (ours.FindForeign(topic.Name!) is null)
                 {
@@ -70,11 +72,12 @@ internal sealed record SyncRound(
     public async Task<List<SourceTopic>> ReadSourceAsync(IEnumerable<string>? names)
     {
         MetadataResponse source = await Source.DescribeAsync(names, Cancellation);
-        return (source.ClusterId ?? "") == Mirror.SourceClusterId
+        ClusterIdentity found = ClusterIdentity.Of(source), expected = ClusterIdentity.SourceOf(Mirror);
+        return !found.DiffersFrom(expected)
             ? source.Topics.FindAll(one => one is { ErrorCode: ErrorCode.None, Name: not null, Partitions: [_, ..] })
             : throw new MirrorException(
                 ErrorCode.InconsistentClusterId,
-                $"{Mirror.Servers} now leads to the cluster {source.ClusterId}, and not to {Mirror.SourceClusterId}");
+                $"{Mirror.Servers} now leads to the cluster {found}, and not to {expected}");
     }
 
     /// <summary>Returns those of the topics that are still copies of the source's.</summary>

@@ -7,7 +7,8 @@ namespace KRaftSharp.Operations.ForeignLogs;
 /// <summary>Finds out if a topic of another cluster is itself a copy, and what it lacks.</summary>
 internal static class CopyOrigins
 {
-    /// <summary>Returns a request for metadata that also asks for the origins.</summary>
+    /// <summary>Returns a request for metadata that also asks for the origins and the time of the bootstrap.
+    /// </summary>
     public static MetadataRequest Request(IEnumerable<string> topics) => new()
     {
         Topics = [.. topics.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
@@ -39,6 +40,6 @@ internal static class CopyOrigins
     }
 
     /// <summary>True if a topic is a read-only copy from this cluster, through any number of mirrors.</summary>
-    public static bool ComesFrom(MetadataResponse.MetadataResponseTopic topic, string clusterId) =>
-        Of(topic)?.Clusters.Contains(clusterId) == true;
+    public static bool ComesFrom(MetadataResponse.MetadataResponseTopic topic, ClusterIdentity cluster) =>
+        cluster.IsAmong(Of(topic)?.Clusters ?? []);
 }

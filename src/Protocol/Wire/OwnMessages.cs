@@ -64,6 +64,9 @@ public static class OwnMessages
     public static readonly OwnMessage<bool?, CopyOriginData> CopyOrigin =
         new(ApiKey.Metadata, 10_200, OwnRight.OfCarrier, Flag, Schema<CopyOriginData>());
 
+    public static readonly OwnMessage<FoundingData> Founding =
+        new(ApiKey.Metadata, 10_201, OwnRight.OfCarrier, Schema<FoundingData>());
+
     public static readonly OwnMessage<RestoreData, RestoreResultData> Restore =
         new(ApiKey.WriteTxnMarkers, 10_201, OwnRight.Alter, Schema<RestoreData>(), Schema<RestoreResultData>())
         {
@@ -143,7 +146,7 @@ public static class OwnMessages
 
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
-        AcceptLoss, TierIncarnation, StopNotice,
+        AcceptLoss, TierIncarnation, Founding, StopNotice,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

@@ -16,12 +16,16 @@ public sealed record MirrorDefinition(string Name, Uuid Id, string Servers, stri
     /// <summary>The number of changes since the creation. It also shows the nodes that the login is new.</summary>
     public int Revision { get; init; }
 
+    /// <summary>The time of the source's bootstrap, if the source told it when the mirror was created.</summary>
+    public long? SourceFoundedMs { get; init; }
+
     public static MirrorDefinition From(string name, MirrorData data) =>
         new(name, data.Id, data.Servers, data.SourceClusterId)
         {
             TopicPattern = data.TopicPattern,
             CopiesAcls = data.CopiesAcls,
             Revision = data.Revision,
+            SourceFoundedMs = data.SourceFoundedMs == 0 ? null : data.SourceFoundedMs,
         };
 
     public MirrorData ToData() => new()
@@ -32,5 +36,6 @@ public sealed record MirrorDefinition(string Name, Uuid Id, string Servers, stri
         TopicPattern = TopicPattern,
         CopiesAcls = CopiesAcls,
         Revision = Revision,
+        SourceFoundedMs = SourceFoundedMs ?? 0,
     };
 }

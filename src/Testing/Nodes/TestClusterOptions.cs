@@ -10,6 +10,9 @@ public sealed record TestClusterOptions
     /// <summary>The number of nodes. With three or more, the default replication factor is 3. Default: 1.</summary>
     public int Nodes { get; init; } = 1;
 
+    /// <summary>Null for a random id.</summary>
+    internal string? ClusterId { get; init; }
+
     public TestStorage Storage { get; init; } = TestStorage.Memory;
 
     /// <summary>Runs the cluster with SASL_SSL, ACLs and delegation tokens; see <c>KafkaTestCluster.Security</c>.

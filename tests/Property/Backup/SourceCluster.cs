@@ -34,6 +34,12 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
 
     public string[] Brokers { get; set; } = [];
 
+    public long? FoundedMs { get; set; } = 1;
+
+    public string? OffsetsTopicId { get; set; }
+
+    public Action? AfterIdentify { get; set; }
+
     /// <summary>The topics that a mirror writes.</summary>
     public Dictionary<string, CopyOriginData> Origins { get; } = [];
 
@@ -50,8 +56,17 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
 
     public SavedOffset[] SeenOffsets { get; private set; } = [];
 
-    public Task<SourceIdentity> IdentifyAsync(CancellationToken cancellation) =>
-        Task.FromResult(new SourceIdentity("model", Brokers));
+    public Task<SourceIdentity> IdentifyAsync(CancellationToken cancellation)
+    {
+        SourceIdentity identity = new("model", Brokers)
+        {
+            FoundedMs = FoundedMs,
+            OffsetsTopicId = OffsetsTopicId,
+            TopicIds = [.. Load.Topics.Values.Select(topic => $"{topic.Id}").Append(OffsetsTopicId).OfType<string>()],
+        };
+        AfterIdentify?.Invoke();
+        return Task.FromResult(identity);
+    }
 
     public Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
     {

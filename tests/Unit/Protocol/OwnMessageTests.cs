@@ -41,8 +41,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.CopyQuery.Response, new(), "10200:00000100");
         Pin(OwnMessages.Compare, new() { BrokerId = 7 }, "10300:000000000007" + new string('0', 118));
         Pin(OwnMessages.Compare.Response, new(), "10300:000001" + new string('0', 90) + "0100");
-        Pin(OwnMessages.CopyOrigin, true, "10200:01");
-        Pin(OwnMessages.CopyOrigin.Response, new() { Clusters = ["c"] }, "10200:000001020263" + new string('0', 76));
+        PinOrigins();
         Pin(OwnMessages.Restore, new() { RestoreId = "r" }, "10201:000000027200004E20010100");
         Pin(OwnMessages.Restore.Response, new() { ErrorMessage = "e" }, "10201:000000000265010100");
         Pin(OwnMessages.Outage, [], "10000:01");
@@ -117,6 +116,13 @@ public sealed class OwnMessageTests
 
     private static string TextOf(TaggedFields fields) =>
         string.Join(' ', fields.Select(field => $"{field.Tag}:{Convert.ToHexString(field.Data.Span)}"));
+
+    private void PinOrigins()
+    {
+        Pin(OwnMessages.CopyOrigin, true, "10200:01");
+        Pin(OwnMessages.CopyOrigin.Response, new() { Clusters = ["c"] }, "10200:000001020263" + new string('0', 76));
+        Pin(OwnMessages.Founding, new() { FoundedMs = 258 }, "10201:0000000000000000010200");
+    }
 
     private void PinTiers()
     {

@@ -130,13 +130,6 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
                 $"The name of a mirror has 1 to {TopicNameRules.MaxLength} ASCII letters, digits, '.', '_' and '-'.");
         }
 
-        if (mirror.SourceClusterId == state.Options.ClusterId)
-        {
-            return new(
-                ErrorCode.InvalidRequest,
-                $"The source is this cluster: both have the cluster id {mirror.SourceClusterId}. Name another one.");
-        }
-
         return Store(change, mirror, records);
     }
 

@@ -171,18 +171,20 @@ public sealed class MirrorRecordTests
         _mirror.CatchUp();
     }
 
-    [Fact]
-    public void Address_LeadsToAnotherCluster_StopsUntilTheSourceIsBack()
+    [Theory]
+    [InlineData("third", 1)]
+    [InlineData("theirs", 2)]
+    public void Address_LeadsToAnotherCluster_StopsUntilTheSourceIsBack(string id, long foundedMs)
     {
         _mirror.Start().Source.IsDown = true;
         Cluster.Advance(100);
-        (Source.ClusterId, Source.IsDown) = ("third", false);
+        (Source.ClusterId, Source.FoundedMs, Source.IsDown) = (id, foundedMs, false);
         Source.Add();
 
-        Assert.Contains("third", _mirror.WaitFor(MirrorState.Stopped).Reason, StringComparison.Ordinal);
+        Assert.Contains(id, _mirror.WaitFor(MirrorState.Stopped).Reason, StringComparison.Ordinal);
         Assert.Equal(0, Cluster.Log(1).LogEndOffset);
 
-        Source.ClusterId = "theirs";
+        (Source.ClusterId, Source.FoundedMs) = ("theirs", 1);
         _mirror.CatchUp();
     }
 

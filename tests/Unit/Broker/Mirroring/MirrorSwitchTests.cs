@@ -185,12 +185,11 @@ public sealed class MirrorSwitchTests
     }
 
     [Theory]
-    [InlineData("old", false, ErrorCode.DuplicateResource)]
-    [InlineData("a/b", false, ErrorCode.InvalidRequest)]
-    [InlineData("self", true, ErrorCode.InvalidRequest)]
-    public void Create_WithABadNameOrOurOwnCluster_IsRefused(string name, bool isOwn, ErrorCode expected)
+    [InlineData("old", ErrorCode.DuplicateResource)]
+    [InlineData("a/b", ErrorCode.InvalidRequest)]
+    public void Create_WithABadName_IsRefused(string name, ErrorCode expected)
     {
-        MirrorDefinition mirror = new(name, new Uuid(2, 2), "a:1", isOwn ? Cluster.Nodes[0].ClusterId : "other");
+        MirrorDefinition mirror = new(name, new Uuid(2, 2), "a:1", "other");
 
         Assert.Equal(
             expected,

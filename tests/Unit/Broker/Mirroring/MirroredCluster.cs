@@ -17,7 +17,8 @@ internal sealed class MirroredCluster
     {
         Cluster = new ManualCluster(["min.insync.replicas=2", "log.retention.check.interval.ms=1000", .. configs]);
         Cluster.MirrorSource = Source = new ScriptedSource(Cluster.Time);
-        Run(mirrors => mirrors.Store.CreateAsync(new(Name, new Uuid(1, 1), "source:9092", Source.ClusterId), Login));
+        MirrorDefinition mirror = new(Name, new Uuid(1, 1), "source:9092", Source.ClusterId);
+        Run(mirrors => mirrors.Store.CreateAsync(mirror with { SourceFoundedMs = Source.FoundedMs }, Login));
     }
 
     /// <summary>Longer than one config value.</summary>

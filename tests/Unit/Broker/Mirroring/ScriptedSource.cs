@@ -15,6 +15,8 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
 
     public string ClusterId { get; set; } = "theirs";
 
+    public long FoundedMs { get; set; } = 1;
+
     /// <summary>Zero for a source without topic ids; null for a deleted topic.</summary>
     public Uuid? TopicId { get; set; } = new Uuid(7, 7);
 
@@ -94,6 +96,7 @@ internal sealed class ScriptedSource(TimeProvider time) : IMirrorSource
         MetadataRequest => new MetadataResponse
         {
             ClusterId = ClusterId,
+            UnknownTags = OwnMessages.Founding.ToFields(new() { FoundedMs = FoundedMs }),
             Brokers = [new() { NodeId = 0, Host = "source", Port = 9092 }],
             Topics =
             [

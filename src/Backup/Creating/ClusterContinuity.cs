@@ -1,0 +1,64 @@
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Operations.Copying;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>Keeps a new cluster from continuing the backup of a lost one. A cluster that has lost all its volumes can
+/// return empty, with the same id and addresses. Its next point would become the default of a restore, and a prune
+/// would later remove the points that have the lost records.</summary>
+/// <param name="previous">The newest point of the backup.</param>
+/// <param name="takesOver">True if the user has said that this cluster replaces the one of that point.</param>
+internal sealed class ClusterContinuity(BackupPoint previous, string store, bool takesOver)
+{
+    private IEnumerable<string> SavedIds => previous.Topics.Select(topic => topic.Id).Append(previous.OffsetsTopicId)
+        .OfType<string>().Where(id => id != Uuid.Zero.ToString());
+
+    /// <exception cref="BackupException">The point is from another cluster.</exception>
+    public void Check(SourceIdentity cluster)
+    {
+        if (previous.Summary.ClusterId != cluster.ClusterId)
+        {
+            throw new BackupException(
+                $"{store} is a backup of the cluster {previous.Summary.ClusterId}, and this is the cluster "
+                + cluster.ClusterId, "give each cluster its own directory or prefix");
+        }
+
+        if (!takesOver && IsSame(cluster) == false)
+        {
+            throw new BackupException(
+                $"{store} is a backup of another cluster with the same id: this cluster was bootstrapped separately, "
+                + $"as happens after the loss of all volumes. The newest restore point is still that of {SavedAt()}",
+                "if that cluster is lost, stop the clients and the prune job, and run 'kraftsharp restore URL'. After "
+                + "the restore, add --take-over once to continue this backup. Otherwise give each cluster its own "
+                + "directory or prefix");
+        }
+    }
+
+    /// <summary>Warns if a new cluster cannot be told from one in which all saved topics were deleted.</summary>
+    public void WarnIfInDoubt(SourceIdentity cluster, Action<string> warn)
+    {
+        if (!takesOver && IsSame(cluster) is null && SavedIds.Any())
+        {
+            warn("all topics of the previous restore point are gone or were created again. If this is a new cluster "
+                + $"with the id of a lost one, stop the prune job, and restore with --until {SavedAt()}");
+        }
+    }
+
+    private string SavedAt() => PointTime.TextOf(previous.Time);
+
+    /// <summary>Returns null if there is no evidence either way.</summary>
+    private bool? IsSame(SourceIdentity cluster) => (previous.FoundedMs, cluster.FoundedMs) switch
+    {
+        // Topic ids are random, and neither a restore nor a mirror copies them.
+        _ when SavedIds.Intersect(cluster.TopicIds).Any() => true,
+        ({ } saved, { } founded) => saved == founded,
+
+        // A point of an earlier release lacks the time, but it cannot be older than its own cluster.
+        (null, { } founded) when founded > previous.Time => false,
+
+        // Apache Kafka tells no time. But its offsets topic outlasts the deletion of all ordinary topics.
+        _ when previous.OffsetsTopicId is not null => false,
+        _ => null,
+    };
+}

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -11,11 +12,12 @@ internal sealed class ConfigChecks(
     NodeConfig config, Func<MetadataImage> image, StoreCheck? checkStores, DynamicVariables variables)
 {
     private const string CleanerThreads = "log.cleaner.threads";
+    private const string Fetchers = "num.replica.fetchers";
 
     // As in Kafka, one update may at most halve or double these thread counts.
     private static readonly string[] ThreadCounts =
     [
-        "num.io.threads", "num.replica.fetchers", "num.recovery.threads.per.data.dir", "background.threads",
+        "num.io.threads", Fetchers, "num.recovery.threads.per.data.dir", "background.threads",
         "num.network.threads", "remote.log.manager.copier.thread.pool.size",
         "remote.log.manager.expiration.thread.pool.size", "remote.log.manager.follower.thread.pool.size",
         "remote.log.reader.threads",
@@ -144,6 +146,14 @@ internal sealed class ConfigChecks(
 
             int wanted = int.Parse(
                 ConfigValue.Normalize(BrokerConfigs.All[key], text)!, CultureInfo.InvariantCulture);
+
+            // Without the setting, a broker may already be running that many fetchers.
+            if (key == Fetchers && wanted <= FetcherCount.MaxPerLeader
+                && _configs.Broker(configs, BrokerConfigs.All[key]).Source == ConfigSource.Default)
+            {
+                continue;
+            }
+
             int current = _configs.BrokerInt(configs, key);
             bool isCleaner = key == CleanerThreads;
             if (wanted > current * 2)

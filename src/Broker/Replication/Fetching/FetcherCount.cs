@@ -6,7 +6,7 @@ internal readonly record struct FetcherCount(int Quiet, int Busy)
     private const int CoresPerFetcher = 4;
 
     // With each further fetcher, fewer appends share a response, which costs both nodes CPU time.
-    private const int MaxPerLeader = 8;
+    public const int MaxPerLeader = 8;
 
     // Each fetcher can hold a response, and so can its twin for the backlog. Together they get a quarter of the heap.
     private const int HeapPerResponse = 8;

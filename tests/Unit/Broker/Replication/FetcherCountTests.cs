@@ -14,7 +14,7 @@ public sealed class FetcherCountTests
     public void Count_ChangesWithResponsesInFlight_EachRecordIsCopiedOnce()
     {
         ManualCluster cluster = new ManualCluster().WithOrders(null, Partitions, replicas: 2);
-        Assert.Equal(2, cluster.Nodes[1].Replicas!.Sessions.Count);
+        Assert.Equal(1, cluster.Nodes[1].Replicas!.Sessions.Count);
         cluster.PauseReplication(2);
         var produces = Enumerable.Range(0, Partitions).Select(i => cluster.Connect().Produce(partition: i)).ToList();
 

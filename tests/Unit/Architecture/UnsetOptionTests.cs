@@ -26,6 +26,7 @@ public sealed class UnsetOptionTests
         ["ClientRuntime.Continuations"] = Outside,
         ["ScramClient(nonce)"] = Outside,
         ["TestClusterOptions.WrapStore"] = Outside,
+        ["TestClusterOptions.ClusterId"] = Outside,
         ["MemoryStorage.OnFlush"] = Outside,
         ["MemoryStorage.OnSpace"] = Outside,
         ["RequestMemory(heapBytes)"] = Size,

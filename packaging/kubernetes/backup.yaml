@@ -8,7 +8,6 @@ metadata:
     app.kubernetes.io/component: backup
     app.kubernetes.io/instance: kraftsharp
     app.kubernetes.io/name: kraftsharp
-    app.kubernetes.io/version: 0.6.0
 spec:
   schedule: "*/5 * * * *"
   concurrencyPolicy: Forbid
@@ -22,7 +21,6 @@ spec:
             app.kubernetes.io/component: backup
             app.kubernetes.io/instance: kraftsharp
             app.kubernetes.io/name: kraftsharp-backup
-            app.kubernetes.io/version: 0.6.0
         spec:
           enableServiceLinks: false # a Service named kafka would add KAFKA_* variables
           securityContext:
@@ -73,7 +71,6 @@ metadata:
     app.kubernetes.io/component: backup
     app.kubernetes.io/instance: kraftsharp
     app.kubernetes.io/name: kraftsharp
-    app.kubernetes.io/version: 0.6.0
 spec:
   schedule: "32 3 * * *"
   concurrencyPolicy: Forbid
@@ -87,7 +84,6 @@ spec:
             app.kubernetes.io/component: backup
             app.kubernetes.io/instance: kraftsharp
             app.kubernetes.io/name: kraftsharp-backup
-            app.kubernetes.io/version: 0.6.0
         spec:
           enableServiceLinks: false # a Service named kafka would add KAFKA_* variables
           securityContext:

@@ -7,7 +7,6 @@ metadata:
     app.kubernetes.io/component: node
     app.kubernetes.io/instance: kraftsharp
     app.kubernetes.io/name: kraftsharp
-    app.kubernetes.io/version: 0.6.0
 spec:
   maxUnavailable: 1
   selector:
@@ -23,7 +22,6 @@ metadata:
     app.kubernetes.io/component: node
     app.kubernetes.io/instance: kraftsharp
     app.kubernetes.io/name: kraftsharp
-    app.kubernetes.io/version: 0.6.0
 spec:
   selector:
     app.kubernetes.io/name: "kraftsharp"
@@ -41,7 +39,6 @@ metadata:
     app.kubernetes.io/component: node
     app.kubernetes.io/instance: kraftsharp
     app.kubernetes.io/name: kraftsharp
-    app.kubernetes.io/version: 0.6.0
 spec:
   clusterIP: None
   # The voters must find each other before any of them is ready, and while one shuts down.
@@ -62,7 +59,6 @@ metadata:
     app.kubernetes.io/component: node
     app.kubernetes.io/instance: kraftsharp
     app.kubernetes.io/name: kraftsharp
-    app.kubernetes.io/version: 0.6.0
 spec:
   serviceName: kraftsharp-nodes
   replicas: 3
@@ -80,7 +76,6 @@ spec:
         app.kubernetes.io/component: node
         app.kubernetes.io/instance: kraftsharp
         app.kubernetes.io/name: kraftsharp
-        app.kubernetes.io/version: 0.6.0
         strimzi.io/cluster: kraftsharp
         strimzi.io/name: kraftsharp-kafka
       annotations:

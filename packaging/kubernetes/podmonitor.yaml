@@ -10,7 +10,6 @@ metadata:
     app.kubernetes.io/component: node
     app.kubernetes.io/instance: kraftsharp
     app.kubernetes.io/name: kraftsharp
-    app.kubernetes.io/version: 0.6.0
 spec:
   selector:
     matchLabels:

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # publish.sh image [--from DIR]: writes artifacts/image/kraftsharp.tar for 'docker load', and its files to rootfs/.
 # It needs no container engine and no root. Shells and libraries come from this machine's apt sources.
-# The Dockerfile runs this script too. The image's tags are latest and the version.
+# The Dockerfile runs this script too. The image's tags are latest, the version, and the chart's appVersion.
 #   --from DIR      packages a built CLI instead of the native binary; a managed one gets a copy of the .NET runtime
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
@@ -102,7 +102,7 @@ tagged() {
 }
 
 write_layout() {
-  local created manifest
+  local created manifest tag entries='' names=''
   created=$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)
   mkdir -p "$layout/blobs/sha256"
   (cd "$tree" && archive -cf "$work/layer" --owner=0 --anchored "${writable[@]/#/--exclude=}" -- *)
@@ -133,16 +133,20 @@ JSON
 }
 JSON
   manifest=$(add_blob "$work/manifest" manifest.v1+json)
+  tag=$(sed -n 's/^appVersion: //p' "$root/packaging/helm/kraftsharp/Chart.yaml")
+  for tag in $(printf '%s\n' latest "$package_version" "$tag" | uniq); do
+    entries+=,$(tagged "$manifest" "$tag") names+=,\"kraftsharp:$tag\"
+  done
   cat >"$layout/index.json" <<JSON
 {
   "schemaVersion": 2, "mediaType": "application/vnd.oci.image.index.v1+json",
-  "manifests": [$(tagged "$manifest" latest), $(tagged "$manifest" "$package_version")]
+  "manifests": [${entries#,}]
 }
 JSON
   cat >"$layout/manifest.json" <<JSON
 [{
   "Config": "blobs/sha256/$(digest "$work/config")", "Layers": ["blobs/sha256/$(digest "$work/layer.gz")"],
-  "RepoTags": ["kraftsharp:latest", "kraftsharp:$package_version"]
+  "RepoTags": [${names#,}]
 }]
 JSON
   echo '{"imageLayoutVersion": "1.0.0"}' >"$layout/oci-layout"

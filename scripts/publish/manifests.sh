@@ -15,7 +15,8 @@ render() {
     --set secret=kraftsharp "${@:2}")
   {
     echo "# Rendered from packaging/helm by 'scripts/publish.sh manifests'. docs/operate/kubernetes.md names the Secrets."
-    sed '1d; /^# Source: /d; /^$/d; /managed-by: Helm$/d; /helm.sh.chart: /d' <<<"$text"
+    # kubectl would keep owning the label with the version, and Helm 4 could not change it after a move to the chart.
+    sed '1d; /^# Source: /d; /^$/d; /managed-by: Helm$/d; /helm.sh.chart: /d; /kubernetes.io.version: /d' <<<"$text"
   } >"$out/$1.yaml"
 }
 

@@ -28,6 +28,21 @@ the Services keep them during an upgrade.
 strimzi.io/cluster: {{ include "kraftsharp.fullname" . | quote }}
 {{- end }}
 
+{{/*
+The selector of the Services, the budget and the PodMonitor. If the release has taken them over from a plain manifest,
+kubectl still owns their selector, and Helm 4 refuses to change it. So it stays.
+*/}}
+{{- define "kraftsharp.serviceSelector" }}
+{{- $selector := include "kraftsharp.selector" . }}
+{{- $service := lookup "v1" "Service" .Release.Namespace (print (include "kraftsharp.fullname" .) "-nodes") }}
+{{- range dig "metadata" "managedFields" list $service }}
+  {{- if and (hasPrefix "kubectl" .manager) (hasKey (dig "fieldsV1" "f:spec" dict .) "f:selector") }}
+    {{- $selector = toYaml $service.spec.selector }}
+  {{- end }}
+{{- end }}
+{{- $selector }}
+{{- end }}
+
 {{/* Takes the root, a component, and maps with more labels. */}}
 {{- define "kraftsharp.labels" }}
 {{- $root := first . }}

@@ -9,7 +9,7 @@ metadata:
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{- include "kraftsharp.selector" . | nindent 6 }}
+    matchLabels: {{- include "kraftsharp.serviceSelector" . | nindent 6 }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet

@@ -9,7 +9,7 @@ metadata:
   labels: {{- include "kraftsharp.labels" (list . "node" .Values.podMonitor.labels) | nindent 4 }}
 spec:
   selector:
-    matchLabels: {{- include "kraftsharp.selector" . | nindent 6 }}
+    matchLabels: {{- include "kraftsharp.serviceSelector" . | nindent 6 }}
   podTargetLabels: [strimzi.io/cluster, strimzi.io/name]
   podMetricsEndpoints:
     - port: admin

@@ -7,7 +7,7 @@ metadata:
   name: {{ $name }}
   labels: {{- include "kraftsharp.labels" (list . "node") | nindent 4 }}
 spec:
-  selector: {{- include "kraftsharp.selector" . | nindent 4 }}
+  selector: {{- include "kraftsharp.serviceSelector" . | nindent 4 }}
   ports:
     {{- range $protocols }}
     - {name: kafka{{ include "kraftsharp.suffix" . }}, port: {{ include "kraftsharp.port" . }}}
@@ -24,7 +24,7 @@ spec:
   clusterIP: None
   # The voters must find each other before any of them is ready, and while one shuts down.
   publishNotReadyAddresses: true
-  selector: {{- include "kraftsharp.selector" . | nindent 4 }}
+  selector: {{- include "kraftsharp.serviceSelector" . | nindent 4 }}
   ports:
     {{- range $protocols }}
     - {name: kafka{{ include "kraftsharp.suffix" . }}, port: {{ include "kraftsharp.port" . }}}

@@ -35,10 +35,16 @@ internal sealed class ClusterContinuity(BackupPoint previous, string store, bool
         }
     }
 
-    /// <summary>Warns if a new cluster cannot be told from one in which all saved topics were deleted.</summary>
+    /// <summary>Warns if a new cluster cannot be told from one in which all saved topics were deleted, or if
+    /// it takes over, because the user may not have restored everything.</summary>
     public void WarnIfInDoubt(SourceIdentity cluster, Action<string> warn)
     {
-        if (!takesOver && IsSame(cluster) is null && SavedIds.Any())
+        if (takesOver && IsSame(cluster) == false)
+        {
+            warn("a new cluster takes this backup over, so a restore now gets only its records. To get those of the "
+                + $"lost cluster, restore with --until {SavedAt()}, before a prune removes that point");
+        }
+        else if (!takesOver && IsSame(cluster) is null && SavedIds.Any())
         {
             warn("all topics of the previous restore point are gone or were created again. If this is a new cluster "
                 + $"with the id of a lost one, stop the prune job, and restore with --until {SavedAt()}");

@@ -153,7 +153,11 @@ internal sealed class GroupSync(SyncRound round, GroupSchedule schedule)
             catch (MirrorException error) when (!ErrorCodes.IsRetriable(error.Error))
             {
                 _unfinished.Add(id);
-                _firstError ??= new(error.Error, $"{error.Message}. If the group is gone there, delete it here");
+
+                // If another cluster has replaced the source, this one has the only offsets that are left.
+                _firstError ??= error.Error == ErrorCode.InconsistentClusterId
+                    ? error
+                    : new(error.Error, $"{error.Message}. If the group is gone there, delete it here");
             }
         }
     }

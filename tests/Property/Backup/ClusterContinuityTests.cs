@@ -26,6 +26,7 @@ public sealed class ClusterContinuityTests
 
         Assert.Contains("kraftsharp restore", Assert.Throws<BackupException>(() => Save()).Hint);
         Assert.Equal(2, Save(takesOver: true));
+        Assert.Contains(_world.Warnings, warning => warning.Contains("restore with --until"));
         Assert.Equal(3, Save());
     }
 

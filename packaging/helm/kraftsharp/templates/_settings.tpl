@@ -79,9 +79,7 @@ listener.name.{{ lower . }}.scram-sha-512.sasl.jaas.config: org.apache.kafka.com
   {{- if or (hasKey $fixed $key) (has $key (list "node.id" "broker.id" "log.dir" "metadata.log.dir")) }}
     {{- fail (printf "config: the chart sets %s itself. Remove it; see the values tls, auth and external." $key) }}
   {{- end }}
-  {{- if and (kindIs "float64" $value) (gt $value 9e15) }}
-    {{- fail (printf "config: Helm rounds a number as large as that of %s. Put it in quotes." $key) }}
-  {{- end }}
+  {{- include "kraftsharp.requireExact" (list "config" $key $value) }}
   {{- $internal := $.Values.auth.secret | empty | ternary "(listener.name.ssl.)?" "listener.name.sasl_ssl." }}
   {{- if and (regexMatch (printf "^%sssl.client.auth$" $internal) $key) (eq (toString $value) "required") }}
     {{- fail (printf "config: the pods' own commands have no client certificate. Replace %s by listener.name.external.ssl.client.auth." $key) }}

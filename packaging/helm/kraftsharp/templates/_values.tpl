@@ -32,3 +32,10 @@ Completes .Values in place, so each template begins with it. A section is missin
 {{- define "kraftsharp.isLive" }}{{ if lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}true{{ end }}{{ end }}
 
 {{- define "kraftsharp.isDependency" }}{{ if contains "/charts/" .Template.BasePath }}true{{ end }}{{ end }}
+
+{{/* Takes a section, a setting's name and its value. Fails if Helm has rounded that value. */}}
+{{- define "kraftsharp.requireExact" }}
+{{- if and (kindIs "float64" (last .)) (gt (last .) 9e15) }}
+  {{- fail (printf "%s: Helm rounds a number as large as that of %s. Put it in quotes." (first .) (index . 1)) }}
+{{- end }}
+{{- end }}

@@ -32,6 +32,9 @@ and an application of a parent chart may need its topics for that.
     {{- include "kraftsharp.volumes" (list . nil) | nindent 4 }}
 {{- end }}
 {{- $name := include "kraftsharp.fullname" . }}
+{{- range .Values.provisioning.topics }}{{ range $key, $value := .configs }}
+  {{- include "kraftsharp.requireExact" (list "provisioning" $key $value) }}
+{{- end }}{{ end }}
 {{- $file := include "kraftsharp.merged" (list (pick .Values.provisioning "topics" "acls" "quotas")) }}
 {{- /* A restore skips the topics that exist, so none is created before it. */}}
 {{- if and (or (fromYaml $file) .Values.provisioning.users) (not .Values.backup.restore) }}

@@ -69,7 +69,8 @@ internal static class KubernetesRun
             state() { k get secret/plain pod/plain-2 -o 'jsonpath={..uid}{..data}'; }
             h install plain "${chart[@]}" --wait --timeout 10m; h test plain --logs
             before=$(state); h upgrade plain "${chart[@]}" --wait; [ "$(state)" = "$before" ]
-            k delete namespace $name --timeout 5m
+            # Kubernetes can keep the namespace for minutes after its last pod.
+            k delete namespace $name --wait=false; soon '[ -z "$(k get pods -o name)" ]'
             """);
     }
 

@@ -9,8 +9,9 @@ FROM ${BASE_IMAGE} AS build
 RUN apt-get -q update && apt-get -q -y install --no-install-recommends ca-certificates gcc libc6-dev zlib1g-dev
 COPY --from=sdk /usr/share/dotnet /usr/share/dotnet
 ENV PATH=/usr/share/dotnet:$PATH DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
-# For a small VM: the native compiler keeps one compact heap, and no C# compiler stays in memory beside it.
-ENV IlcUseServerGc=false DOTNET_GCConserveMemory=7 DOTNET_gcConcurrent=0 UseSharedCompilation=false
+# For a small VM: no C# compiler stays in memory beside the native one. That one does not fit into 4 GB, even with
+# the workstation collector and DOTNET_GCConserveMemory.
+ENV UseSharedCompilation=false
 WORKDIR /source
 COPY .editorconfig BannedSymbols.txt Directory.* global.json ./
 COPY scripts/publish.sh scripts/

@@ -81,8 +81,15 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.ClickAsync("Save search");
         await page.GoAsync("topics/console-events");
         await page.Page.Locator(".saved a").ClickAsync();
-        await page.Expect(".records td:nth-child(5)").ToHaveTextAsync(["9", "7"]);
+        await page.Expect(".records td:nth-child(6)").ToHaveTextAsync(["9", "7"]);
+        await page.BeginAsync("Columns");
+        await page.ClickAsync("Move data.n left");
+        await page.ClickAsync("Show");
         await page.Expect(Titles).ToHaveTextAsync(["data.n", "type", "Bytes"]);
+
+        await page.BeginAsync("Export", "Format", "csv");
+        IDownload file = await page.Page.RunAndWaitForDownloadAsync(() => page.SubmitAsync("Exported"));
+        Assert.EndsWith(",9,\"paid\"\r\n", await File.ReadAllTextAsync(await file.PathAsync()));
     }
 
     [Fact]

@@ -5,6 +5,7 @@ import { bytes, plural } from '../lib/format.js';
 import { RawJson, compact, isJson, stringify } from '../lib/json.js';
 import { field } from '../ui/forms.js';
 import { note } from '../ui/widgets.js';
+import { VALUE, dataIn, isPath, withSearched } from './columns.js';
 
 const MAX_LENGTH = 250e6;
 // A spreadsheet would read these as a formula, a number, a date or a boolean. An apostrophe keeps them text.
@@ -44,13 +45,33 @@ const csvLine = record => [
   record.key?.format ?? 'null', record.value?.format ?? 'null',
 ].join();
 
+/** Leaves a number of the JSON value a number, unless a spreadsheet would round it, or change a string like "1.10". */
+function fieldCell(data, { value }) {
+  const text = data?.text ?? '', isNumber = /^-?(0|[1-9]\d*)(\.\d+)?$/.test(text);
+  const isExact = isNumber && text.replace(/\D/g, '').length <= 15
+    && (String(Number(text)) === text || !value.text.includes(`"${text}"`));
+  return isExact ? text : textCell(data);
+}
+
+/** The columns of the list follow the fixed ones, so that those have the same position in every file. */
+function csvLines(records, chosen, query) {
+  const columns = withSearched(chosen, query, records).filter(column => column !== VALUE);
+  const cells = record => columns.map(column =>
+    (isPath(column) ? fieldCell : textCell)(dataIn(record, column, query.ignore_case), record));
+  return [
+    ['\ufeffpartition,offset,timestamp,key,value,headers,key_format,value_format',
+      ...columns.map(column => textCell({ text: isPath(column) ? `value${column.slice(1)}` : column }))],
+    ...records.map(record => [csvLine(record), ...cells(record)]),
+  ].map(line => `${line.join()}\r\n`);
+}
+
 function save(name, parts) {
   const href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }));
   h('a', { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
-export const exportRecords = (topic, query) => ({
+export const exportRecords = (topic, query, columns) => ({
   title: 'Export records',
   submit: 'Export',
   about: `Saves the ${query.order} records that match the current search, in time order.`,
@@ -61,7 +82,8 @@ export const exportRecords = (topic, query) => ({
   ],
   run: async ({ format, limit = 0 }, signal, show) => {
     const tooLarge = new AbortController(), raw = query.raw || format === 'produce.jsonl';
-    const { records, progress } = await search(topic, { ...query, limit }, AbortSignal.any([signal, tooLarge.signal]),
+    const request = { ...query, limit, ...format === 'csv' && { field: columns.filter(isPath), where_fields: true } };
+    const { records, progress } = await search(topic, request, AbortSignal.any([signal, tooLarge.signal]),
       result => {
         show(note('', `Read ${plural(result.records.length, 'record')}…`));
         if (result.length <= MAX_LENGTH) return;
@@ -73,11 +95,11 @@ export const exportRecords = (topic, query) => ({
     if (query.order === 'newest') records.reverse();
     const undecoded = data => raw && (data?.schema || data?.encoding) ? { format: 'base64', text: data.base64 } : data;
     save(`${topic}.${format}`, format === 'csv'
-      ? ['\ufeffpartition,offset,timestamp,key,value,headers,key_format,value_format', ...records.map(csvLine)]
-        .map(line => `${line}\r\n`)
+      ? csvLines(records, columns, query)
       : records.map(record => ({ ...record, key: undecoded(record.key), value: undecoded(record.value) }))
         .map(record => `${jsonLine(topic, record, format === 'jsonl')}\n`));
     return progress;
   },
-  done: ({ hits, has_more }) => `Exported ${plural(hits, 'record')}.${has_more ? ' The limit was reached.' : ''}`,
+  done: ({ hits, has_more, warnings = [] }) =>
+    [`Exported ${plural(hits, 'record')}.`, ...has_more ? ['The limit was reached.'] : [], ...warnings].join(' '),
 });

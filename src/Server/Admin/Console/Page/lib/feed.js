@@ -47,6 +47,8 @@ export class Feed {
         const records = [...added, ...this.records].slice(0, PAGE.limit), older = progress.newer.split('.');
         for (const record of records) older[record.partition] = record.offset;
         after = progress.newer;
+        // Only the first page can name a missing field. Its warnings hold until a new record matches.
+        if (!added.length && !progress.warnings?.length) progress.warnings = this.progress?.warnings;
         update({ records, progress, error: null, isSampled: progress.has_more, newer: after,
           older: records.length === PAGE.limit && older.join('.') });
       } catch (error) {

@@ -8,7 +8,7 @@ import { changeButton, openAction } from '../ui/dialogs.js';
 import { field, fieldSet, lines, list } from '../ui/forms.js';
 import { showSaved } from '../ui/saved.js';
 import { button, empty, hint, meter, note, options, pill, soft, table, toolbar } from '../ui/widgets.js';
-import { HEADER, VALUE, chooseColumns, envelopeColumns, isPath } from '../actions/columns.js';
+import { VALUE, chooseColumns, dataIn, envelopeColumns, isPath, titleOf, withSearched } from '../actions/columns.js';
 import { exportRecords } from '../actions/export.js';
 import { deadLetterReason, openReplay } from '../actions/topics.js';
 import { openPanel } from './record.js';
@@ -81,7 +81,8 @@ export function recordsTab(view, topic) {
     open(idOf(record));
   };
   const tail = button('', () => view.query.live ? stop() : go({ live: true, order: null }), 'tail');
-  const form = searchForm(view, go, tail, button('Export', () => openAction(exportRecords(topic, searchQuery(view)))));
+  const form = searchForm(view, go, tail,
+    button('Export', () => openAction(exportRecords(topic, searchQuery(view), columns()))));
 
   /** Returns the `record` above or below the open one, or the `page` that has it. */
   function neighbour(step) {
@@ -100,12 +101,13 @@ export function recordsTab(view, topic) {
   }
 
   function caseHint() {
-    const { text, regex, ignore_case } = searchQuery(view), ignore = () => {
+    const { text, regex, key, header, where, ignore_case } = searchQuery(view), ignore = () => {
       form.elements.ignore_case.checked = true;
       form.requestSubmit();
     };
-    if (![text, regex].flat().some(Boolean)) return /\p{L}/u.test(view.query.q ?? '') && ' Letter case counts.';
-    return !ignore_case && [' Letter case counts. ', button('Ignore case', ignore, 'small')];
+    const values = where.map(condition => condition?.match(/[=<>~]\s*("[^"]*|'[^']*|\S+)/g));
+    const hasCase = /\p{LC}/u.test([text, regex, key, header, values].join());
+    return hasCase && !ignore_case && [' Letter case counts. ', button('Ignore case', ignore, 'small')];
   }
 
   function draw() {
@@ -179,8 +181,8 @@ function searchForm(view, go, ...buttons) {
   }
 
   update();
-  return h('form', { role: 'search', onsubmit },
-    toolbar(by, text, h('button', 'Search'), toggle, order, buttons), box, error);
+  return h('form.search', { role: 'search', onsubmit },
+    toolbar(h('div.query', by, text, h('button', 'Search')), toggle, order, buttons), box, error);
 }
 
 function statusText({ records, progress, isSearching, isSampled }, live) {
@@ -188,8 +190,9 @@ function statusText({ records, progress, isSearching, isSampled }, live) {
     return [pill('Live', 'good'), isSampled && ' Showing the newest records. Pause to page through all.'];
   }
   const state = isSearching ? 'Searching… ' : progress?.type === 'end' ? '' : 'Stopped. ';
-  return [state, progress && `${plural(records.length, 'record')} · scanned ${bytes(progress.scanned_bytes)} of ${
-    bytes(progress.total_bytes)} in ${duration(progress.elapsed_ms)} (${byteRate(progress.bytes_per_second)})`];
+  return [state, progress && [plural(records.length, 'record'), h(isSearching ? 'span' : 'span.wide',
+    ` · scanned ${bytes(progress.scanned_bytes)} of ${bytes(progress.total_bytes)} in ${
+      duration(progress.elapsed_ms)} (${byteRate(progress.bytes_per_second)})`)]];
 }
 
 const warnings = ({ error, progress }) => [
@@ -197,7 +200,9 @@ const warnings = ({ error, progress }) => [
   progress?.waiting.length > 0 && note('warn',
     `Waiting for partition ${firstOf(progress.waiting, 10)}. `, progress.waiting_cause),
   progress?.errors.length > 0 && note('warn', 'The results are incomplete. ',
-    firstOf(progress.errors.map(({ partition, message }) => `Partition ${partition}: ${message}`), 3)),
+    firstOf([...Map.groupBy(progress.errors, one => one.message)].map(([message, all]) =>
+      `Partition${all.length > 1 ? 's' : ''} ${firstOf(all.map(one => one.partition), 10)}: ${message}`), 3)),
+  progress?.warnings?.map(text => note('warn', text)),
 ];
 
 function preview(data, needle, share = 1) {
@@ -218,19 +223,12 @@ function preview(data, needle, share = 1) {
 
 /** The searched and the chosen columns, each as [title, data of a record]. A missing field is undefined. */
 function dataColumns(view, records, chosen, needle) {
-  const headers = new Set([...searchQuery(view).header.filter(Boolean).map(text => text.split('=')[0]),
-    ...chosen.filter(name => name.startsWith(HEADER)).map(name => name.slice(HEADER.length))]);
-  const textOf = text => text === null ? undefined : { text, size: text.length };
   const hidesMatch = ({ value, fields = {} }) =>
     value?.text.includes(needle) && !Object.values(fields).some(text => text?.includes(needle));
   const isBlank = ({ value, fields }) => value && fields && Object.values(fields).every(text => text === null);
   const needsValue = (needle && records.some(hidesMatch)) || (!view.query.columns && records.some(isBlank));
-  return [
-    ...[...headers].map(name => [name, record => record.headers.findLast(one => one.name === name)?.value]),
-    ...Object.keys(records[0].fields ?? {}).map(path =>
-      [path.replace(/^\$\./, ''), record => record.value && textOf(record.fields[path])]),
-    ...chosen.includes(VALUE) || needsValue ? [['Value', record => record.value]] : [],
-  ];
+  return withSearched(needsValue ? [...chosen, VALUE] : chosen, searchQuery(view), records)
+    .map(column => [titleOf(column), record => dataIn(record, column, view.query.ignore_case)]);
 }
 
 /** Leaves out the start that long texts share, up to a separator, because a narrow column would show only that. */

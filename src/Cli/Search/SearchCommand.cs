@@ -19,7 +19,12 @@ internal sealed class SearchCommand
     };
 
     private readonly Option<bool> _regex = new("--regex", "-E") { Description = "The text is a regular expression" };
-    private readonly Option<bool> _ignoreCase = new("--ignore-case", "-i") { Description = "Ignore the text's case" };
+
+    private readonly Option<bool> _ignoreCase = new("--ignore-case", "-i")
+    {
+        Description = "Ignore case in the text, key, headers and compared values",
+    };
+
     private readonly Option<string?> _key = new("--key", "-k") { Description = "Only this exact key" };
     private readonly Option<string[]> _headers = new("--header", "-H") { Description = "NAME[=VALUE]; repeatable" };
 
@@ -135,7 +140,8 @@ internal sealed class SearchCommand
             context.Value(_follow) && context.Value(_newest), "--follow and --newest-first cannot be combined");
         Usage.RejectIf(context.Value(_key) is "", "--key must not be empty");
         Usage.RejectIf(context.Screen.IsTsv, RecordPrinter.NoTsv);
-        return string.Join('&', parameters.Select(one => $"{one.Name}={TextOf(one.Value)}"));
+        return string.Join(
+            '&', parameters.Where(one => one.Value is not null).Select(one => $"{one.Name}={TextOf(one.Value)}"));
 
         long? TimeOf(string? text) => text is null ? null : context.Time(text.TrimStart('@')).ToUnixTimeMilliseconds();
 

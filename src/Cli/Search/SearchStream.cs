@@ -18,6 +18,7 @@ internal sealed class SearchStream(
 
     private readonly Dictionary<int, long> _lastOffsets = [];
     private readonly HashSet<int> _reported = [];
+    private readonly HashSet<string> _warned = [];
     private string _resume = "";
     private long _printed;
 
@@ -108,15 +109,8 @@ internal sealed class SearchStream(
     {
         printer.Flush();
         _resume = isBackward ? $"&before={progress.GetProperty("older")}" : $"&after={progress.GetProperty("newer")}";
-        foreach (JsonElement error in progress.GetProperty("errors").EnumerateArray()
-            .Where(error => _reported.Add(error.GetProperty("partition").GetInt32())))
-        {
-            bar.Dispose();
-            string message = $"partition '{topic}-{error.GetProperty("partition")}' was not fully searched: ";
-            CommandErrors.PrintError(context, message + error.GetProperty("message"), ErrorCode.None, null);
-            context.ExitCode = CommandErrors.Failed;
-        }
-
+        PrintErrors(progress, bar);
+        PrintWarnings(progress, bar);
         string summary = $"{Amounts.Of(_printed, "hit")} in {Amounts.Of((long)Number("scanned_records"), "record")}, "
             + $"{Amounts.Bytes(Number("scanned_bytes"))} at {Amounts.Bytes(Number("bytes_per_second"))}/s";
         bar.Update(Number("scanned_bytes"), Number("total_bytes"), summary);
@@ -130,6 +124,37 @@ internal sealed class SearchStream(
         return isEnd;
 
         long Number(string name) => progress.GetProperty(name).GetInt64();
+    }
+
+    private void PrintErrors(JsonElement progress, ProgressLine bar)
+    {
+        var causes =
+            from error in progress.GetProperty("errors").EnumerateArray()
+            let partition = error.GetProperty("partition").GetInt32()
+            where _reported.Add(partition)
+            group partition by error.GetProperty("message").ToString();
+        foreach (IGrouping<string, int> cause in causes)
+        {
+            bar.Dispose();
+            string subject = cause.ToArray() is [var only]
+                ? $"partition '{topic}-{only}' was"
+                : $"partitions {string.Join(", ", cause)} of '{topic}' were";
+            CommandErrors.PrintError(context, $"{subject} not fully searched: {cause.Key}", ErrorCode.None, null);
+            context.ExitCode = CommandErrors.Failed;
+        }
+    }
+
+    private void PrintWarnings(JsonElement progress, ProgressLine bar)
+    {
+        // A node of an older release sends none.
+        if (progress.TryGetProperty("warnings", out JsonElement warnings))
+        {
+            foreach (string warning in warnings.EnumerateArray().Select(one => one.ToString()).Where(_warned.Add))
+            {
+                bar.Dispose();
+                context.Warn(warning);
+            }
+        }
     }
 
     private static byte[]? BytesOf(JsonElement field) => field.ValueKind switch

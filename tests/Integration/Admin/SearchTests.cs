@@ -17,6 +17,7 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
     [InlineData("text=t%3D998", 2998, 998)]
     [InlineData("regex=^k1[0-2]$", 12, 11, 10)]
     [InlineData("key=k20", 20)]
+    [InlineData("key=K20&header=TRACE%3DT%3D20&where=name=ZOË-20-&ignore_case=true", 20)]
     [InlineData("header=trace%3Dt%3D5&committed=false", 2005, 1005, 5)]
     [InlineData("where=$.id>997&where=$.id<2001&order=oldest", 998, 999, 2000)]
     [InlineData("where=id=1 or (id>4 and id<8)", 7, 6, 5, 1)]
@@ -26,6 +27,30 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
     [InlineData("from_offset=2&to_offset=3&partitions=0,2", 11, 9, 8, 6)]
     public async Task Search_Condition_FindsItsRecordsOnAllBrokers(string query, params int[] ids) =>
         Assert.Equal(ids, (await cluster.SearchAsync("orders", query)).Ids);
+
+    [Theory]
+    [InlineData("where=id=1&where=$.nme", "No searched record has the field $.nme.")]
+    [InlineData("where=id or $.nme&limit=1", "So far, no searched record has the field $.nme.")]
+    [InlineData("header=trace%3Dnone&header=name", "No searched record has a header named 'name'.")]
+    [InlineData("text=$.id = 1", "'$.id = 1' was searched as text.")]
+    [InlineData("text=k1|k2", "'k1|k2' was searched as literal text.")]
+    [InlineData("from_offset=9999", "The given range")]
+    [InlineData("from_ms=9&to_ms=8", "The time range ends")]
+    [InlineData("where=&limit=1", "An empty 'where'")]
+    [InlineData("text=none&key=none&header=trace%3Dnone&where=id=1&from_ms=7&to_ms=7")]
+    [InlineData("where=$.nme&before=5.5.5")]
+    public async Task Search_PartWithoutEffect_IsTheOnlyOneNamed(string query, params string[] starts) => Assert.Equal(
+        starts, (await cluster.SearchAsync("orders", query)).End["warnings"]!.AsArray().Select(one => $"{one}"),
+        (start, warning) => warning.StartsWith(start, StringComparison.Ordinal));
+
+    [Fact]
+    public async Task Tool_PartWithoutEffect_WarnsOnceAndSucceeds()
+    {
+        ToolRun run = await cluster.ToolAsync("search", "orders", "-w", "$.id = 1 or $.di = 2", "-f", "%k");
+        Assert.Equal(
+            (0, "k1", "kraftsharp search: No searched record has the field $.di."),
+            (run.Code, run.Output, run.Error.TrimEnd()));
+    }
 
     [Theory]
     [InlineData("regex=(", "Invalid regex")]

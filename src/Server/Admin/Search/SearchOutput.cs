@@ -269,10 +269,11 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 /// <param name="Waiting">The partitions that are being retried.</param>
 /// <param name="FetchedFrom">The leaders that were read with Fetch requests.</param>
 /// <param name="WaitingCause">The last error of the first partition that is being retried.</param>
+/// <param name="Warnings">The parts of the search that had no effect.</param>
 internal sealed record SearchProgress(
     string Type, long Hits, long ScannedRecords, long ScannedBytes, long TotalBytes, long BytesPerSecond,
     long ElapsedMs, string Older, string Newer, bool HasMore, int[] Waiting, int[] FetchedFrom, SearchError[] Errors,
-    string? WaitingCause = null);
+    string? WaitingCause, string[] Warnings);
 
 internal sealed record SearchError(int Partition, string Message);
 

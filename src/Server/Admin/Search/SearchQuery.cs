@@ -1,4 +1,3 @@
-using System.Text;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
@@ -14,10 +13,11 @@ namespace KRaftSharp.Server.Admin.Search;
 /// <summary>The validated parameters of a search.</summary>
 internal sealed class SearchQuery
 {
-    private const int MaxConditions = 16;
+    private const int MaxConditions = Evidence.MaxParts;
     private const int MaxConditionLength = 4096;
 
     private readonly AdminCall _call;
+    private readonly List<string> _warnings = [];
 
     /// <exception cref="AdminHttpException">A parameter is invalid.</exception>
     public SearchQuery(AdminCall call, TopicImage topic)
@@ -37,12 +37,13 @@ internal sealed class SearchQuery
         {
             Patterns =
             [
-                .. Conditions("text", text => new TextPattern(text, isRegex: false, ignoresCase)),
+                .. Conditions("text", Literal),
                 .. Conditions("regex", text => new TextPattern(text, isRegex: true, ignoresCase), max: 1),
             ],
-            Key = Conditions("key", Encoding.UTF8.GetBytes, max: 1).FirstOrDefault(),
-            Headers = Conditions("header", ParseHeader),
-            Fields = JsonConditions(),
+            Key = Conditions("key", Literal, max: 1).FirstOrDefault(),
+            Headers = Conditions("header", text =>
+                text.Split('=', 2) is [var name, var value] ? (Literal(name), Literal(value)) : (Literal(text), null)),
+            Fields = JsonConditions(ignoresCase),
             MessagePack = new MessagePackDecoder(call.Budget.Node.Registry.MaxDecodedBytes),
             ShowsMessagePack = call.Flag("msgpack"),
             FromMs = fromMs ?? long.MinValue,
@@ -67,6 +68,8 @@ internal sealed class SearchQuery
         Partitions = List("partitions", ',', text => ScanRange.ParseNumber(text) is var n && n < topic.Partitions.Count
             ? (int)n
             : throw new FormatException($"topic {topic.Name} has partitions 0 to {topic.Partitions.Count - 1}"));
+
+        TextPattern Literal(string text) => new(text, isRegex: false, ignoresCase);
     }
 
     /// <summary>The parameters that leaders receive.</summary>
@@ -74,7 +77,7 @@ internal sealed class SearchQuery
     [
         new("text", "string", "Text in the key, the value or a header. Repeatable."),
         new("regex", "string", "A regular expression for the key, the value or a header."),
-        new("ignore_case", "boolean", "Ignore case in text and regex."),
+        new("ignore_case", "boolean", "Ignore case in text, regex, key, header and the values of where."),
         new("key", "string", "The exact key."),
         new("header", "string", "A header: name, or name=value. Repeatable."),
         new("where", "string", "A condition on the JSON value, such as $.total > 100. Repeatable."),
@@ -116,6 +119,13 @@ internal sealed class SearchQuery
     /// <summary>The exclusive end.</summary>
     public long? ToOffset { get; }
 
+    /// <summary>True if the offsets or times are limited.</summary>
+    public bool HasRange =>
+        (FromOffset ?? ToOffset ?? Scan.StartMs ?? Scan.EndMs) is not null || Scan.Filter.ToMs < long.MaxValue;
+
+    /// <summary>Names the conditions that were ignored because they are empty.</summary>
+    public IReadOnlyList<string> Warnings => _warnings;
+
     public long Limit { get; }
 
     public int Preview { get; }
@@ -135,7 +145,7 @@ internal sealed class SearchQuery
         from parameter in ScanParameters
         from value in _call.Http.Request.Query[parameter.Name]
         select $"{parameter.Name}={Uri.EscapeDataString(value ?? "")}&")
-        + $"topic_id={Topic.Id}{(Scan.Filter.Decoder is null ? "&raw=true" : "")}";
+        + $"topic_id={Topic.Id}&seen={Scan.Seen}{(Scan.Filter.Decoder is null ? "&raw=true" : "")}";
 
     /// <summary>Loads the current schemas, if there are any and the caller may read them.</summary>
     public async Task LoadSchemasAsync(AdminServices services)
@@ -146,6 +156,9 @@ internal sealed class SearchQuery
             : null;
         Scan = Scan with { Filter = Scan.Filter with { Decoder = decoder } };
     }
+
+    /// <summary>Passes the <see cref="Evidence"/> so far to the next rounds.</summary>
+    public void SetSeen(long seen) => Scan = Scan with { Seen = seen };
 
     public T[]? List<T>(string name, char separator, Func<string, T> parse) =>
         _call.Query(name)?.Split(separator).Select(text => Parse(name, text, parse)).ToArray();
@@ -159,20 +172,29 @@ internal sealed class SearchQuery
     private T[] Conditions<T>(string name, Func<string, T> parse, int max = MaxConditions)
     {
         string[] texts = [.. _call.Http.Request.Query[name].OfType<string>().Where(text => text.Length > 0)];
+        if (texts.Length < _call.Http.Request.Query[name].Count)
+        {
+            _warnings.Add($"An empty '{name}' was ignored.");
+        }
+
         return texts.Length <= max && texts.Sum(text => text.Length) <= MaxConditionLength
             ? Array.ConvertAll(texts, text => Parse(name, text, parse))
             : throw AdminHttpException.BadRequest(
                 $"{name} is limited to {max} per search, and to {MaxConditionLength} characters");
     }
 
-    private JsonFilter[] JsonConditions() =>
-        Conditions("where", JsonFilter.Parse) is var all && all.Sum(one => one.Conditions.Count()) <= MaxConditions
-            ? all
-            : throw AdminHttpException.BadRequest($"where is limited to {MaxConditions} per search");
-
-    private static (byte[], byte[]?) ParseHeader(string text) => text.Split('=', 2) is [var name, var value]
-        ? (Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(value))
-        : (Encoding.UTF8.GetBytes(text), null);
+    private JsonFilter[] JsonConditions(bool ignoresCase)
+    {
+        int count = 0;
+        return Conditions("where", text =>
+        {
+            JsonFilter filter = JsonFilter.Parse(text, ignoresCase, count);
+            count += filter.Conditions.Count();
+            return count <= MaxConditions
+                ? filter
+                : throw AdminHttpException.BadRequest($"where is limited to {MaxConditions} per search");
+        });
+    }
 
     private static T Parse<T>(string name, string text, Func<string, T> parse)
     {

@@ -32,6 +32,7 @@ internal sealed class SearchRoutes(AdminServices services)
                 new("broker", "integer", "The id of this broker."),
                 new("ranges", "string", "The offsets and limits of each partition."),
                 new("round_ms", "integer", "The duration of the round."),
+                new("seen", "integer", "The fields and headers that earlier rounds have met, as bits."),
             ],
         },
     ];
@@ -76,6 +77,7 @@ internal sealed class SearchRoutes(AdminServices services)
         int broker = (int)call.QueryLong("broker", self, self, self);
         int roundMs = (int)call.QueryLong("round_ms", 0, 0, SearchRun.MaxRoundMs);
         call.Budget.Memory.Add(ranges.Sum(range => (long)range.MaxBytes));
+        query.SetSeen(call.QueryLong("seen", 0));
         await query.LoadSchemasAsync(services);
         return AdminResponse.Ok(
             await _leaders.RunAsync(broker, query, ranges, roundMs, call.Aborted), SearchJson.Default.ScanResultArray);

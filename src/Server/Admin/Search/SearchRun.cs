@@ -29,6 +29,10 @@ internal sealed class SearchRun(
     private readonly SortedDictionary<int, string> _failed = [];
     private readonly SortedDictionary<int, string> _skipped = [];
     private readonly SortedSet<int> _fetchedFrom = [];
+
+    private readonly SearchWarnings _warnings =
+        new(query.Scan.Filter, query.HasRange, isContinued: (query.After ?? query.Before) is not null);
+
     private TopicImage _topic = query.Topic;
     private long?[]? _after = query.After;
     private long _reportedAt;
@@ -127,6 +131,7 @@ internal sealed class SearchRun(
             true => null,
         };
         (_topic, _isStopped) = (topic ?? _topic, stop is not null);
+        query.SetSeen(_warnings.Seen);
         List<(int Leader, Task<ScanResult[]> Results)> calls = [];
         foreach (var group in (await PlanAsync(merge)).GroupBy(range => _topic.Partitions[range.Partition].Leader))
         {
@@ -164,6 +169,7 @@ internal sealed class SearchRun(
         }
 
         merge.Add(result);
+        _warnings.Add(result);
         _failing.Remove(result.Partition);
         _failed.Remove(result.Partition);
         _scannedBytes += result.ScannedBytes;
@@ -185,13 +191,16 @@ internal sealed class SearchRun(
         _reportedAt = services.Time.GetTimestamp();
         TimeSpan elapsed = services.Time.GetElapsedTime(_startedAt);
         int[] waiting = [.. _failing.Keys.Except(_failed.Keys)];
+        bool isScanning = merge is { HitsLeft: > 0, HasMore: true };
+        bool isComplete = !merge.HasMore && !query.Follows && _failed.Count + _skipped.Count == 0;
         output.Write(new SearchProgress(
             type, query.Limit - merge.HitsLeft, _scannedRecords, _scannedBytes, _scannedBytes + merge.RemainingBytes,
             (long)(_scannedBytes / Math.Max(elapsed.TotalSeconds, 0.001)), (long)elapsed.TotalMilliseconds,
             Format(CursorOf(merge, isNewer: false)), Format(CursorOf(merge, isNewer: true)), merge.HasMore,
             waiting, [.. _fetchedFrom],
             [.. _failed.Concat(_skipped).Select(error => new SearchError(error.Key, error.Value))],
-            waiting.Select(partition => _failing[partition].Cause).FirstOrDefault()));
+            waiting.Select(partition => _failing[partition].Cause).FirstOrDefault(),
+            [.. query.Warnings, .. isScanning ? [] : _warnings.Describe(isComplete)]));
 
         static string Format(long?[] cursor) => string.Join('.', cursor.Select(one => one is null ? "-" : $"{one}"));
     }

@@ -39,7 +39,7 @@ internal sealed class MessagePackDecoder(int maxBytes)
             long limit = Math.Min(maxBytes, MaxGrowth * plain.Length), values = 0;
             ArrayBufferWriter<byte> output = new((2 * plain.Length) + 256);
             using Utf8JsonWriter json = new(output, Options);
-            MessagePackJson.Write(json, plain, written =>
+            MessagePackJson.Write(json, plain, unwraps: true, written =>
             {
                 if (written > limit)
                 {

@@ -9,11 +9,12 @@ internal static class MessagePackFrame
 {
     /// <summary>True if the bytes are exactly one value. Text, and a number of one byte, do not count.</summary>
     public static bool IsLikely(ReadOnlySpan<byte> bytes) =>
-        bytes is [>= MinFixMap and <= Map32, ..] && IsOneValue(bytes) && !Utf8.IsValid(bytes);
+        bytes is [>= MinFixMap and <= Map32, ..] && HasValues(bytes, 1) && !Utf8.IsValid(bytes);
 
-    private static bool IsOneValue(ReadOnlySpan<byte> rest)
+    /// <summary>True if the bytes are exactly this number of values.</summary>
+    public static bool HasValues(ReadOnlySpan<byte> rest, int count)
     {
-        for (long pending = 1; pending > 0; pending--)
+        for (long pending = count; pending > 0; pending--)
         {
             if (pending > rest.Length || rest[0] == NeverUsed || LengthBytes(rest[0]) >= rest.Length)
             {

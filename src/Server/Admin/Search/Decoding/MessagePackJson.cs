@@ -15,15 +15,20 @@ internal static class MessagePackJson
     // Limits recursion, because record contents are untrusted.
     private const int MaxDepth = 64;
 
+    // MessagePack-CSharp's typeless format wraps an object in this extension: the name of its type, then its value.
+    private const sbyte Typeless = 100;
+
+    /// <param name="unwraps">Writes an object of the typeless format as its value, instead of as an extension.</param>
     /// <param name="check">Gets the size of the JSON so far, before each value. It may throw to end the work.</param>
     /// <exception cref="FormatException">The bytes are not exactly one MessagePack value.</exception>
-    public static void Write(Utf8JsonWriter json, ReadOnlySpan<byte> bytes, Action<long>? check = null)
+    public static void Write(
+        Utf8JsonWriter json, ReadOnlySpan<byte> bytes, bool unwraps = false, Action<long>? check = null)
     {
         byte[] copy = bytes.ToArray();
         try
         {
             MessagePackReader reader = new(copy);
-            Write(json, ref reader, MaxDepth, check);
+            Write(json, ref reader, MaxDepth, unwraps, check);
             if (!reader.End)
             {
                 throw new FormatException("more bytes follow the MessagePack value");
@@ -54,7 +59,8 @@ internal static class MessagePackJson
         }
     }
 
-    private static void Write(Utf8JsonWriter json, ref MessagePackReader reader, int depth, Action<long>? check)
+    private static void Write(
+        Utf8JsonWriter json, ref MessagePackReader reader, int depth, bool unwraps, Action<long>? check)
     {
         if (depth == 0)
         {
@@ -90,7 +96,7 @@ internal static class MessagePackJson
                 json.WriteStartArray();
                 for (int left = reader.ReadArrayHeader(); left > 0; left--)
                 {
-                    Write(json, ref reader, depth - 1, check);
+                    Write(json, ref reader, depth - 1, unwraps, check);
                 }
 
                 json.WriteEndArray();
@@ -99,11 +105,16 @@ internal static class MessagePackJson
                 json.WriteStartObject();
                 for (int left = reader.ReadMapHeader(); left > 0; left--)
                 {
-                    json.WritePropertyName(ReadName(ref reader, depth - 1, check));
-                    Write(json, ref reader, depth - 1, check);
+                    json.WritePropertyName(ReadName(ref reader, depth - 1, unwraps, check));
+                    Write(json, ref reader, depth - 1, unwraps, check);
                 }
 
                 json.WriteEndObject();
+                break;
+            case MessagePackType.Extension when unwraps && IsTypeless(reader.CreatePeekReader()):
+                reader.ReadExtensionFormatHeader();
+                reader.Skip();
+                Write(json, ref reader, depth - 1, unwraps, check);
                 break;
             case MessagePackType.Extension:
                 WriteExtension(json, ref reader);
@@ -112,6 +123,11 @@ internal static class MessagePackJson
                 throw new FormatException($"invalid MessagePack type code 0x{reader.NextCode:x2}");
         }
     }
+
+    private static bool IsTypeless(MessagePackReader ahead) =>
+        ahead.ReadExtensionFormat() is { TypeCode: Typeless, Data: var data }
+        && MessagePackFrame.HasValues(data.FirstSpan, 2)
+        && new MessagePackReader(data).NextMessagePackType == MessagePackType.String;
 
     private static void WriteFloat(Utf8JsonWriter json, ref MessagePackReader reader)
     {
@@ -148,7 +164,7 @@ internal static class MessagePackJson
         json.WriteEndObject();
     }
 
-    private static string ReadName(ref MessagePackReader reader, int depth, Action<long>? check)
+    private static string ReadName(ref MessagePackReader reader, int depth, bool unwraps, Action<long>? check)
     {
         if (reader.NextMessagePackType == MessagePackType.String)
         {
@@ -158,7 +174,7 @@ internal static class MessagePackJson
         using MemoryStream name = new();
         using (Utf8JsonWriter json = new(name))
         {
-            Write(json, ref reader, depth, check);
+            Write(json, ref reader, depth, unwraps, check);
         }
 
         return Encoding.UTF8.GetString(name.ToArray());

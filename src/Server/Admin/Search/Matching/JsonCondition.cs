@@ -2,11 +2,12 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
 /// <summary>A condition on a field of a JSON document, such as <c>$.items[*].price > 100</c>. Thread-safe.</summary>
-internal sealed class JsonCondition
+internal sealed partial class JsonCondition
 {
     private const int MaxDepth = 256;
     private const int MaxShownLength = 1000;
@@ -18,11 +19,13 @@ internal sealed class JsonCondition
     private readonly string? _operator;
     private readonly JsonTokenType _type;
     private readonly byte[] _literal = [];
+    private readonly TextPattern? _literalText;
 
+    /// <param name="ignoresCase">Applies to the value. The names in the path are always exact.</param>
     /// <exception cref="FormatException">The text is not a condition.</exception>
-    public JsonCondition(string text)
+    public JsonCondition(string text, bool ignoresCase = false)
     {
-        text = text.Trim();
+        Text = text = text.Trim();
         ReadOnlySpan<char> rest = text switch
         {
             ['$', .. var path] => path,
@@ -59,13 +62,33 @@ internal sealed class JsonCondition
                 "null" => JsonTokenType.Null,
                 _ => new JsonNumber(_literal).IsValid ? JsonTokenType.Number : JsonTokenType.String,
             };
+            HasAmbiguousValue = _type == JsonTokenType.String && Ambiguous().IsMatch(Encoding.UTF8.GetString(_literal));
         }
 
+        _literalText = new TextPattern(Encoding.UTF8.GetString(_literal), isRegex: false, ignoresCase);
         if (!rest.IsEmpty)
         {
             throw new FormatException($"unexpected '{rest}': quote the value, and join conditions with and/or");
         }
     }
+
+    public string Text { get; }
+
+    /// <summary>The position among the JSON conditions of the search, for its <see cref="Evidence"/>.</summary>
+    public int Index { get; init; }
+
+    /// <summary>True for unquoted text that looks like something else, such as <c>1,000</c>, <c>a|b</c> or <c>a*</c>.
+    /// Only a record with that very text shows that it was meant literally.</summary>
+    public bool HasAmbiguousValue { get; }
+
+    /// <summary>The type that the comparison needs, in words.</summary>
+    public string ComparedType => _type switch
+    {
+        _ when _operator is "~" => "a string or number",
+        JsonTokenType.String => "a string",
+        JsonTokenType.Number => "a number",
+        _ => "a boolean",
+    };
 
     /// <summary>The path as it was written, with a leading <c>$</c>.</summary>
     public string Path { get; }
@@ -80,38 +103,56 @@ internal sealed class JsonCondition
     public string? Select(ReadOnlySpan<byte> json)
     {
         Selection found = new();
-        Visit(json, found);
+        long seen = 0;
+        Visit(json, found, ref seen);
         return found.Text is { Length: > MaxShownLength } text
             ? text[..(MaxShownLength - (char.IsLowSurrogate(text[MaxShownLength]) ? 1 : 0))] + "..."
             : found.Text;
     }
 
     /// <summary>Checks a document. A missing field, and bytes that are not JSON, never match.</summary>
-    public bool IsMatch(ReadOnlySpan<byte> json) => Visit(json, null);
+    /// <param name="seen">Gains the <see cref="Evidence"/> of the document.</param>
+    public bool IsMatch(ReadOnlySpan<byte> json, ref long seen) => Visit(json, null, ref seen);
+
+    /// <summary>Collects missing evidence from a document whose result other conditions have decided.</summary>
+    public void Observe(ReadOnlySpan<byte> json, ref long seen)
+    {
+        // Looking for the name is much faster than parsing. An escape could hide the name.
+        if (!Evidence.Has(seen, Evidence.Comparable(Index))
+            && (_path is not [.., ({ } name, _)] || json.IndexOf(name) >= 0 || json.Contains((byte)'\\')))
+        {
+            long found = 0;
+            Visit(json, null, ref found);
+            seen |= found & ~Evidence.Unreadable;
+        }
+    }
 
     /// <param name="found">If set, it takes the values at the path, and nothing is compared.</param>
-    private bool Visit(ReadOnlySpan<byte> json, Selection? found)
+    private bool Visit(ReadOnlySpan<byte> json, Selection? found, ref long seen)
     {
         json = (json.StartsWith(Encoding.UTF8.Preamble) ? json[3..] : json).TrimStart(" \t\r\n"u8);
-        if (_path.Count > 0 && json is not [(byte)'{' or (byte)'[', ..])
+        if (json.IsEmpty || (_path.Count > 0 && json is not [(byte)'{' or (byte)'[', ..]))
         {
+            seen |= json.IsEmpty || json.SequenceEqual("null"u8) ? 0 : Evidence.Unreadable;
             return false;
         }
 
         try
         {
             Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = MaxDepth });
-            return reader.Read() && Visit(ref reader, json, found, 0, isOnlyCandidate: true);
+            return reader.Read() && Visit(ref reader, json, found, 0, isOnlyCandidate: true, ref seen);
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
+            seen |= Evidence.Unreadable;
             return false;
         }
     }
 
     /// <param name="isOnlyCandidate">True if no wildcard precedes, so that the rest need not be read.</param>
     private bool Visit(
-        ref Utf8JsonReader reader, ReadOnlySpan<byte> json, Selection? found, int depth, bool isOnlyCandidate)
+        ref Utf8JsonReader reader, ReadOnlySpan<byte> json, Selection? found, int depth, bool isOnlyCandidate,
+        ref long seen)
     {
         if (depth == _path.Count && found is not null)
         {
@@ -121,9 +162,10 @@ internal sealed class JsonCondition
 
         if (depth == _path.Count)
         {
+            seen |= Evidence.Field(Index) | (_operator is null ? Evidence.Comparable(Index) : 0);
             return _operator is null || (reader.ValueIsEscaped && reader.TokenType == JsonTokenType.String
-                ? CompareEscaped(ref reader)
-                : Compare(reader.TokenType, reader.ValueSpan));
+                ? CompareEscaped(ref reader, ref seen)
+                : Compare(reader.TokenType, reader.ValueSpan, ref seen));
         }
 
         (byte[]? name, int index) = _path[depth];
@@ -139,7 +181,7 @@ internal sealed class JsonCondition
             if (index == Any || (isObject ? reader.ValueTextEquals(name) : i == index))
             {
                 bool isMatch = (!isObject || reader.Read())
-                    && Visit(ref reader, json, found, depth + 1, isOnlyCandidate);
+                    && Visit(ref reader, json, found, depth + 1, isOnlyCandidate, ref seen);
                 if (isMatch || isOnlyCandidate)
                 {
                     return isMatch;
@@ -152,26 +194,40 @@ internal sealed class JsonCondition
         return false;
     }
 
-    private bool CompareEscaped(ref Utf8JsonReader reader)
+    private bool CompareEscaped(ref Utf8JsonReader reader, ref long seen)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(reader.ValueSpan.Length);
-        bool isMatch = Compare(JsonTokenType.String, buffer.AsSpan(0, reader.CopyString(buffer)));
+        bool isMatch = Compare(JsonTokenType.String, buffer.AsSpan(0, reader.CopyString(buffer)), ref seen);
         ArrayPool<byte>.Shared.Return(buffer);
         return isMatch;
     }
 
-    private bool Compare(JsonTokenType type, ReadOnlySpan<byte> value)
+    private bool Compare(JsonTokenType type, ReadOnlySpan<byte> value, ref long seen)
     {
+        if (_operator is "~")
+        {
+            bool hasText = type is JsonTokenType.String or JsonTokenType.Number;
+            bool contains = hasText && _literalText!.IsIn(value);
+            seen |= (HasAmbiguousValue ? contains : hasText) ? Evidence.Comparable(Index) : 0;
+            return contains;
+        }
+
         // A string of digits counts as a number, because Protobuf's JSON quotes 64-bit integers.
         int? order = _type switch
         {
-            not JsonTokenType.Number => type == _type ? value.SequenceCompareTo(_literal) : null,
+            not JsonTokenType.Number => type == _type ? _literalText!.OrderOf(value) : null,
             _ when new JsonNumber(value) is { IsValid: true } number => number.CompareTo(new JsonNumber(_literal)),
             _ => null,
         };
+        bool isComparable = _type switch
+        {
+            JsonTokenType.Null => true,
+            JsonTokenType.True or JsonTokenType.False => type is JsonTokenType.True or JsonTokenType.False,
+            _ => HasAmbiguousValue ? order == 0 : order is not null,
+        };
+        seen |= isComparable ? Evidence.Comparable(Index) : 0;
         return _operator switch
         {
-            "~" => type is JsonTokenType.String or JsonTokenType.Number && value.IndexOf(_literal) >= 0,
             "!=" => order != 0,
             "<" => order < 0,
             "<=" => order <= 0,
@@ -228,6 +284,9 @@ internal sealed class JsonCondition
             throw new FormatException("a string has an invalid escape; use single quotes for literal text", error);
         }
     }
+
+    [GeneratedRegex(@"[,|*]|^[$\[(^%“‘]|%$")]
+    private static partial Regex Ambiguous();
 
     private sealed class Selection
     {

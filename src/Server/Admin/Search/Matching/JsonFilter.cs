@@ -18,14 +18,15 @@ internal sealed partial class JsonFilter
         ? _alternatives.SelectMany(parts => parts).SelectMany(part => part.Conditions)
         : [_condition];
 
+    /// <param name="index">The <see cref="JsonCondition.Index"/> of the first condition.</param>
     /// <exception cref="FormatException">A part is not a condition, or a parenthesis is not closed.</exception>
-    public static JsonFilter Parse(string text)
+    public static JsonFilter Parse(string text, bool ignoresCase = false, int index = 0)
     {
         Stack<JsonFilter> open = new([new JsonFilter()]);
         int start = 0;
         foreach (Match joint in QuotesAndJoints().Matches(text).Where(match => match.Groups["joint"].Success))
         {
-            AddPart(open, text.AsSpan(start..joint.Index).Trim());
+            AddPart(open, text.AsSpan(start..joint.Index).Trim(), ignoresCase, index++);
             start = joint.Index + joint.Length;
             if (joint.Groups["or"].Success)
             {
@@ -33,30 +34,37 @@ internal sealed partial class JsonFilter
             }
         }
 
-        AddPart(open, text.AsSpan(start).Trim());
+        AddPart(open, text.AsSpan(start).Trim(), ignoresCase, index);
         return open.Count == 1 ? open.Pop() : throw new FormatException("a closing ) is missing");
     }
 
-    public bool IsMatch(ReadOnlySpan<byte> json)
+    /// <param name="seen">Gains the <see cref="Evidence"/> of the document.</param>
+    /// <param name="isNeeded">False if other conditions have decided. The call then only collects evidence, and
+    /// returns false.</param>
+    public bool IsMatch(ReadOnlySpan<byte> json, ref long seen, bool isNeeded = true)
     {
-        foreach (List<JsonFilter> parts in _alternatives)
+        if (_condition is not null && isNeeded)
         {
-            bool isMatch = true;
-            foreach (JsonFilter part in parts)
-            {
-                isMatch = isMatch && part.IsMatch(json);
-            }
-
-            if (isMatch)
-            {
-                return true;
-            }
+            return _condition.IsMatch(json, ref seen);
         }
 
-        return _condition?.IsMatch(json) == true;
+        _condition?.Observe(json, ref seen);
+        bool isMatch = false;
+        foreach (List<JsonFilter> parts in _alternatives)
+        {
+            bool allMatch = isNeeded && !isMatch;
+            foreach (JsonFilter part in parts)
+            {
+                allMatch = part.IsMatch(json, ref seen, isNeeded: allMatch);
+            }
+
+            isMatch |= allMatch;
+        }
+
+        return isMatch;
     }
 
-    private static void AddPart(Stack<JsonFilter> open, ReadOnlySpan<char> part)
+    private static void AddPart(Stack<JsonFilter> open, ReadOnlySpan<char> part, bool ignoresCase, int index)
     {
         for (; part is ['(', ..]; part = part[1..].TrimStart())
         {
@@ -74,7 +82,7 @@ internal sealed partial class JsonFilter
             open.Pop();
         }
 
-        parts.Add(new JsonFilter(new JsonCondition(part.ToString())));
+        parts.Add(new JsonFilter(new JsonCondition(part.ToString(), ignoresCase) { Index = index }));
     }
 
     // A quote opens a string only at the start of a name or value. After an operator, "and" and "or" are values.

@@ -10,10 +10,10 @@ internal sealed record RecordFilter(string Topic)
     /// <summary>Each must occur in the key, the value or a header.</summary>
     public TextPattern[] Patterns { get; init; } = [];
 
-    public byte[]? Key { get; init; }
+    public TextPattern? Key { get; init; }
 
     /// <summary>The required headers. A null value matches every value.</summary>
-    public (byte[] Name, byte[]? Value)[] Headers { get; init; } = [];
+    public (TextPattern Name, TextPattern? Value)[] Headers { get; init; } = [];
 
     public JsonFilter[] Fields { get; init; } = [];
 
@@ -37,33 +37,52 @@ internal sealed record RecordFilter(string Topic)
     /// <returns>False if only decoded records can match.</returns>
     public bool MayMatch(ReadOnlySpan<byte> payload)
     {
-        bool mayMatch = Key is null || payload.IndexOf(Key) >= 0;
+        bool mayMatch = Key is null || Key.MayOccurIn(payload);
         foreach (TextPattern pattern in Patterns)
         {
             mayMatch = mayMatch && pattern.MayOccurIn(payload);
         }
 
-        foreach ((byte[] name, byte[]? value) in Headers)
+        foreach ((TextPattern name, TextPattern? value) in Headers)
         {
-            mayMatch = mayMatch && payload.IndexOf(value ?? name) >= 0;
+            mayMatch = mayMatch && (value ?? name).MayOccurIn(payload);
         }
 
         return mayMatch;
     }
 
-    /// <param name="mayMatch">The result of <see cref="MayMatch"/> for the record's batch.</param>
-    /// <param name="check">Runs from time to time while a key or value is decoded.</param>
-    public bool IsMatch(in RecordView record, bool mayMatch, Action? check = null)
+    /// <summary>Checks whether a batch without hits is worth reading for evidence that is still missing.</summary>
+    public bool MayAddEvidence(ReadOnlySpan<byte> payload, long seen)
     {
-        if (record.Timestamp < FromMs || record.Timestamp > ToMs || !HasHeaders(record))
+        bool mayAdd = !Evidence.Has(seen, Key is null ? Evidence.Record : Evidence.Key);
+        for (int i = 0; i < Headers.Length && !mayAdd; i++)
+        {
+            mayAdd = !Evidence.Has(seen, Evidence.Header(i)) && Headers[i].Name.MayOccurIn(payload);
+        }
+
+        return mayAdd;
+    }
+
+    /// <param name="mayMatch">The result of <see cref="MayMatch"/> for the record's batch.</param>
+    /// <param name="seen">Gains the <see cref="Evidence"/> of the record.</param>
+    /// <param name="check">Runs from time to time while a key or value is decoded.</param>
+    public bool IsMatch(in RecordView record, bool mayMatch, ref long seen, Action? check = null)
+    {
+        if (record.Timestamp < FromMs || record.Timestamp > ToMs)
+        {
+            return false;
+        }
+
+        seen |= Evidence.Record | (record.HasKey ? Evidence.Key : 0);
+        if (!HasHeaders(record, ref seen) || !(mayMatch || Decodes))
         {
             return false;
         }
 
         byte[]? keyJson = Key is not null || Patterns.Length > 0 ? Decode(record, isKey: true, check) : null;
         ReadOnlySpan<byte> key = keyJson is null ? record.Key : keyJson;
-        if (Key is not null && !key.SequenceEqual(Key)
-            && !(keyJson is [(byte)'"', .., _] && key[1..^1].SequenceEqual(Key)))
+        if (Key is not null && !Key.IsEqualTo(key)
+            && !(keyJson is [(byte)'"', .., _] && Key.IsEqualTo(key[1..^1])))
         {
             return false;
         }
@@ -78,14 +97,20 @@ internal sealed record RecordFilter(string Topic)
                 || IsInPacked(pattern, record.Value, valueJson));
         }
 
-        if (isMatch && Fields.Length > 0 && valueJson is null && MessagePack?.Decode(value, check) is { } unpacked)
+        if (!isMatch || Fields.Length == 0)
+        {
+            return isMatch;
+        }
+
+        seen |= Evidence.Candidate;
+        if (valueJson is null && MessagePack?.Decode(value, check) is { } unpacked)
         {
             value = unpacked;
         }
 
         foreach (JsonFilter condition in Fields)
         {
-            isMatch = isMatch && condition.IsMatch(value);
+            isMatch = condition.IsMatch(value, ref seen, isNeeded: isMatch);
         }
 
         return isMatch;
@@ -114,24 +139,26 @@ internal sealed record RecordFilter(string Topic)
         return Decoder.Decode(Topic, isKey, isKey ? record.Key : record.Value, id, check)?.Json;
     }
 
-    private bool HasHeaders(in RecordView record)
+    private bool HasHeaders(in RecordView record, ref long seen)
     {
-        foreach ((byte[] name, byte[]? value) in Headers)
+        bool hasAll = true;
+        for (int i = 0; i < Headers.Length; i++)
         {
+            (TextPattern name, TextPattern? value) = Headers[i];
             bool isFound = false;
             foreach (RecordHeaderView header in record.Headers)
             {
-                isFound |= header.Key.SequenceEqual(name)
-                    && (value is null || (header.HasValue && header.Value.SequenceEqual(value)));
+                if (name.IsEqualTo(header.Key))
+                {
+                    seen |= Evidence.Header(i);
+                    isFound |= value is null || (header.HasValue && value.IsEqualTo(header.Value));
+                }
             }
 
-            if (!isFound)
-            {
-                return false;
-            }
+            hasAll &= isFound;
         }
 
-        return true;
+        return hasAll;
     }
 
     private static bool IsInHeaders(TextPattern pattern, in RecordView record)

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol.Primitives;
 
@@ -14,7 +15,6 @@ internal sealed class TextPattern
     // A Regex allocates for each match when threads share it, so each core gets its own.
     private readonly Regex?[] _regexes = new Regex?[Environment.ProcessorCount];
 
-    private readonly string _text;
     private readonly byte[]? _exact;
     private readonly RegexOptions? _options;
 
@@ -22,7 +22,7 @@ internal sealed class TextPattern
     /// </exception>
     public TextPattern(string text, bool isRegex, bool ignoresCase)
     {
-        _text = text;
+        Text = text;
         _exact = isRegex || ignoresCase ? null : Encoding.UTF8.GetBytes(text);
         if (!isRegex)
         {
@@ -46,9 +46,31 @@ internal sealed class TextPattern
         }
     }
 
+    public string Text { get; }
+
+    public bool IsRegex => _options is not null;
+
+    /// <summary>Checks whether the bytes are the whole text.</summary>
+    public bool IsEqualTo(ReadOnlySpan<byte> bytes) =>
+        _exact is not null ? bytes.SequenceEqual(_exact) : OrderOf(bytes) == 0;
+
+    /// <summary>Returns a negative number if the bytes sort before the text, and a positive one if after it.</summary>
+    public int OrderOf(ReadOnlySpan<byte> bytes)
+    {
+        if (_exact is not null)
+        {
+            return bytes.SequenceCompareTo(_exact);
+        }
+
+        // One character beyond the text decides the order, and it can be a surrogate pair. A query limits the length.
+        Span<char> start = stackalloc char[Text.Length + 2];
+        Utf8.ToUtf16(bytes, start, out _, out int length);
+        return start[..length].CompareTo(Text, StringComparison.OrdinalIgnoreCase);
+    }
+
     /// <summary>Returns false if no part of the bytes can match.</summary>
     public bool MayOccurIn(ReadOnlySpan<byte> bytes) => _exact is not null ? IsIn(bytes)
-        : _options is not null || !Ascii.IsValid(_text) || IsIn(bytes, Encoding.Latin1);
+        : _options is not null || !Ascii.IsValid(Text) || IsIn(bytes, Encoding.Latin1);
 
     /// <exception cref="RegexMatchTimeoutException">The regular expression is too slow.</exception>
     public bool IsIn(ReadOnlySpan<byte> bytes) =>
@@ -60,12 +82,12 @@ internal sealed class TextPattern
         Span<char> characters = MemoryMarshal.Cast<byte, char>(buffer.AsSpan());
         ReadOnlySpan<char> text = characters[..encoding.GetChars(bytes, characters)];
         bool isMatch = _options is null
-            ? text.Contains(_text, StringComparison.OrdinalIgnoreCase)
+            ? text.Contains(Text, StringComparison.OrdinalIgnoreCase)
             : RegexOfCore().IsMatch(text);
         BytePool.Return(buffer);
         return isMatch;
     }
 
     private Regex RegexOfCore() =>
-        _regexes[Thread.GetCurrentProcessorId() % _regexes.Length] ??= new Regex(_text, _options!.Value, MatchTimeout);
+        _regexes[Thread.GetCurrentProcessorId() % _regexes.Length] ??= new Regex(Text, _options!.Value, MatchTimeout);
 }

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text.RegularExpressions;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Server.Admin.Search.Matching;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
@@ -16,6 +17,7 @@ internal sealed class PartitionScan
     private readonly ScanOptions _options;
     private readonly int _maxHits;
     private long _bytesLeft;
+    private long _seen;
 
     /// <param name="start">The first readable offset.</param>
     /// <param name="end">The offset after the last readable one.</param>
@@ -25,6 +27,7 @@ internal sealed class PartitionScan
         long to = Math.Min(range.To, end);
         long from = Math.Min(Math.Max(range.From, start), to);
         Result = new ScanResult(range.Partition) { From = from, To = to, Origin = options.IsBackward ? to : from };
+        Result.Seen = _seen = options.Seen & ~Evidence.Unreadable;
     }
 
     /// <summary>The size limit of a hit.</summary>
@@ -67,6 +70,8 @@ internal sealed class PartitionScan
             Result.Skipped = "The regular expression is too slow, so the rest of the partition was skipped";
             Pass(Result.From, Result.To);
         }
+
+        Result.Seen = _seen;
     }
 
     /// <summary>Removes scanned offsets from the remaining range.</summary>
@@ -86,7 +91,8 @@ internal sealed class PartitionScan
             Result.ReachedMs = batch.MaxTimestamp;
             RecordBatchView records = Decompress(batch, thread);
             bool mayMatch = records.Compression != CompressionCodec.None || _options.Filter.MayMatch(records.Payload);
-            if ((mayMatch || _options.Filter.Decodes) && FindMatches(batch, records, mayMatch, thread))
+            if ((mayMatch || _options.Filter.Decodes || _options.Filter.MayAddEvidence(records.Payload, _seen))
+                && FindMatches(batch, records, mayMatch, thread))
             {
                 CopyMatches(batch, records, thread);
             }
@@ -114,7 +120,14 @@ internal sealed class PartitionScan
         {
             ref readonly RecordView record = ref reader.Current;
             thread.Spend(record.SizeInBytes);
-            if (record.Offset < Result.From || !_options.Filter.IsMatch(record, mayMatch, thread.Check))
+            bool isMatch = record.Offset >= Result.From
+                && _options.Filter.IsMatch(record, mayMatch, ref _seen, thread.Check);
+            if (Evidence.Has(_seen, Evidence.Unreadable))
+            {
+                Result.UnreadableOffset ??= record.Offset;
+            }
+
+            if (!isMatch)
             {
                 continue;
             }

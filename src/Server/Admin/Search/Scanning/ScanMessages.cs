@@ -5,7 +5,7 @@ using KRaftSharp.Server.Admin.Search.Matching;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
-/// <summary>The part of a search that is the same for all partitions and rounds.</summary>
+/// <summary>The part of a search that is the same for all partitions.</summary>
 /// <param name="StartMs">Starts each range at the first record of this time or later.</param>
 /// <param name="EndMs">Ends each range before the first record of this time or later.</param>
 internal sealed record ScanOptions(
@@ -13,6 +13,9 @@ internal sealed record ScanOptions(
 {
     /// <summary>The caller, whose scans take turns with those of other callers.</summary>
     public object Owner { get; init; } = "";
+
+    /// <summary>The <see cref="Evidence"/> of earlier rounds, which a scan need not look for again.</summary>
+    public long Seen { get; init; }
 }
 
 /// <summary>The offsets to scan in one partition, and the limits of one round.</summary>
@@ -64,6 +67,12 @@ internal sealed record ScanResult(int Partition)
     public long ScannedRecords { get; set; }
 
     public long RemainingBytes { get; set; }
+
+    /// <summary>The <see cref="Evidence"/> after the round. Null from a node of an older release.</summary>
+    public long? Seen { get; set; }
+
+    /// <summary>The offset of a record whose value the JSON conditions could not read.</summary>
+    public long? UnreadableOffset { get; set; }
 
     /// <summary>The reason why records were skipped.</summary>
     public string? Skipped { get; set; }

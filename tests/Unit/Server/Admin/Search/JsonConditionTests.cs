@@ -11,6 +11,16 @@ public sealed class JsonConditionTests
          "items":[{"sku":"a","n":{"x":1}},7,[1],{"sku":"b"}],"a.b":true,"long":"42","none":null}
         """;
 
+    private static readonly byte[] OrderBytes = Encoding.UTF8.GetBytes(Order);
+
+    private long _seen;
+
+    [Theory]
+    [InlineData(true, "customer.name = 'ZOË a'", "customer.name ~ OË", "customer.name > z", "items[0].sku < B")]
+    [InlineData(false, "customer.name = z", "customer.name = 'zoë ab'", "items[0].sku != A", "ID")]
+    public void IsMatch_IgnoringCase_AppliesToValues(bool expected, params string[] conditions) => Assert.All(
+        conditions, text => Assert.Equal(expected, JsonFilter.Parse(text, true).IsMatch(OrderBytes, ref _seen)));
+
     [Theory]
     [InlineData(true, "$.customer.id = 17", "customer.id==17.0", "$.total > 100", "$.total = 1.005e2", "$.long < 100")]
     [InlineData(true, "$.id > 9007199254740992", "$.items[*].sku = b", "$.items[1] >= 7", "$['a.b'] = true", "$.none")]
@@ -18,7 +28,7 @@ public sealed class JsonConditionTests
     [InlineData(false, "$.id = 9007199254740992", "$.id = 5", "$.items[0].sku = b", "$.missing != 1", "$.items.sku")]
     [InlineData(false, "$.customer.id = '17'", "$.customer > 1", "$.items[*].n = 1", "$.total <= 100", "$[0]")]
     public void IsMatch_Conditions_FollowTheDocument(bool expected, params string[] conditions) => Assert.All(
-        conditions, text => Assert.Equal(expected, new JsonCondition(text).IsMatch(Encoding.UTF8.GetBytes(Order))));
+        conditions, text => Assert.Equal(expected, new JsonCondition(text).IsMatch(OrderBytes, ref _seen)));
 
     [Theory]
     [InlineData("$.a =", "a value is missing")]
@@ -38,14 +48,14 @@ public sealed class JsonConditionTests
     [InlineData("$.long != 'a and b' && $['x && y'] and $.long != \"\\\" and \"", true, false, true)]
     [InlineData("$.long != and and $.long != O'Neil and $.and", true, true, false)]
     public void Parse_JoinedConditions_SplitsOutsideQuotes(string text, params bool[] expected) => Assert.Equal(
-        expected, JsonFilter.Parse(text).Conditions.Select(one => one.IsMatch(Encoding.UTF8.GetBytes(Order))));
+        expected, JsonFilter.Parse(text).Conditions.Select(one => one.IsMatch(OrderBytes, ref _seen)));
 
     [Theory]
     [InlineData(true, "x or id", "id OR x and y", "x and y || id", "(x or long = 42) and (id)", "id and(x or (id))")]
     [InlineData(true, "long != or", "long != a||b", "long != f(x)", "(long != ')') and ('a.b' = true)")]
     [InlineData(false, "x or y", "(id or x) and y", "x and (y or id)", "long = 'x or id'")]
     public void Filter_Alternatives_BindLessThanAnd(bool expected, params string[] filters) => Assert.All(
-        filters, text => Assert.Equal(expected, JsonFilter.Parse(text).IsMatch(Encoding.UTF8.GetBytes(Order))));
+        filters, text => Assert.Equal(expected, JsonFilter.Parse(text).IsMatch(OrderBytes, ref _seen)));
 
     [Theory]
     [InlineData("id", "9007199254740993")]
@@ -74,7 +84,7 @@ public sealed class JsonConditionTests
             Assert.True(error is null or FormatException, text);
             byte[] json = Encoding.UTF8.GetBytes(Order);
             json[random.Next(json.Length)] = (byte)random.Next(256);
-            condition.IsMatch(json);
+            condition.IsMatch(json, ref _seen);
             condition.Select(json);
         }
     }

@@ -26,6 +26,21 @@ public sealed class MessagePackDecoderTests
     }
 
     [Theory]
+    [InlineData(MessagePackCompression.None)]
+    [InlineData(MessagePackCompression.Lz4BlockArray)]
+    public void Decode_TypelessFormat_IsTheWrappedValue(MessagePackCompression compression)
+    {
+        byte[] bytes = MessagePackSerializer.Typeless.Serialize(
+            new Dictionary<string, object> { ["a"] = new List<int> { 7 } },
+            MessagePackSerializer.Typeless.DefaultOptions.WithCompression(compression));
+        Assert.Equal("""{"a":[7]}""", Encoding.UTF8.GetString(_decoder.Decode(bytes)!));
+    }
+
+    [Fact]
+    public void Decode_OtherContentInTheTypelessExtension_StaysAnExtension() =>
+        Assert.Equal("""{"type":100,"base64":"AQI="}"""u8.ToArray(), _decoder.Decode([0xd5, 100, 1, 2]));
+
+    [Theory]
     [InlineData("")]
     [InlineData("31")]
     [InlineData("d0b0")] // a Cyrillic letter, and a number too

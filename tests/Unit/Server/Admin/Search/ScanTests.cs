@@ -83,7 +83,7 @@ public sealed class ScanTests
         }
 
         log.SetHighWatermark(10);
-        ScanOptions options = new(new("t") { Key = "k4"u8.ToArray() }, isBackward, true);
+        ScanOptions options = new(new("t") { Key = new("k4", false, false) }, isBackward, true);
         var result = await LocalScan.RunAsync(
             new(log, 10), options, new(0, 0, 10, 9, 9 << 20, true), _pool, () => true, default);
         Assert.Equal(isBackward ? [9, 4] : [4, 9], result.Hits.Select(hit => (int)hit.Offset));

@@ -1,0 +1,102 @@
+using System.Text.RegularExpressions;
+using KRaftSharp.Server.Admin.Search.Matching;
+using KRaftSharp.Server.Admin.Search.Scanning;
+
+namespace KRaftSharp.Server.Admin.Search;
+
+/// <summary>Names the parts of a search that had no effect, from the <see cref="Evidence"/> of its rounds.</summary>
+/// <param name="hasRange">True if the caller has limited the offsets or times.</param>
+/// <param name="isContinued">True after a cursor. Another page may then have had the fields that this one lacks.
+/// </param>
+internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange, bool isContinued)
+{
+    private string? _unreadable;
+    private bool _hasHits;
+
+    /// <summary>The facts that no further round needs to look for.</summary>
+    public long Seen { get; private set; } = isContinued ? Evidence.All : 0;
+
+    public void Add(ScanResult result)
+    {
+        // A leader of an older release reports nothing, so its records may have any field.
+        Seen |= result.Seen ?? Evidence.All;
+        _hasHits |= result.Hits.Count > 0;
+        _unreadable ??= result.UnreadableOffset is { } at ? $"offset {at} of partition {result.Partition}" : null;
+    }
+
+    /// <param name="isComplete">True if the whole range was scanned, and no more records are awaited.</param>
+    public IEnumerable<string> Describe(bool isComplete)
+    {
+        string none = isComplete ? "No searched record" : "So far, no searched record";
+        IEnumerable<string?> warnings = Has(Evidence.Record)
+            ? filter.Patterns.Select(OfText).Concat(OfKeyAndHeaders(none)).Concat(OfFields(none))
+            : [OfEmptyRange(isComplete)];
+        return warnings.OfType<string>().Distinct();
+    }
+
+    private bool Has(long facts) => Evidence.Has(Seen, facts);
+
+    private string? OfEmptyRange(bool isComplete) => (hasRange && isComplete) switch
+    {
+        _ when filter.FromMs > filter.ToMs => "The time range ends before it starts, so nothing was searched.",
+        true => "The given range of offsets or times has no records, so nothing was searched.",
+        false => null,
+    };
+
+    private string? OfText(TextPattern pattern) => pattern.Text switch
+    {
+        _ when _hasHits || isContinued => null,
+        var text when LikeCondition().IsMatch(text) =>
+            $"'{text}' was searched as text. To compare a field, give it as a JSON condition (--where).",
+        var text when !pattern.IsRegex && LikeRegex().IsMatch(text) =>
+            $"'{text}' was searched as literal text. Alternatives and wildcards need a regular expression (--regex).",
+        _ => null,
+    };
+
+    private IEnumerable<string?> OfKeyAndHeaders(string none) => filter.Headers
+        .Select((header, i) => Has(Evidence.Header(i)) ? null : $"{none} has a header named '{header.Name.Text}'.")
+        .Prepend(filter.Key is null || Has(Evidence.Key) ? null : $"{none} has a key.");
+
+    private IEnumerable<string?> OfFields(string none)
+    {
+        if (_unreadable is not null)
+        {
+            yield return $"The JSON conditions skipped values that they cannot read, as at {_unreadable}. They need "
+                + "an object or array in JSON, in MessagePack, or decoded by a schema of this cluster.";
+        }
+
+        // Without a candidate, the result is empty whatever the JSON conditions say.
+        JsonFilter[] applied = Has(Evidence.Candidate) ? filter.Fields : [];
+        bool hasOthers = filter.Key is not null || filter.Patterns.Length + filter.Headers.Length > 0;
+        foreach (JsonCondition condition in applied.SelectMany(one => one.Conditions))
+        {
+            yield return OfField(condition, hasOthers ? $"{none} with the given text, key or header" : none);
+        }
+    }
+
+    private string? OfField(JsonCondition condition, string none)
+    {
+        if (!Has(Evidence.Field(condition.Index)))
+        {
+            return $"{none} has the field {condition.Path}." + (condition.Path == $"$.{condition.Text}"
+                ? $" A word alone names a field. To compare with it, write $.FIELD = {condition.Text}."
+                : "");
+        }
+
+        return condition switch
+        {
+            _ when Has(Evidence.Comparable(condition.Index)) => null,
+            { HasAmbiguousValue: true } => $"In {condition.Text}, the value was compared as literal text, not as a "
+                + "number, list, pattern or field. Write a number like 1000.5, and join whole conditions with 'or'.",
+            _ => $"{none} has {condition.ComparedType} in {condition.Path}, "
+                + $"so {condition.Text} compares different types.",
+        };
+    }
+
+    // Without the $, spaces must surround the operator, because name=value is common in plain text.
+    [GeneratedRegex(@"^[\s(]*(\$[.\[]|[\w.]+ ([=!<>]=|[=<>~]) \S)")]
+    private static partial Regex LikeCondition();
+
+    [GeneratedRegex(@"\.\*|\\d|^\*?[\w-]+\*$|^[\w-]+((\|| or | OR )[\w-]+)+$")]
+    private static partial Regex LikeRegex();
+}

@@ -25,11 +25,22 @@ public sealed class RegistryNode(
     private readonly DecodeBuffers _buffers = new(options.Limits.MaxDecodedBytes);
     private Task _lastWrite = Task.CompletedTask;
 
+    /// <summary>All routes, with * for an argument in a path.</summary>
+    public static IEnumerable<(string Method, string Path)> Routes =>
+        RouteTable.Routes.Select(route => (route.Method, "/" + route.Pattern));
+
     /// <summary>An estimate of the memory of the state.</summary>
     public long StoredBytes => _loader.Current?.Bytes ?? 0;
 
     /// <summary>An estimate of the memory of the parsed schemas that are kept for records.</summary>
     public long CachedBytes => _cache.Bytes;
+
+    /// <summary>Returns the methods that the path of a request supports.</summary>
+    public static string[] MethodsOf(string target)
+    {
+        string[] path = RegistryTarget.Parse(target).Path;
+        return [.. RouteTable.Routes.Where(route => route.Matches(path)).Select(route => route.Method)];
+    }
 
     /// <exception cref="OperationCanceledException">The caller is gone.</exception>
     public async ValueTask<RegistryResponse> HandleAsync(RegistryRequest request)
@@ -51,6 +62,13 @@ public sealed class RegistryNode(
             string type = MediaTypes.Choose(request.Accept)
                 ?? throw RegistryError.NotAcceptable.With("HTTP 406 Not Acceptable");
             request = request.ReadBody is { } read ? request with { Body = await read() } : request;
+            if (request is { Body.IsEmpty: false, CheckBody: { } check })
+            {
+                await check(new RoutedBody(
+                    request.Body, $"{route.Method} {route.Pattern}", route.ArgumentsOf(target.Path), route.IsWrite,
+                    options.KeepsRuleSets));
+            }
+
             RequestWork work = new(request.Budget);
             async ValueTask<Attempt> RunAsync(RegistryState state)
             {

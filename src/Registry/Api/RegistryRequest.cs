@@ -17,9 +17,18 @@ public sealed record RegistryRequest(string Method, string Target, ReadOnlyMemor
     /// <summary>Reads a body that has not arrived yet. Called only for an allowed request.</summary>
     public Func<ValueTask<byte[]>>? ReadBody { get; init; }
 
+    /// <summary>Sees a body before its route runs, and can throw a <see cref="RegistryException"/>.</summary>
+    public Func<RoutedBody, ValueTask>? CheckBody { get; init; }
+
     /// <summary>Null does all work on the calling thread, and returns a large response whole.</summary>
     public IRequestBudget? Budget { get; init; }
 }
+
+/// <summary>The body of a request, with the facts that decide which of its fields are read.</summary>
+/// <param name="Route">The method and the pattern of the path, such as <c>PUT config/*</c>.</param>
+/// <param name="Arguments">The path segments at the wildcards.</param>
+public sealed record RoutedBody(
+    ReadOnlyMemory<byte> Json, string Route, IReadOnlyList<string> Arguments, bool IsWrite, bool KeepsRuleSets);
 
 public sealed record RegistryResponse(int Status, string ContentType, byte[] Body)
 {

@@ -25,7 +25,7 @@ internal sealed record RegistryRoute(string Method, string Pattern, Func<Registr
 /// <summary>The routes of Confluent Schema Registry's HTTP API.</summary>
 internal static class RouteTable
 {
-    private static readonly RegistryRoute[] Routes =
+    public static readonly RegistryRoute[] Routes =
     [
         .. SchemaRoutes.All, .. SubjectRoutes.All, .. ScopeRoutes.All, .. AssociationRoutes.All,
         new("GET", "", _ => new JsonMap()) { IsStable = true },

@@ -47,7 +47,13 @@ internal static class ScopeRoutes
     {
         JsonMap body =
             call.Change.AdmitRules(call.Change.AdmitRules(call.ReadBody(), "defaultRuleSet"), "overrideRuleSet");
-        body.Remove(Level);
+
+        // A response has the level under another name than a request, and callers edit a response and send it back.
+        if (body.Get(Level) is null or "")
+        {
+            body.Remove(Level);
+        }
+
         if (body.Remove("compatibility", out object? given))
         {
             body[Level] = given;

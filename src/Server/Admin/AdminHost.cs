@@ -47,8 +47,8 @@ internal sealed class AdminHost : IAsyncDisposable
             return next(http);
         });
         _app.UseRouting();
-        foreach (IGrouping<string, AdminRoute> path in
-            AdminRoutes.Of(services, _hub, metrics, history).GroupBy(route => route.Path))
+        IReadOnlyList<AdminRoute> routes = AdminRoutes.Of(services, _hub, metrics, history);
+        foreach (IGrouping<string, AdminRoute> path in routes.GroupBy(route => route.Path))
         {
             foreach (AdminRoute route in path)
             {
@@ -57,10 +57,10 @@ internal sealed class AdminHost : IAsyncDisposable
 
             // Ordered after all routes, so it matches only unsupported methods.
             string allowed = string.Join(", ", path.SelectMany(route => route.Methods));
-            _app.Map(path.Key, http => AdminDispatcher.NotAllowedAsync(http, allowed)).WithOrder(1);
+            _app.Map(path.Key, http => AdminDispatcher.NotAllowedAsync(http, allowed, routes)).WithOrder(1);
         }
 
-        _app.MapFallback("{*path}", AdminDispatcher.NotFoundAsync);
+        _app.MapFallback("{*path}", http => AdminDispatcher.NotFoundAsync(http, routes));
     }
 
     public Task StartAsync() => _app.StartAsync();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Serialization.Metadata;
 using KRaftSharp.Server.Admin.Budget;
+using KRaftSharp.Server.Admin.Fields;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
@@ -13,7 +14,7 @@ internal sealed class AdminCall(
     HttpContext http, AdminCaller caller, int maxBodyBytes, HttpBudget budget, string kind, ILogger logger)
     : IDisposable
 {
-    private const int MaxInlineBodyBytes = 64 * 1024;
+    public const int MaxInlineBodyBytes = 64 * 1024;
 
     // The target exists as raw text, as a path and as decoded parameters, with two bytes for each character.
     private const int BytesPerTargetCharacter = 6;
@@ -32,6 +33,12 @@ internal sealed class AdminCall(
 
     /// <summary>Returns false if the caller's login has ended since the headers arrived.</summary>
     public Func<AdminCall, ValueTask<bool>>? IsLoggedIn { get; init; }
+
+    /// <summary>The query parameters that the route knows.</summary>
+    public IReadOnlyList<AdminQuery> Parameters { get; init; } = [];
+
+    /// <summary>The warnings about the last object of a stream, if the response's headers were already sent.</summary>
+    public string? LateWarning { get; set; }
 
     /// <summary>True when the request must be validated but not applied.</summary>
     /// <exception cref="AdminHttpException">The flag is misspelt. Ignoring it would make the change.</exception>
@@ -104,10 +111,11 @@ internal sealed class AdminCall(
     public async ValueTask<T> ReadAsync<T>(JsonTypeInfo<T> type) =>
         await ParseAsync(await ReadBytesAsync(), type, Budget.Memory);
 
-    /// <summary>Parses JSON of this request, and leases the memory for the result.</summary>
+    /// <summary>Checks and parses JSON of this request, and leases the memory for the result.</summary>
     public async ValueTask<T> ParseAsync<T>(ReadOnlyMemory<byte> json, JsonTypeInfo<T> type, MemoryLease memory)
     {
         memory.Add(JsonBody.MemoryFor(json.Span));
+        await this.CheckAsync(json.Length, this.Url(), check => check.OfBody(json, AdminShapes.Of(type)));
         return json.Length <= MaxInlineBodyBytes
             ? JsonBody.Parse(json.Span, type)
             : await Budget.RunAsync(() => JsonBody.Parse(json.Span, type));

@@ -1,3 +1,4 @@
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using KRaftSharp.Broker.Events;
 using KRaftSharp.Quorum.Configs;
@@ -21,11 +22,12 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         return http => RunAsync(route, kind, http);
     }
 
-    public static Task NotFoundAsync(HttpContext http) =>
-        RejectAsync(http, AdminHttpException.NotFound($"No route matches {http.Request.Method} {http.Request.Path}"));
+    public static Task NotFoundAsync(HttpContext http, IEnumerable<AdminRoute> routes) => RejectAsync(
+        http, AdminHttpException.NotFound(
+            $"No route matches {http.Request.Method} {http.Request.Path}.{Hint(http.Request, routes)}"));
 
     /// <summary>Responds with 405 when the path exists but does not support the method.</summary>
-    public static Task NotAllowedAsync(HttpContext http, string allowed)
+    public static Task NotAllowedAsync(HttpContext http, string allowed, IEnumerable<AdminRoute> routes)
     {
         http.Response.OnStarting(() =>
         {
@@ -33,8 +35,13 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
             return Task.CompletedTask;
         });
         return RejectAsync(http, new AdminHttpException(
-            405, 405, $"{http.Request.Path} supports {allowed}, not {http.Request.Method}"));
+            405, 405,
+            $"{http.Request.Path} supports {allowed}, not {http.Request.Method}.{Hint(http.Request, routes)}"));
     }
+
+    private static string Hint(HttpRequest request, IEnumerable<AdminRoute> routes) =>
+        RouteHints.Question(request.Method, request.Path.Value!, routes.Select(route => (route.Method, route.Path)))
+        + " GET /openapi/v1.json lists the routes of /v1 and /v3, and GET /v3/clusters has the cluster's id";
 
     private async Task RunAsync(AdminRoute route, string kind, HttpContext http)
     {
@@ -44,6 +51,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
                 http, await AuthenticateAsync(route, http), guard.Options.MaxBodyBytes, budget, kind, logger)
             {
                 IsLoggedIn = guard.IsLoggedInAsync,
+                Parameters = route.Query,
             };
             await ServeAndTellAsync(route, call);
         }
@@ -131,6 +139,11 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
             call.LogAsChange();
         }
 
+        if (route.Right != Right.OfRegistry)
+        {
+            await call.CheckUnreadAsync(route);
+        }
+
         AdminResponse response = await (route.IsListing
             ? budget.ShortTurns.StartAsync(call.Budget.Key, () => PrintAsync(route, call), call.Aborted)
             : PrintAsync(route, call));
@@ -194,7 +207,9 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
             return;
         }
 
+        var warnings = http.Response.Headers.Warning; // an ignored field may be the cause of the error
         http.Response.Clear();
+        http.Response.Headers.Warning = warnings;
         if (error.Status == 401)
         {
             http.Response.Headers.WWWAuthenticate = offersBasic ? "Basic realm=\"kafka\", Bearer" : "Bearer";
@@ -202,9 +217,16 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
 
         (http.Response.StatusCode, http.Response.ContentType) = (error.Status, "application/json");
         http.Response.Headers.RetryAfter = error.Code == AdminHttpException.LimitCode ? "1" : null;
-        await JsonSerializer.SerializeAsync(
-            http.Response.Body, new ErrorBody(error.Code, error.Message), AdminJson.Default.ErrorBody,
-            http.RequestAborted);
+
+        // People read errors in curl's output, where the default encoder would escape the quotes around each name.
+        http.Response.Headers.XContentTypeOptions = "nosniff";
+        JsonWriterOptions readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        using (Utf8JsonWriter json = new(http.Response.BodyWriter, readable))
+        {
+            JsonSerializer.Serialize(json, new ErrorBody(error.Code, error.Message), AdminJson.Default.ErrorBody);
+        }
+
+        await http.Response.BodyWriter.FlushAsync(http.RequestAborted);
         await (error.IsOverLimit ? http.ThrottleAsync() : Task.CompletedTask);
     }
 }

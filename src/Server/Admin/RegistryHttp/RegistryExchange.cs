@@ -2,9 +2,11 @@ using System.Buffers;
 using KRaftSharp.Broker.Events;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Registry;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Server.Admin.Budget;
+using KRaftSharp.Server.Admin.Fields;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.SchemaRegistry;
 using Microsoft.AspNetCore.Http;
@@ -18,6 +20,8 @@ internal static class RegistryExchange
     public const string AdminPattern = "/v1/schema-registry/{**path}";
 
     public const int MaxBodyBytes = 4 * 1024 * 1024;
+
+    private const string NoDryRun = "The schema registry has no dry run. Use its compatibility check";
 
     /// <summary>The registry's API as routes of the admin endpoint, for the console.</summary>
     public static IEnumerable<AdminRoute> Routes(LocalRegistry registry, EventLog events) =>
@@ -47,10 +51,16 @@ internal static class RegistryExchange
             ReadBody = http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
                 ? () => call.ReadBytesAsync(MaxBodyBytes)
                 : null,
+            CheckBody = body => CheckAsync(call, body),
             Budget = budget,
         };
         RegistryResponse response = await registry.Api.HandleAsync(request);
         news.Tell(response);
+        if (response.Status is StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed)
+        {
+            NameRoutes(http, target);
+        }
+
         if (response.Status == StatusCodes.Status413PayloadTooLarge)
         {
             call.Budget.Node.CountRejection(BudgetLimit.Request);
@@ -62,11 +72,43 @@ internal static class RegistryExchange
     public static Task RejectAsync(HttpContext http, int status, string message) =>
         WriteAsync(http, RegistryResponse.Of(new RegistryException(status, message), http.Request.Headers.Accept));
 
+    private static async ValueTask CheckAsync(AdminCall call, RoutedBody body)
+    {
+        (BodyShape shape, FieldName[] query) = RegistryShapes.Of(body.Route, body.KeepsRuleSets);
+        RequestUrl url = new(query, call.Query, body.Arguments)
+        {
+            IsDryRun = !body.IsWrite,
+            DryRunAdvice = NoDryRun,
+        };
+        try
+        {
+            await call.CheckAsync(body.Json.Length, url, check =>
+                body.IsWrite || shape != BodyShape.None ? check.OfBody(body.Json, shape) : [FieldCheck.StrayBody]);
+        }
+        catch (AdminHttpException error)
+        {
+            throw new RegistryException(error.Status, error.Message);
+        }
+    }
+
+    // The bodies of these errors are those of Confluent's registry, so the hints go into headers.
+    private static void NameRoutes(HttpContext http, string target)
+    {
+        string method = HttpMethods.IsHead(http.Request.Method) ? "GET" : http.Request.Method;
+        string[] allowed = RegistryNode.MethodsOf(target);
+        if (!allowed.Contains(method))
+        {
+            string question = RouteHints.Question(method, target.Split('?')[0], RegistryNode.Routes);
+            http.Response.Headers.Allow = allowed.Length > 0 ? string.Join(", ", allowed) : null;
+            http.Warn([$"No route matches.{(question.Length > 0 ? question : " GET /subjects lists the subjects")}"]);
+        }
+    }
+
     private static bool Admit(AdminCall call, bool isWrite, RegistryEvents news)
     {
         if (isWrite && call.IsDryRun)
         {
-            throw AdminHttpException.BadRequest("The schema registry has no dry run. Use its compatibility check");
+            throw AdminHttpException.BadRequest(NoDryRun);
         }
 
         AclOperation operation = isWrite ? AclOperation.Write : AclOperation.Read;

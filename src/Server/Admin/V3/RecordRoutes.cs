@@ -57,6 +57,7 @@ internal sealed class RecordRoutes(AdminServices services)
             while (await bodies.NextAsync(call.Aborted) is { } json)
             {
                 RecordResult response = await ProduceOneAsync(call, topic, json);
+                response = response with { Message = response.Message ?? call.LateWarning };
                 if (count++ == 0)
                 {
                     call.Http.Response.ContentType = "application/json";

@@ -48,7 +48,8 @@ internal sealed class SessionRoutes(AdminServices services)
 
     private async ValueTask<AdminResponse> LogInAsync(AdminCall call)
     {
-        LoginBody body = JsonBody.Parse(await call.ReadBytesAsync(MaxLoginBytes), SecurityJson.Default.LoginBody);
+        LoginBody body = await call.ParseAsync(
+            await call.ReadBytesAsync(MaxLoginBytes), SecurityJson.Default.LoginBody, call.Budget.Memory);
         return Describe(call, body switch
         {
             { Username: { } user, Password: { } password, Token: null } => services.Guard.UserOf(

@@ -64,7 +64,7 @@ internal sealed class TokenRoutes(AdminServices services)
     private async ValueTask<AdminResponse> CreateAsync(AdminCall call)
     {
         TokenBody body = await call.ReadBytesAsync() is { Length: > 0 } json
-            ? JsonBody.Parse(json, SecurityJson.Default.TokenBody)
+            ? await call.ParseAsync(json, SecurityJson.Default.TokenBody, call.Budget.Memory)
             : new TokenBody();
         string principal = PrincipalOf(call);
         string owner = body.Owner ?? principal;

@@ -1,0 +1,111 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Serialization.Metadata;
+using KRaftSharp.Mirror.Commands;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Server.Admin.Json;
+
+namespace KRaftSharp.Server.Admin.Fields;
+
+/// <summary>The shapes of the bodies of /v1 and /v3. Their fields come from the serializer's generated metadata.
+/// </summary>
+internal static class AdminShapes
+{
+    private static readonly ConcurrentDictionary<JsonTypeInfo, BodyShape> Shapes = new();
+
+    private static readonly Lazy<FieldName[]> TopicSettings =
+        new(() => [.. TopicConfigs.All.All.Select(key => new FieldName(key.Name))]);
+
+    private static readonly BodyShape Record = new([]) { Content = ["key", "value"], Decisive = "value" };
+
+    private static readonly Dictionary<Type, BodyShape> Rules = new()
+    {
+        [typeof(ProduceBody)] = Record,
+        [typeof(ProduceBatchEntryBody)] = Record,
+        [typeof(ProduceDataBody)] = new([])
+        {
+            Content = ["data"],
+            Tolerated = ["subject", "subject_name_strategy", "schema_version", "schema"],
+            Review = ReviewData,
+        },
+        [typeof(ProduceHeaderBody)] = new([]) { Decisive = "value" },
+        [typeof(NameValueBody)] = new([]) { Decisive = "value" },
+        [typeof(MoveBody)] = new([]) { Decisive = "replicas", Tolerated = ["adding_replicas", "removing_replicas"] },
+        [typeof(ElectBody)] = new([]) { Decisive = "partitions" },
+        [typeof(SwitchMirrorBody)] = new([]) { Decisive = "topics" },
+        [typeof(TokenBody)] = new([]) { Tolerated = ["max_ms"] },
+        [typeof(CreateTopicBody)] = new([]) { Review = ReviewTopic },
+        [typeof(UpdateConfigBody)] = new([]) { Review = ReviewSetting },
+        [typeof(ResetOffsetsBody)] = new([])
+        {
+            Decisive = "topics",
+            Review = body => body.Idle("value", body["to"]?.Text is "earliest" or "latest", "with earliest or latest"),
+        },
+        [typeof(AlterConfigBody)] = new([])
+        {
+            Review = body => body.Idle("value", body["operation"]?.Text == "DELETE", "with DELETE"),
+        },
+    };
+
+    /// <param name="type">Null for a route without a body.</param>
+    public static BodyShape Of(JsonTypeInfo? type) =>
+        type is null ? BodyShape.None : Shapes.GetOrAdd(type, static type => Describe(type)!);
+
+    private static BodyShape? Describe(JsonTypeInfo type) => type.Kind switch
+    {
+        JsonTypeInfoKind.Enumerable => Describe(type.Options.GetTypeInfo(type.ElementType!)),
+        JsonTypeInfoKind.Dictionary => BodyShape.Map,
+        JsonTypeInfoKind.Object => Rules.GetValueOrDefault(type.Type, BodyShape.None) with
+        {
+            Fields = [.. type.Properties.Where(one => one.Get is not null).Select(one => new BodyField(
+                new FieldName(one.Name), Describe(type.Options.GetTypeInfo(one.PropertyType)), one.IsRequired))],
+        },
+        _ => null,
+    };
+
+    private static IEnumerable<string> ReviewData(BodyObject body)
+    {
+        if (body.Known.ContainsKey("data"))
+        {
+            return body.Idle("schema_id", body["type"] is not null, "beside 'type'");
+        }
+
+        // Another type is a field of the user's own document, as in "value":{"type":"click"}.
+        string missing = $"The field '{body.Path}data' is missing";
+        return body["type"]?.Text is null or "BINARY" or "STRING" or "JSON" or "AVRO" or "JSONSCHEMA" or "PROTOBUF"
+            ? [$"{missing}, so null is stored"]
+            : throw new FieldException($"{missing}, and '{body.Path}type' is not BINARY, STRING or JSON");
+    }
+
+    private static IEnumerable<string> ReviewSetting(BodyObject body) =>
+        body["value"] is not null && body.Unknown.Exists(one => one.Name == "operation" && one.Text != "SET")
+            ? throw new FieldException("The field 'operation' is unknown here. This route always sets the value")
+            : [];
+
+    private static IEnumerable<string> ReviewTopic(BodyObject body)
+    {
+        foreach (FieldName name in body.Unknown.Select(member => new FieldName(member.Name)))
+        {
+            if (TopicSettings.Value.FirstOrDefault(name.IsVariantOf) is { } setting)
+            {
+                throw new FieldException($"The field '{name.Text}' is unknown here. Set {setting.Text} in 'configs'");
+            }
+        }
+
+        if (body["replicas_assignments"] is { } assignments && assignments.Children.Any())
+        {
+            Require("partitions_count", assignments);
+            Require("replication_factor", assignments.Fields.FirstOrDefault(one => one.Name == "broker_ids"));
+        }
+
+        return [];
+
+        void Require(string name, JsonMember list)
+        {
+            int count = list.Children.Count();
+            if (body[name]?.Text is { } given and not ("-1" or "0") && given != $"{count}")
+            {
+                throw new FieldException($"The field '{name}' contradicts 'replicas_assignments', which has {count}");
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+namespace KRaftSharp.Server.Admin.Fields;
+
+/// <summary>The fields that a route reads from one object of its body.</summary>
+internal sealed record BodyShape(IReadOnlyList<BodyField> Fields)
+{
+    /// <summary>The shape for a route that takes no body.</summary>
+    public static BodyShape None { get; } = new([]);
+
+    /// <summary>The shape of an object whose names the caller chooses.</summary>
+    public static BodyShape Map { get; } = new([]) { IsMap = true };
+
+    public bool IsMap { get; private init; }
+
+    /// <summary>Fields of responses or of Confluent's API that would otherwise be taken for mistakes.</summary>
+    public string[] Tolerated { get; init; } = [];
+
+    /// <summary>A field whose absence means "all" or "delete". Without it, only notes are ignored.</summary>
+    public string? Decisive { get; init; }
+
+    /// <summary>The fields that hold a user's data. Without any of them, even a note may be that data.</summary>
+    public string[] Content { get; init; } = [];
+
+    /// <summary>Returns warnings about fields that have no effect beside the others, or throws a
+    /// <see cref="FieldException"/> if they contradict each other.</summary>
+    public Func<BodyObject, IEnumerable<string>>? Review { get; init; }
+
+    public BodyField? Find(string name) => Fields.FirstOrDefault(field => field.Name.Text == name);
+}
+
+/// <param name="Shape">The shape of the value or of its items. Null if the check does not look inside.</param>
+internal sealed record BodyField(FieldName Name, BodyShape? Shape = null, bool IsRequired = false);

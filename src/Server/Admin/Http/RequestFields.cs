@@ -1,0 +1,85 @@
+using KRaftSharp.Server.Admin.Fields;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace KRaftSharp.Server.Admin.Http;
+
+/// <summary>Connects a request to the <see cref="FieldCheck"/>, and sends the warnings with the response.</summary>
+internal static class RequestFields
+{
+    private const int MaxWarningLength = 200;
+
+    // Every change may have these. The check has its own rule for dry runs, and a request that lacks force is
+    // rejected by the guard that needs it.
+    private static readonly string[] Common = ["dry_run", "validate_only", "force"];
+
+    /// <summary>Checks the parts of a request that the route's handler does not read.</summary>
+    /// <exception cref="AdminHttpException">The request would do something else than it says.</exception>
+    public static async ValueTask CheckUnreadAsync(this AdminCall call, AdminRoute route)
+    {
+        bool hasStrayBody = route.Body is null
+            && call.Http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == true;
+        if (!route.IsChange || route.Role == AdminRole.None)
+        {
+            call.Http.Warn(hasStrayBody ? [FieldCheck.StrayBody] : []);
+            return;
+        }
+
+        string[] unknown = [.. call.Http.Request.Query.Keys.Except(
+            route.Query.Select(one => one.Name).Concat(Common), StringComparer.OrdinalIgnoreCase)];
+        if (unknown.Length > 0)
+        {
+            await call.CheckAsync(call.Http.Request.QueryString.Value!.Length, call.Url(),
+                check => check.OfQuery(unknown, AdminShapes.Of(route.Body)));
+        }
+
+        if (hasStrayBody)
+        {
+            byte[] body = await call.ReadBytesAsync();
+            await call.CheckAsync(body.Length, call.Url(), check => check.OfBody(body, BodyShape.None));
+        }
+    }
+
+    public static RequestUrl Url(this AdminCall call) => new(
+        [.. call.Parameters.Select(one => one.Name).Except(Common).Select(name => new FieldName(name))], call.Query,
+        [.. call.Http.Request.RouteValues.Keys.Select(call.Route)])
+    {
+        IsDryRun = call.IsDryRun,
+    };
+
+    /// <summary>Runs a check, in a turn of the caller if the input is large.</summary>
+    /// <exception cref="AdminHttpException">The request would do something else than it says.</exception>
+    public static async ValueTask CheckAsync(
+        this AdminCall call, int bytes, RequestUrl url, Func<FieldCheck, IReadOnlyList<string>> run)
+    {
+        try
+        {
+            FieldCheck check = new(url);
+            IReadOnlyList<string> warnings =
+                bytes <= AdminCall.MaxInlineBodyBytes ? run(check) : await call.Budget.RunAsync(() => run(check));
+            if (call.Http.Response.HasStarted)
+            {
+                call.LateWarning = warnings.Count > 0 ? string.Join(". ", warnings) : null;
+            }
+            else
+            {
+                call.Http.Warn(warnings);
+            }
+        }
+        catch (FieldException error)
+        {
+            throw AdminHttpException.BadRequest(error.Message);
+        }
+    }
+
+    /// <summary>Adds a Warning header (RFC 7234) for each text, which may hold any name of the caller's.</summary>
+    public static void Warn(this HttpContext http, IEnumerable<string> warnings)
+    {
+        foreach (string warning in warnings)
+        {
+            IEnumerable<char> safe = warning.Take(MaxWarningLength)
+                .Select(letter => letter is < ' ' or > '~' or '"' or '\\' ? '?' : letter);
+            http.Response.Headers.Append("Warning", $"299 - \"{string.Concat(safe)}\"");
+        }
+    }
+}

@@ -72,7 +72,10 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
         where T : ClientOptions
     {
         string client = typeof(T).Name.Replace("Options", "", StringComparison.Ordinal).ToLowerInvariant();
-        using Warnings warnings = new(message => warn($"--command-config, {client} client: {message}"));
+        using Warnings warnings = new(message => warn($"--command-config, {client} client: {message}"))
+        {
+            SkipsKey = ClientKeys.IsForAnother<T>,
+        };
         T options = read(properties.Where(one => !IsRegistryKey(one.Key)), warnings);
         return options with
         {
@@ -83,11 +86,15 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
     }
 
     private static bool IsRegistryKey(string key) =>
-        key == RegistryLoginKey || key.StartsWith(RegistryPrefix, StringComparison.Ordinal);
+        key is RegistryLoginKey or "basic.auth.credentials.source"
+        || key.StartsWith(RegistryPrefix, StringComparison.Ordinal);
 
     /// <summary>Passes the warnings and errors of a client to a callback.</summary>
     internal sealed class Warnings(Action<string> write) : ILoggerFactory, ILogger
     {
+        /// <summary>Selects the config keys whose warnings are dropped.</summary>
+        public Func<string, bool> SkipsKey { get; init; } = static _ => false;
+
         public ILogger CreateLogger(string categoryName) => this;
 
         public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
@@ -101,7 +108,8 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
             LogLevel logLevel, EventId eventId, TState state, Exception? exception,
             Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel))
+            if (IsEnabled(logLevel) && !(state is IEnumerable<KeyValuePair<string, object?>> values
+                && values.Any(one => one is { Key: "Key", Value: string key } && SkipsKey(key))))
             {
                 write(formatter(state, exception));
             }

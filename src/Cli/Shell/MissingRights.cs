@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Client.Security;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -57,10 +58,15 @@ internal sealed partial class MissingRights
             _ => ($"a {kind.Replace('-', ' ')}", $"--{kind} NAME"),
         };
 
+        string lookup = user is null
+            ? "only the broker knows the NAME of this user, which 'kraftsharp events' shows with the denial; "
+            : "";
+
         // A denial looks the same with a DENY rule, against which one more ACL would not help.
         return new(
             $"{user ?? "this user"} lacks {JsonNamingPolicy.SnakeCaseUpper.ConvertName($"{operation}")} on {resource}",
-            "unless a DENY rule forbids it ('kraftsharp acls list --deny'), an administrator may allow it with: "
+            lookup
+            + "unless a DENY rule forbids it ('kraftsharp acls list --deny'), an administrator may allow it with: "
             + $"kraftsharp acls add --principal {Quote(user ?? "User:NAME")} "
             + $"--operation {JsonNamingPolicy.KebabCaseLower.ConvertName($"{operation}")} {option}");
     }
@@ -81,14 +87,15 @@ internal sealed partial class MissingRights
         _ => null,
     };
 
-    /// <summary>Returns null if only the broker knows the name, as for a token.</summary>
+    /// <summary>Returns null if only the broker knows the name, as for a token. A broker can also map the
+    /// subject of a certificate or a Kerberos principal by its own rules, or not ask for the certificate.</summary>
     private static string? UserOf(ClientOptions? client) => client switch
     {
         null => null,
-        { UsesSasl: true } =>
-            client.Sasl is { IsDelegationToken: false, UserName: [_, ..] name } ? $"User:{name}" : null,
-        { UsesTls: true, Tls.ClientCertificate: { } own } =>
-            $"User:{own.Subject.Replace(", ", ",", StringComparison.Ordinal)}",
+        { UsesSasl: true, Sasl: { IsDelegationToken: false, UserName: [_, ..] name } sasl }
+            when sasl.Mechanism is SaslMechanism.Plain or SaslMechanism.ScramSha256 or SaslMechanism.ScramSha512 =>
+            $"User:{name}",
+        { UsesSasl: true } or { UsesTls: true, Tls.ClientCertificate: not null } => null,
         _ => "User:ANONYMOUS",
     };
 

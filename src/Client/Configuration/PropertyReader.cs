@@ -29,6 +29,9 @@ internal sealed class PropertyReader
             key == ConfigVariables.ProvidersKey || key.StartsWith(ProviderPrefix, StringComparison.Ordinal)));
     }
 
+    /// <summary>The keys that were asked for, whether they are given or not.</summary>
+    public IReadOnlySet<string> ReadKeys => _readKeys;
+
     /// <summary>The given keys that were never read, sorted by name.</summary>
     public IEnumerable<string> UnreadKeys =>
         _properties.Keys.Where(key => !_readKeys.Contains(key)).Order(StringComparer.Ordinal);

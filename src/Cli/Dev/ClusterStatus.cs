@@ -42,6 +42,23 @@ internal static class ClusterStatus
         new ClusterFaults(context).Remind();
     }
 
+    /// <summary>Names the clusters that run in other directories. Other commands find a cluster by its ports, so a
+    /// user easily calls <c>dev down</c> in the wrong place. It stops none of them, as one can be another project's.
+    /// </summary>
+    public static void PrintOthers(DevContext context)
+    {
+        if (context.Processes is not UnixProcesses processes)
+        {
+            context.Io.Error.WriteLine("  hint: --data names the directory of a cluster that was started elsewhere");
+            return;
+        }
+
+        foreach (string folder in processes.FindAll().Select(node => node.Folder).Except([context.Folder.FullPath]))
+        {
+            context.Io.Error.WriteLine(VisibleText.Line($"  hint: a cluster runs elsewhere; add --data '{folder}'"));
+        }
+    }
+
     /// <summary>Names the addresses that a user needs next. A script's output stays one line for each node.</summary>
     public static void PrintAddresses(DevContext context)
     {

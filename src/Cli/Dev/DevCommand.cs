@@ -112,6 +112,13 @@ internal sealed class DevCommand
                 await context.Io.Error.WriteLineAsync($"{context.Command}: {VisibleText.Line(error.Message)}");
                 return CommandErrors.Failed;
             }
+            finally
+            {
+                if (!_options.HasFolder(arguments) && !File.Exists(context.Folder.ClusterIdFile))
+                {
+                    ClusterStatus.PrintOthers(context);
+                }
+            }
         });
         return command;
     }

@@ -69,6 +69,8 @@ internal sealed class DevOptions
 
     public bool IsScript(ParseResult arguments) => arguments.GetValue(_script);
 
+    public bool HasFolder(ParseResult arguments) => _data.Text(arguments) is not null;
+
     public ClusterFolder ReadFolder(ParseResult arguments) => new(_data.Text(arguments) ?? "data");
 
     public StartOptions ReadStart(ParseResult arguments) => new(

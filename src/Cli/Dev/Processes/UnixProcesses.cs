@@ -33,9 +33,26 @@ internal sealed class UnixProcesses : INodeProcesses
         StopRequest.Signal(process.Pid, isPaused ? stop : resume);
     }
 
-    private static bool Runs(string commandLine, string config) => Array.Exists(
-        WordsBeforeConfig,
-        words => commandLine.Split(words) is [_, .., ['/', ..] path] && UnixFiles.AreSame(path, config));
+    /// <summary>Returns the running nodes of all local clusters whose files this user can read.</summary>
+    public IEnumerable<NodeFiles> FindAll() =>
+        from commandLine in CommandLines()
+        from config in ConfigsIn(commandLine)
+        let id = NodeFiles.ParseNumber(Path.GetFileNameWithoutExtension(config))
+        where id is not null
+        let node = new NodeFiles(Path.GetDirectoryName(config)!, id.Value)
+        where ProcFiles.Read(node.PidFile).Length > 0 && Find(node) is not null
+        select node;
+
+    private static IEnumerable<string> CommandLines() => OperatingSystem.IsLinux()
+        ? Directory.EnumerateDirectories("/proc").Select(folder => NodeFiles.ParseNumber(Path.GetFileName(folder)))
+            .OfType<int>().Select(pid => ReadProc(pid)?.CommandLine ?? "")
+        : Programs.Run("env", "LC_ALL=en_US.UTF-8", "ps", "-xww", "-o", "command=").Output.Split('\n');
+
+    private static IEnumerable<string> ConfigsIn(string commandLine) => WordsBeforeConfig
+        .Select(words => commandLine.Split(words) is [_, .., ['/', ..] path] ? path : null).OfType<string>();
+
+    private static bool Runs(string commandLine, string config) =>
+        ConfigsIn(commandLine).Any(path => UnixFiles.AreSame(path, config));
 
     private static Description? Describe(int pid) => OperatingSystem.IsLinux() ? ReadProc(pid) : AskPs(pid);
 

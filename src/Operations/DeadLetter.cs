@@ -36,6 +36,12 @@ internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool
     /// <param name="target">The topic to write to; null for the original partition.</param>
     public bool NeedsOrigin(string? target) => IsReference || target is null;
 
+    /// <summary>Keeps a copy in its original partition if it goes to its own topic, and that still has the partition.
+    /// A hash could part it from the other records of its key, because clients hash differently.</summary>
+    /// <param name="partitions">The number of partitions of the copy's topic.</param>
+    public ProducerRecord Place(ProducerRecord copy, int partitions) =>
+        copy.Topic == Origin.Topic && Origin.Partition < partitions ? copy with { Partition = Origin.Partition } : copy;
+
     /// <summary>Returns the record to write. In another topic it keeps the headers that name its origin.</summary>
     /// <param name="content">The dead letter, or the record that it refers to.</param>
     /// <param name="restoresTime">True for the time of the original record, if it is known. That is not the default,

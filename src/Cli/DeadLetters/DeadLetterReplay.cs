@@ -10,8 +10,10 @@ using KRaftSharp.Protocol.Compression;
 namespace KRaftSharp.Cli.DeadLetters;
 
 /// <param name="Target">The topic to write to; null for the original partition of each record.</param>
+/// <param name="Partitioner">The value of <see cref="PartitionerOption"/>.</param>
 internal sealed record ReplayOptions(
-    string Group, string? Target, long MaxRecords, bool FromBeginning, bool IsDryRun, bool RestoresTime);
+    string Group, string? Target, long MaxRecords, bool FromBeginning, bool IsDryRun, bool RestoresTime,
+    string? Partitioner);
 
 /// <summary>Copies dead letters to their origin, and commits them once the copies are acknowledged.</summary>
 internal sealed class DeadLetterReplay : IAsyncDisposable
@@ -47,7 +49,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         _letters = KafkaConsumer.Create(
             reading with { GroupId = options.Group, IsolationLevel = IsolationLevel.ReadCommitted });
         _originals = KafkaConsumer.Create(reading with { GroupId = null, MaxPollRecords = 1, FetchMaxBytes = 1 });
-        _producer = KafkaProducer.Create(context.Config(warns: false).Build(ProducerOptions.FromProperties) with
+        ProducerOptions writing = context.Config(warns: false).Build(ProducerOptions.FromProperties);
+        _producer = KafkaProducer.Create(PartitionerOption.Apply(options.Partitioner, writing) with
         {
             Acks = Acks.All,
             TransactionalId = null,
@@ -218,13 +221,13 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         }
 
         ProducerRecord copy = letter.Restore(content, _options.Target, _options.RestoresTime);
-        await _producer.TopicAsync(copy.Topic, cancellation);
+        int partitions = (await _producer.TopicAsync(copy.Topic, cancellation)).Partitions.Count;
         if (_options.IsDryRun && _checkedTargets.Add(copy.Topic))
         {
             await new PlanChecks(_admin, cancellation).RequireOnTopicAsync(copy.Topic, AclOperation.Write);
         }
 
-        return copy;
+        return _options.Partitioner is null ? letter.Place(copy, partitions) : copy;
     }
 
     private async Task<int> CountPartitionsAsync(string topic, CancellationToken cancellation)

@@ -14,6 +14,7 @@ internal static class DeadLettersCommand
     {
         Argument<string> where = new("topic") { Description = "The dead letter topic, or partitions as in topic:0,1" };
         Option<string?> to = new("--to") { Description = "Write to this topic instead of the original one" };
+        PartitionerOption partitioner = new();
         Option<string> group = new("--progress-group")
         {
             Description = "The group whose offsets mark the dead letters that were replayed",
@@ -25,14 +26,15 @@ internal static class DeadLettersCommand
         Option<bool> dryRun = new("--dry-run") { Description = "List the dead letters and reasons; change nothing" };
         Command replay = new("replay", "Write new dead letters back to their original partitions")
         {
-            where, to, group, again, max, time, dryRun,
+            where, to, partitioner, group, again, max, time, dryRun,
         };
         where.CompleteWith(Completions.Topics(options));
         replay.Run(options, async (context, cancellation) =>
         {
             ReplayOptions wanted = new(
                 context.Value(group)!, context.Value(to), context.Value(max) ?? long.MaxValue, context.Value(again),
-                context.Value(dryRun), context.Value(time));
+                context.Value(dryRun), context.Value(time), context.Value(partitioner));
+            Usage.RejectIf(wanted is { Partitioner: not null, Target: null }, "--partitioner requires --to");
             if (wanted.MaxRecords < 1)
             {
                 throw new ArgumentException("--max-records must be 1 or more");

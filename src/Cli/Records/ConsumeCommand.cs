@@ -47,7 +47,7 @@ internal sealed class ConsumeCommand
     private readonly Option<string> _format = new("--format", "-f")
     {
         Description = "json, hex, string, values as JSON from msgpack, avro, json-schema or protobuf, "
-            + "or text with %s value, %x value in "
+            + "or text with %s or %v value, %x value in "
             + "hexadecimal, %k key, %t topic, %p partition, %o offset, %T timestamp, %h headers, %S and %K lengths, "
             + "%d deliveries, \\n, \\t",
         DefaultValueFactory = _ => RecordFormat.Default,
@@ -75,6 +75,11 @@ internal sealed class ConsumeCommand
         Description = "Join this share group, which delivers each record to one member (KIP-932)",
     };
 
+    private readonly Option<bool> _decode = new("--decode")
+    {
+        Description = "Print values, and keys that have a schema, as JSON in any --format, also in a pipe",
+    };
+
     private readonly RegistryOption _registry = new();
 
     public static Command Create(ClusterOptions options)
@@ -84,7 +89,7 @@ internal sealed class ConsumeCommand
         {
             consume._topics, consume._partitions, consume._fromBeginning, consume._offset, consume._since,
             consume._maxMessages, consume._untilEnd, consume._format, consume._isolation, consume._group,
-            consume._protocol, consume._shareGroup, consume._registry.Url,
+            consume._protocol, consume._shareGroup, consume._decode, consume._registry.Url,
         };
         consume._isolation.AcceptOnlyFromAmong("read_committed", "read_uncommitted");
         consume._protocol.CompletionSources.Clear(); // the enum names would be duplicates
@@ -97,7 +102,7 @@ internal sealed class ConsumeCommand
     {
         Check(context);
         string format = context.Screen.IsJson ? RecordPrinter.Json : context.Value(_format)!;
-        using ValueDecoder? decoder = await DecoderAsync(context, cancellation);
+        using SchemaDecoder? decoder = await DecoderAsync(context, format, cancellation);
         await using RecordPrinter printer = new(
             SchemaFiles.TypeOf(format) is null ? format : RecordFormat.Default, context.Configuration)
         {
@@ -124,18 +129,33 @@ internal sealed class ConsumeCommand
         return 0;
     }
 
-    /// <summary>Returns a decoder if the user asks for one, or reads on a terminal and has chosen no format.</summary>
-    private async Task<ValueDecoder?> DecoderAsync(ToolContext context, CancellationToken cancellation)
+    /// <summary>Returns a decoder if the user asks for one, or reads text on a terminal. A format with hexadecimal or
+    /// lengths is about the stored bytes, so a terminal alone does not decode it.</summary>
+    private async Task<SchemaDecoder?> DecoderAsync(ToolContext context, string format, CancellationToken cancellation)
     {
-        if (context.IsGiven(_registry.Url) || SchemaFiles.TypeOf(context.Value(_format)) is not null)
+        RecordFormat text = new(format);
+        bool isAsked = context.Value(_decode) || context.IsGiven(_registry.Url)
+            || SchemaFiles.TypeOf(context.Value(_format)) is not null;
+        bool isForPerson = context.Configuration.IsOutputTerminal && text.HasAny("svk") && !text.HasAny("xSK")
+            && !(context.IsGiven(_format) && format == RecordFormat.Default);
+        if (!isAsked && !isForPerson)
         {
-            ValueDecoder decoder = new(context, _registry, cancellation);
-            await decoder.RequireAsync();
-            return decoder;
+            return null;
         }
 
-        bool isForPerson = context.Configuration.IsOutputTerminal && !context.Screen.IsJson;
-        return isForPerson && !context.IsGiven(_format) ? new(context, _registry, cancellation) : null;
+        bool decodesKeys = (isForPerson || context.Value(_decode))
+            && (text.HasAny("k") || format == RecordPrinter.Json);
+        SchemaDecoder decoder = new(context, _registry, cancellation)
+        {
+            Keys = decodesKeys ? SchemaDecoder.Mode.Detected : SchemaDecoder.Mode.None,
+            Values = isAsked ? SchemaDecoder.Mode.Required : SchemaDecoder.Mode.Detected,
+        };
+        if (isAsked)
+        {
+            await decoder.ConnectAsync();
+        }
+
+        return decoder;
     }
 
     /// <exception cref="ArgumentException">The options conflict.</exception>
@@ -257,13 +277,17 @@ internal sealed class ConsumeCommand
             Usage.RejectIf(
                 topic.Find(partition) is null,
                 $"topic {topic.Name} has partitions 0 to {topic.Partitions.Count - 1}, not {partition}");
-            if (topic.Find(partition) is { LeaderId: < 0 } && !context.Value(_untilEnd))
-            {
-                context.Warn($"partition '{topic.Name}-{partition}' has no leader; waiting for one");
-            }
         }
 
-        return [.. wanted.Distinct().Select(partition => new TopicPartition(topic.Name, partition))];
+        List<TopicPartition> partitions = [.. wanted.Distinct().Select(index => new TopicPartition(topic.Name, index))];
+        if (!context.Value(_untilEnd)
+            && partitions.FindAll(one => topic.Partitions[one.Partition].LeaderId < 0) is [_, ..] offline)
+        {
+            context.Warn(
+                $"{TopicLookup.Name(offline)} {(offline.Count == 1 ? "has" : "have")} no leader; waiting for one");
+        }
+
+        return partitions;
     }
 
     private void Seek(

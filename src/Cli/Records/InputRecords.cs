@@ -1,6 +1,8 @@
+using System.Text;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -10,26 +12,39 @@ namespace KRaftSharp.Cli.Records;
 internal sealed class InputRecords(
     ProducerOptions options, RecordEncoding format, RecordParser parser, CsvLayout? layout, ProducerRecord template)
 {
+    /// <summary>True if the whole input is one record.</summary>
+    public bool IsWhole { get; init; }
+
+    /// <summary>True to drop the partition that a line names, so that the producer places the record.</summary>
+    public bool PlacesByKey { get; init; }
+
     private (string Key, long Bytes) Limit => options.BufferMemory < options.MaxRequestSize
         ? ("buffer.memory", options.BufferMemory)
         : ("max.request.size", options.MaxRequestSize);
 
     private string LimitReason => $"{Limit.Key} is {Limit.Bytes}; --command-config can raise it";
 
-    /// <summary>Reads the input to its end without sending it, so that a corrected file repeats no records.</summary>
-    public Task CheckAsync(Stream input, Action<string> warn, CancellationToken cancellation) => ReadAsync(
-        input, warn,
-        record => SizeOf(record) <= Limit.Bytes
-            ? ValueTask.CompletedTask
-            : throw new KafkaException(
-                Protocol.ErrorCode.MessageTooLarge, $"the record has {SizeOf(record)} bytes: {LimitReason}"),
-        cancellation);
+    /// <exception cref="KafkaException">The producer would reject the record.</exception>
+    public void CheckSize(in ProducerRecord record)
+    {
+        if (MaxSizeOf(record) > options.MaxRequestSize || SizeOf(record) > options.BufferMemory)
+        {
+            throw new KafkaException(
+                Protocol.ErrorCode.MessageTooLarge, $"the record has {MaxSizeOf(record)} bytes: {LimitReason}");
+        }
+    }
 
     /// <param name="take">Receives each record, whose memory is valid until the task completes.</param>
     public async Task ReadAsync(
         Stream input, Action<string> warn, Func<ProducerRecord, ValueTask> take, CancellationToken cancellation)
     {
-        LineReader lines = Lines(input);
+        if (IsWhole)
+        {
+            await take(Place(parser.Parse(await ReadWholeAsync(input, cancellation), template)));
+            return;
+        }
+
+        LineReader lines = new(input, MaxTextBytes(), LimitReason) { EndsAtEveryCr = layout is not null };
         CsvRecords? csv = layout is null ? null : new(layout, warn);
         bool isJson = format is not (RecordEncoding.String or RecordEncoding.Hex or RecordEncoding.Csv);
         while (await lines.ReadAsync(cancellation) is { } line)
@@ -39,11 +54,16 @@ internal sealed class InputRecords(
                 continue;
             }
 
+            if (lines.Number == 1 && format == RecordEncoding.String && line.Span is [(byte)'{' or (byte)'['])
+            {
+                warn("warning: the input looks like indented JSON, but each line is a record; --whole sends it as one");
+            }
+
             try
             {
                 if ((csv is null ? parser.Parse(line, template) : csv.Add(line.Span, template)) is { } record)
                 {
-                    await take(record);
+                    await take(Place(record));
                 }
             }
             catch (Exception error) when (error is FormatException or ArgumentException)
@@ -63,8 +83,34 @@ internal sealed class InputRecords(
     public static int SizeOf(ProducerRecord record) =>
         record.Key.GetValueOrDefault().Length + record.Value.GetValueOrDefault().Length;
 
-    /// <summary>Limits a line to the text of the largest record that the producer accepts.</summary>
-    private LineReader Lines(Stream input)
+    /// <summary>Returns the size with headers and framing, as the producer estimates it.</summary>
+    public static int MaxSizeOf(in ProducerRecord record) =>
+        RecordBatchBuilder.MaxSizeOf(record.Key?.Length ?? 0, record.Value?.Length ?? 0, record.HeaderSpan());
+
+    private ProducerRecord Place(ProducerRecord record) => PlacesByKey ? record with { Partition = null } : record;
+
+    private async Task<ReadOnlyMemory<byte>> ReadWholeAsync(Stream input, CancellationToken cancellation)
+    {
+        using MemoryStream all = new();
+        byte[] chunk = new byte[64 * 1024];
+
+        // A read from a terminal or a pipe does not end when it is cancelled.
+        while (await Task.Run(() => input.Read(chunk), cancellation).WaitAsync(cancellation) is > 0 and var read)
+        {
+            await all.WriteAsync(chunk.AsMemory(0, read), cancellation);
+            if (all.Length > MaxTextBytes())
+            {
+                throw new InvalidDataException($"the input is longer than {MaxTextBytes()} bytes: {LimitReason}");
+            }
+        }
+
+        ReadOnlyMemory<byte> bytes = all.ToArray();
+        int mark = bytes.Span.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0;
+        return format == RecordEncoding.String ? bytes : bytes[mark..].TrimEnd("\r\n"u8);
+    }
+
+    /// <summary>Returns the length of the text of the largest record that the producer accepts.</summary>
+    private int MaxTextBytes()
     {
         int textPerByte = format switch
         {
@@ -72,9 +118,6 @@ internal sealed class InputRecords(
             RecordEncoding.Hex => 2,
             _ => @"\u0000".Length,
         };
-        return new(input, (int)Math.Min(Limit.Bytes * textPerByte, 1 << 30), LimitReason)
-        {
-            EndsAtEveryCr = layout is not null,
-        };
+        return (int)Math.Min(Limit.Bytes * textPerByte, 1 << 30);
     }
 }

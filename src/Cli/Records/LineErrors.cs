@@ -15,7 +15,7 @@ internal static partial class LineErrors
         {
             _ when !isJson => "",
             [(byte)'[', ..] when number == 1 => "; jq -c '.[]' turns a JSON array into one line for each item",
-            [(byte)'{'] => "; jq -c . puts each object on one line",
+            [(byte)'{'] => "; jq -c . puts each object on one line, and --whole sends the input as one record",
             _ => "",
         };
         return $"line {number}: {text}{advice}";

@@ -54,7 +54,7 @@ internal readonly ref struct PrintedRecord
 
     public bool HasValue { get; }
 
-    public ReadOnlySpan<byte> Key { get; }
+    public ReadOnlySpan<byte> Key { get; init; }
 
     public ReadOnlySpan<byte> Value { get; init; }
 

@@ -46,6 +46,23 @@ internal sealed class ProduceCommand
         Description = "Send all records to this partition",
     };
 
+    private readonly PartitionerOption _partitioner = new();
+
+    private readonly Option<string?> _key = new("--key")
+    {
+        Description = "The key of all records; hexadecimal with --format hex",
+    };
+
+    private readonly Option<bool> _tombstone = new("--tombstone")
+    {
+        Description = "Delete --key: read the topic, and send a null value to each partition that has the key",
+    };
+
+    private readonly Option<bool> _whole = new("--whole")
+    {
+        Description = "Send the whole input as one record, such as an indented JSON file",
+    };
+
     private readonly Option<string[]> _headers = new("--header", "-H")
     {
         Description = "Add a header to each record, key=value; repeatable",
@@ -69,7 +86,8 @@ internal sealed class ProduceCommand
         Command command = new("produce", "Send the lines of the standard input, or of a file, as records")
         {
             produce._topic, produce._file, produce._format, produce._separator, produce._allowsMissingKey,
-            produce._partition, produce._headers, produce._transaction, produce._quiet,
+            produce._key, produce._tombstone, produce._whole, produce._partition, produce._partitioner,
+            produce._headers, produce._transaction, produce._quiet,
         };
         produce._csvOptions.AddTo(command);
         produce._producerOptions.AddTo(command);
@@ -82,7 +100,9 @@ internal sealed class ProduceCommand
 
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
-        ProducerOptions options = _producerOptions.Connect(context, _transaction);
+        Check(context);
+        ProducerOptions options = PartitionerOption.Apply(
+            context.Value(_partitioner), _producerOptions.Connect(context, _transaction));
         options = options with { Partitioner = options.Partitioner ?? new FirstRoundPartitioner(Random.Shared.Next()) };
         ProducedTopic topic = new(context, options, context.Required(_topic));
         try
@@ -100,6 +120,32 @@ internal sealed class ProduceCommand
         }
     }
 
+    /// <exception cref="ArgumentException">The options conflict.</exception>
+    private void Check(ToolContext context)
+    {
+        (Option, Option)[] conflicts =
+        [
+            (_partition, _partitioner), (_key, _separator), (_whole, _separator), (_tombstone, _file),
+            (_tombstone, _whole),
+        ];
+        foreach ((Option one, Option other) in conflicts)
+        {
+            Usage.RejectIf(
+                context.IsGiven(one) && context.IsGiven(other), $"{one.Name} and {other.Name} cannot be combined");
+        }
+
+        RecordEncoding format = context.Value(_format);
+        Usage.RejectIf(context.Value(_tombstone) && !context.IsGiven(_key), "--tombstone requires --key");
+        Usage.RejectIf(
+            context.Value(_tombstone) && format is not (RecordEncoding.String or RecordEncoding.Hex),
+            "--tombstone takes its --key as text, or with --format hex");
+        Usage.RejectIf(
+            context.IsGiven(_key) && format is RecordEncoding.Json or RecordEncoding.Csv,
+            "--key cannot be used with --format json or csv, which take the keys from the input");
+        Usage.RejectIf(
+            context.Value(_whole) && format == RecordEncoding.Csv, "--whole cannot be used with --format csv");
+    }
+
     private async Task<int> ProduceAsync(
         ToolContext context, ProducerOptions options, ProducedTopic topic, CancellationToken cancellation)
     {
@@ -108,20 +154,25 @@ internal sealed class ProduceCommand
             ? TextFile.Open(file.FullName)
             : context.Configuration.InputStream;
         InputRecords records = await RecordsAsync(context, options, cancellation);
-        bool isChecked = await CheckFileAsync(context, records, source, cancellation);
-        if (context.Value(_file) is null && context.Configuration.IsInputTerminal)
-        {
-            context.Warn("reading from the terminal: type a record in each line, and end with "
-                + (OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D"));
-        }
-
         try
         {
             await using KafkaProducer producer = KafkaProducer.Create(options);
+            bool isTombstone = context.Value(_tombstone);
+            bool isChecked = !isTombstone
+                && await CheckFileAsync(context, records, topic, producer, source, cancellation);
+            RecordSource read = isTombstone
+                ? await TombstonesAsync(context, cancellation)
+                : SourceOf(context, records, source, cancellation);
+            if (!isTombstone && context.Value(_file) is null && context.Configuration.IsInputTerminal)
+            {
+                string input = context.Value(_whole) ? "the record" : "a record in each line";
+                context.Warn($"reading from the terminal: type {input}, and end with "
+                    + (OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D"));
+            }
+
+            Action<string> warn = !isChecked ? context.Warn : static _ => { };
             Task Send() => SendAllAsync(
-                context, producer, topic, source, delivery,
-                take => UnpackAsync(context, source, input => records.ReadAsync(input, Note, take, cancellation)),
-                cancellation);
+                context, producer, topic, source, delivery, take => read(warn, take), cancellation);
             await new DeliveryWatch(context, producer, delivery).DuringAsync(
                 options.TransactionalId is null ? Send : () => InTransactionAsync(producer, Send, cancellation),
                 cancellation);
@@ -146,14 +197,29 @@ internal sealed class ProduceCommand
         }
 
         return delivery.FirstError is null ? 0 : throw delivery.FirstError;
+    }
 
-        void Note(string text)
+    private async Task<RecordSource> TombstonesAsync(ToolContext context, CancellationToken cancellation)
+    {
+        ProducerRecord tombstone = TemplateOf(context);
+        if (context.IsGiven(_partition) || context.IsGiven(_partitioner))
         {
-            if (!isChecked)
-            {
-                context.Warn(text);
-            }
+            return (_, take) => take(tombstone).AsTask();
         }
+
+        SortedSet<int> found = await KeyLookup.FindAsync(context, tombstone.Topic, tombstone.Key!.Value, cancellation);
+        if (!context.Value(_quiet) && !context.Screen.IsJson)
+        {
+            context.Warn($"found the key in partition {string.Join(" and ", found)}");
+        }
+
+        return async (_, take) =>
+        {
+            foreach (int partition in found)
+            {
+                await take(tombstone with { Partition = partition });
+            }
+        };
     }
 
     private static async Task InTransactionAsync(
@@ -166,7 +232,7 @@ internal sealed class ProduceCommand
             await send();
             await producer.CommitTransactionAsync(cancellation);
         }
-        catch (Exception error) when (error is FormatException or InvalidDataException
+        catch (Exception error) when (error is FormatException or InvalidDataException or ToolException
             or KafkaException { IsAbortable: true })
         {
             await producer.AbortTransactionAsync(cancellation);
@@ -174,17 +240,24 @@ internal sealed class ProduceCommand
         }
     }
 
-    private static async Task SendAllAsync(
+    private async Task SendAllAsync(
         ToolContext context, KafkaProducer producer, ProducedTopic topic, Stream source, DeliveryCounter delivery,
         Func<Func<ProducerRecord, ValueTask>, Task> read, CancellationToken cancellation)
     {
         Action<RecordMetadata, KafkaException?> onDone = delivery.Count;
+        bool isCopy = context.Value(_format) == RecordEncoding.Json && !context.IsGiven(_partition);
         using ProgressLine progress = new(context.Configuration);
         await read(async record =>
         {
             if (delivery.Posted == 0)
             {
                 await topic.PrepareAsync(producer, cancellation);
+            }
+
+            await topic.RequirePartitionAsync(record.Partition, cancellation);
+            if (isCopy)
+            {
+                topic.CheckPlacement(record);
             }
 
             if (record.TimestampMs is { } timestamp)
@@ -218,12 +291,17 @@ internal sealed class ProduceCommand
             format, context.Value(_separator),
             await _schemaOptions.EncoderAsync(context, template.Topic, format, cancellation),
             needsKey: !context.Value(_allowsMissingKey));
-        return new(options, format, parser, layout, template);
+        return new(options, format, parser, layout, template)
+        {
+            IsWhole = context.Value(_whole),
+            PlacesByKey = context.IsGiven(_partitioner),
+        };
     }
 
     /// <summary>Returns false for a pipe or a device, which can be read only once.</summary>
     private async Task<bool> CheckFileAsync(
-        ToolContext context, InputRecords records, Stream source, CancellationToken cancellation)
+        ToolContext context, InputRecords records, ProducedTopic topic, KafkaProducer producer, Stream source,
+        CancellationToken cancellation)
     {
         await using Stream? redirected = context.Value(_file) is null ? context.Configuration.PeekAtInput() : null;
         if ((context.Value(_file) is null ? redirected : source) is not { CanSeek: true, Length: > 0 } file)
@@ -234,26 +312,33 @@ internal sealed class ProduceCommand
         long start = file.Position;
         try
         {
-            await UnpackAsync(context, file, input => records.CheckAsync(input, context.Warn, cancellation));
+            await new FileCheck(context, records, topic, cancellation).RunAsync(ReadAndRewindAsync, producer);
         }
         catch (Exception error) when (error is not OperationCanceledException && !context.Screen.IsJson)
         {
-            context.Warn("nothing was sent, because the file has an error");
+            context.Warn("nothing was sent");
             throw;
         }
 
-        file.Position = start;
         return true;
+
+        async Task ReadAndRewindAsync(Action<string> warn, Func<ProducerRecord, ValueTask> take)
+        {
+            await SourceOf(context, records, file, cancellation)(warn, take);
+            file.Position = start;
+        }
     }
 
-    private async Task UnpackAsync(ToolContext context, Stream source, Func<Stream, Task> read)
-    {
-        await using GZipStream? unpacked =
-            string.Equals(context.Value(_file)?.Extension, ".gz", StringComparison.OrdinalIgnoreCase)
-                ? new(source, CompressionMode.Decompress, leaveOpen: true)
-                : null;
-        await read(unpacked ?? source);
-    }
+    private RecordSource SourceOf(
+        ToolContext context, InputRecords records, Stream source, CancellationToken cancellation) =>
+        async (warn, take) =>
+        {
+            await using GZipStream? unpacked =
+                string.Equals(context.Value(_file)?.Extension, ".gz", StringComparison.OrdinalIgnoreCase)
+                    ? new(source, CompressionMode.Decompress, leaveOpen: true)
+                    : null;
+            await records.ReadAsync(unpacked ?? source, warn, take, cancellation);
+        };
 
     private ProducerRecord TemplateOf(ToolContext context)
     {
@@ -262,10 +347,12 @@ internal sealed class ProduceCommand
             .. KeyValueOption.Parse(context.Value(_headers)).Select(
                 pair => new RecordHeader(pair.Key, Encoding.UTF8.GetBytes(pair.Value))),
         ];
+        byte[]? key = context.Value(_key) is { } text ? Encoding.UTF8.GetBytes(text) : null;
         return new()
         {
             Topic = context.Required(_topic),
             Partition = context.Value(_partition),
+            Key = key is not null && context.Value(_format) == RecordEncoding.Hex ? RecordParser.FromHex(key) : key,
             Headers = headers.Length > 0 ? headers : null,
         };
     }

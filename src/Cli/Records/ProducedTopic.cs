@@ -1,15 +1,15 @@
-using System.Globalization;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Records;
 
-/// <summary>Tells the user of <c>produce</c> that the topic was created or could not be, or will not keep a record.
-/// </summary>
+/// <summary>The topic that <c>produce</c> writes to. Tells the user that it was created or could not be, or that a
+/// record does not fit it.</summary>
 internal sealed class ProducedTopic(ToolContext context, ProducerOptions options, string name)
 {
     private const long DefaultRetentionMs = 7 * TimeSpan.MillisecondsPerDay;
@@ -17,29 +17,72 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     // Unix seconds of this century are a day in early 1970 if they are read as milliseconds.
     private const long MaxSeconds = 4_102_444_800;
 
+    // A broker learns of added partitions a moment after the command that adds them has returned.
+    private const int PartitionLookups = 5;
+    private static readonly TimeSpan LookupPause = TimeSpan.FromMilliseconds(300);
+    private static readonly Crc32Partitioner Crc32 = new();
+
+    private TopicView? _view;
+    private Task? _lookup;
+    private Task<TopicLimits>? _limits;
     private bool _isMissing;
     private bool _hasWarnedOfAge;
-    private Task<long?>? _retentionMs;
+    private bool _hasWarnedOfPlacement;
+
+    /// <summary>Returns the limits, or null if the topic does not exist yet or may not be described.</summary>
+    public async ValueTask<TopicLimits?> LimitsAsync(CancellationToken cancellation)
+    {
+        await (_lookup ??= LookUpAsync(cancellation));
+        return _view is null ? null : await (_limits ??= ReadLimitsAsync(cancellation));
+    }
 
     /// <summary>Lets the broker create the topic if it is missing. A mistyped name would otherwise pass unnoticed.
     /// </summary>
     public async Task PrepareAsync(KafkaProducer producer, CancellationToken cancellation)
     {
-        await using KafkaAdmin admin = context.SideAdmin(options.MaxBlock);
-        Outcome found = (await admin.Topics.DescribeAsync([name], cancellation))[name];
-        if (found.Error is ErrorCode.NetworkException or ErrorCode.RequestTimedOut)
-        {
-            found.ThrowIfFailed(); // the producer would wait as long again
-        }
-
-        _isMissing = found.Error == ErrorCode.UnknownTopicOrPartition;
+        await (_lookup ??= LookUpAsync(cancellation));
         if (_isMissing)
         {
+            await using KafkaAdmin admin = context.SideAdmin(options.MaxBlock);
             string? similar = Hints.Suggest(
                 name, (await admin.Topics.ListAsync(cancellation: cancellation)).Select(topic => topic.Name));
-            await producer.TopicAsync(name, cancellation);
+            _view = await producer.TopicAsync(name, cancellation);
             _isMissing = false;
             context.Warn($"created topic {name}" + (similar is null ? "" : $"; {similar}"));
+        }
+    }
+
+    /// <summary>Refuses a missing partition, for which the producer would wait until <c>max.block.ms</c>.</summary>
+    public async ValueTask RequirePartitionAsync(int? partition, CancellationToken cancellation)
+    {
+        for (int lookups = 0; _view is { Partitions.Count: var count } && partition >= count; lookups++)
+        {
+            if (lookups == PartitionLookups)
+            {
+                throw new ToolException(
+                    $"topic '{name}' has partitions 0 to {count - 1}, not {partition}",
+                    $"place the records by key with {PartitionerOption.Choices}, or add partitions with "
+                    + $"'kraftsharp topics alter {name} --partitions {partition + 1L}'",
+                    ErrorCode.UnknownTopicOrPartition);
+            }
+
+            await Task.Delay(LookupPause, cancellation);
+            await LookUpAsync(cancellation);
+        }
+    }
+
+    /// <summary>Warns of the first copied record whose partition is not the one that a client would choose for its
+    /// key, as after an export from a topic with fewer partitions.</summary>
+    public void CheckPlacement(in ProducerRecord record)
+    {
+        if (!_hasWarnedOfPlacement && _view is { Partitions.Count: var count }
+            && record is { Partition: { } partition, Key: { IsEmpty: false } key }
+            && partition != Murmur2.PartitionOf(key.Span, count) && partition != Crc32.Choose(record, _view))
+        {
+            _hasWarnedOfPlacement = true;
+            context.Warn("warning: the records keep the partition numbers of the input, which do not fit their keys in "
+                + $"the {count} partitions of topic '{name}'. New records of a key can go to another partition than "
+                + $"its old ones. To place the records by key, use {PartitionerOption.Choices}.");
         }
     }
 
@@ -51,7 +94,7 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
             return;
         }
 
-        long? retentionMs = await (_retentionMs ??= ReadRetentionAsync(cancellation));
+        long? retentionMs = (await LimitsAsync(cancellation))?.RetentionMs;
         long ageMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - timestampMs;
         _hasWarnedOfAge = ageMs > (retentionMs ?? DefaultRetentionMs);
         if (_hasWarnedOfAge)
@@ -77,21 +120,24 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
         }
     }
 
-    /// <summary>Returns the age of a producer's timestamp at which its record expires; null if it is unknown.</summary>
-    private async Task<long?> ReadRetentionAsync(CancellationToken cancellation)
+    private async Task LookUpAsync(CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.SideAdmin(options.MaxBlock);
+        Outcome<TopicView> found = (await admin.Topics.DescribeAsync([name], cancellation))[name];
+        if (found.Error is ErrorCode.NetworkException or ErrorCode.RequestTimedOut)
+        {
+            found.ThrowIfFailed(); // the producer would wait as long again
+        }
+
+        _isMissing = found.Error == ErrorCode.UnknownTopicOrPartition;
+        _view = found.IsOk ? found.Value : _view;
+    }
+
+    private async Task<TopicLimits> ReadLimitsAsync(CancellationToken cancellation)
     {
         await using KafkaAdmin admin = context.SideAdmin(context.DetailTimeout);
         ConfigResource topic = ConfigResource.Topic(name);
         var found = (await admin.Configs.DescribeAsync([topic], new ConfigDetail(), cancellation))[topic];
-        if (!found.IsOk || !long.TryParse(ValueOf("retention.ms"), CultureInfo.InvariantCulture, out long ms))
-        {
-            return null;
-        }
-
-        bool expires = ms >= 0 && ValueOf("message.timestamp.type") != "LogAppendTime"
-            && ValueOf("cleanup.policy")?.Contains("delete", StringComparison.Ordinal) == true;
-        return expires ? ms : long.MaxValue;
-
-        string? ValueOf(string key) => found.Value.FirstOrDefault(entry => entry.Name == key)?.Value;
+        return new(found.IsOk ? found.Value.ToDictionary(entry => entry.Name, entry => entry.Value) : [], options);
     }
 }

@@ -7,7 +7,8 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Cli.Records;
 
 /// <summary>A format string for records, with <c>%</c> specifiers as in kcat.</summary>
-/// <remarks><c>%s</c> value, <c>%x</c> value in hexadecimal, <c>%k</c> key, <c>%t</c> topic, <c>%p</c>
+/// <remarks><c>%s</c> or, as in rpk, <c>%v</c> value,
+/// <c>%x</c> value in hexadecimal, <c>%k</c> key, <c>%t</c> topic, <c>%p</c>
 /// partition, <c>%o</c> offset, <c>%T</c> timestamp
 /// in milliseconds, <c>%h</c> headers, <c>%S</c> and <c>%K</c> lengths of value and key (-1: null),
 /// <c>%d</c> how often it was delivered (share groups), <c>%%</c>;
@@ -16,12 +17,13 @@ namespace KRaftSharp.Cli.Records;
 internal sealed class RecordFormat
 {
     public const string Default = "string";
-    private const string Letters = "sxktpoThSKd";
+    private const string Letters = "svxktpoThSKd";
 
     private readonly List<(byte[]? Text, char Letter)> _parts = [];
     private readonly bool _isForTerminal;
 
-    /// <param name="isForTerminal">True to print control characters of records as escapes.</param>
+    /// <param name="isForTerminal">True to print control characters of records as escapes, and a null value as a word.
+    /// </param>
     /// <exception cref="ArgumentException">The format has an unknown specifier.</exception>
     public RecordFormat(string format, bool isForTerminal = false)
     {
@@ -47,7 +49,7 @@ internal sealed class RecordFormat
                 _parts.Add(Letters.Contains(next, StringComparison.Ordinal)
                     ? (null, next)
                     : throw new ArgumentException(
-                        $"--format: unknown specifier %{next} (known: %s %x %k %t %p %o %T %h %S %K %d %%)"));
+                        $"--format: unknown specifier %{next} (known: %s %v %x %k %t %p %o %T %h %S %K %d %%)"));
                 i++;
             }
             else
@@ -59,6 +61,10 @@ internal sealed class RecordFormat
         Flush(text);
     }
 
+    /// <summary>True if the format has one of these specifiers.</summary>
+    public bool HasAny(string letters) =>
+        _parts.Exists(part => letters.Contains(part.Letter, StringComparison.Ordinal));
+
     public void Write(PooledBytes output, in PrintedRecord record)
     {
         foreach ((byte[]? text, char letter) in _parts)
@@ -68,8 +74,8 @@ internal sealed class RecordFormat
                 case '\0':
                     output.Write(text);
                     break;
-                case 's':
-                    WriteData(output, record.Value, keepsLayout: true);
+                case 's' or 'v':
+                    WriteData(output, _isForTerminal && !record.HasValue ? "null"u8 : record.Value, keepsLayout: true);
                     break;
                 case 'x':
                     Convert.TryToHexStringLower(record.Value, output.GetSpan(2 * record.Value.Length), out int digits);

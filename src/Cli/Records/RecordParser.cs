@@ -41,7 +41,7 @@ internal abstract class RecordParser
 
     private static ReadOnlyMemory<byte> Unchanged(ReadOnlyMemory<byte> bytes) => bytes;
 
-    private static ReadOnlyMemory<byte> FromHex(ReadOnlyMemory<byte> text)
+    public static ReadOnlyMemory<byte> FromHex(ReadOnlyMemory<byte> text)
     {
         try
         {

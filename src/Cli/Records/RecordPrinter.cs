@@ -29,15 +29,15 @@ internal sealed class RecordPrinter : IAsyncDisposable
         _json = new Utf8JsonWriter(_line, JsonText.OneLine);
     }
 
-    /// <summary>Converts values to JSON by their schemas, if set.</summary>
-    public ValueDecoder? Decoder { get; init; }
+    /// <summary>Converts keys and values to JSON by their schemas, if set.</summary>
+    public SchemaDecoder? Decoder { get; init; }
 
     /// <exception cref="FormatException">The value does not match the format.</exception>
     public void Print(in PrintedRecord record)
     {
         try
         {
-            Write(Decoder?.Decode(record) is { } json ? record with { Value = json } : record);
+            Write(Decoder is null ? record : Decoder.Decode(record));
         }
         catch (FormatException error)
         {

@@ -11,7 +11,7 @@ internal sealed class Confirmation
 {
     public Option<bool> Yes { get; } = new("--yes", "-y")
     {
-        Description = "Do not ask before a loss, and make a change that is refused for its harm",
+        Description = "Do not ask for confirmation. A script needs this for a dangerous change",
     };
 
     /// <summary>True if a person reads the warnings, so that they are worth further requests.</summary>

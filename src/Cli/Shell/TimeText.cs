@@ -20,7 +20,12 @@ internal static partial class TimeText
     public static DateTimeOffset Parse(string text, DateTimeOffset now, TimeZoneInfo local)
     {
         text = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-        string age = text.EndsWith(" ago", StringComparison.Ordinal) ? text[..^4] : text;
+        string age = text switch
+        {
+            ['-', >= '0' and <= '9', .., >= 'a' and <= 'z'] => text[1..], // -1h, as for journalctl
+            _ when text.EndsWith(" ago", StringComparison.Ordinal) => text[..^4],
+            _ => text,
+        };
         long ms = text switch
         {
             { Length: 0 or > MaxLength } => throw Invalid(text),
@@ -64,11 +69,12 @@ internal static partial class TimeText
 
         DateTime day = new(TimeZoneInfo.ConvertTime(now, local).Date.AddDays(-daysAgo).Ticks, DateTimeKind.Unspecified);
         return words is [_, var clock]
-            ? ParseDate(string.Create(CultureInfo.InvariantCulture, $"{day:yyyy-MM-dd} {clock}"), local)
+            ? ParseDate(string.Create(CultureInfo.InvariantCulture, $"{day:yyyy-MM-dd} {clock}"), local, isLocal: true)
             : new DateTimeOffset(day, local.GetUtcOffset(day));
     }
 
-    private static DateTimeOffset ParseDate(string text, TimeZoneInfo local)
+    /// <param name="isLocal">True if a time without a zone is known to be in this machine's.</param>
+    private static DateTimeOffset ParseDate(string text, TimeZoneInfo local, bool isLocal = false)
     {
         GroupCollection parts = Date().Match(text).Groups;
         if (parts["year"].Captures.Count != 1)
@@ -96,7 +102,7 @@ internal static partial class TimeText
 
         // Names such as CST belong to several zones, so only that of this machine counts.
         bool isClear = zone.Length == 0
-            ? here == utc
+            ? isLocal || here == utc
             : zone == (local.IsDaylightSavingTime(here) ? local.DaylightName : local.StandardName);
         if (isClear && !local.IsAmbiguousTime(utc.DateTime) && !local.IsInvalidTime(utc.DateTime))
         {

@@ -74,10 +74,15 @@ internal static class Usage
 
     private static string DescribeError(ParseResult parsed, Command command)
     {
-        string? unknown = parsed.UnmatchedTokens.Count > 0 ? parsed.UnmatchedTokens[0] : FindUnknownOption(parsed);
+        string? unknown = FindUnknownOption(parsed) ?? (parsed.UnmatchedTokens is [var first, ..] ? first : null);
         if (unknown is null)
         {
             return string.Join(' ', parsed.Errors.Select(PlainErrors.Of).Distinct());
+        }
+
+        if (AdviceFor(PathOf(parsed.CommandResult), unknown.Split('=')[0]) is { } advice)
+        {
+            return $"unknown option '{unknown}'; {advice}";
         }
 
         bool isOption = unknown.StartsWith('-');
@@ -89,6 +94,17 @@ internal static class Usage
         return $"unknown {(isOption ? "option" : wordKind)} '{unknown}'"
             + (similar.Count > 0 ? $"; did you mean {string.Join(" or ", similar)}?" : "");
     }
+
+    /// <summary>Names the command that has an option which users look for in another.</summary>
+    private static string? AdviceFor(string command, string option) => (command, option) switch
+    {
+        ("kraftsharp consume", "--until") =>
+            "'kraftsharp search TOPIC --since TIME --until TIME' reads a time range, and --until-end stops at the end",
+        ("kraftsharp consume", "--key") => "'kraftsharp search TOPIC --key KEY' prints the records of a key",
+        ("kraftsharp topics alter", "--replication-factor" or "-r") =>
+            "'kraftsharp partitions reassign TOPIC --replication-factor N' changes the number of replicas",
+        _ => null,
+    };
 
     /// <summary>Finds a misspelled option that the parser accepted as a positional argument. Arguments after <c>--</c>
     /// may start with a dash.</summary>

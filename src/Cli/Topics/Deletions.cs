@@ -27,7 +27,7 @@ internal static class Deletions
             .SelectMany(topic => topic.Value.Value.Partitions.Select(one => new TopicPartition(topic.Key, one.Index)))
             .ToDictionary(partition => partition, _ => AllRecords);
         var counts = await CountAsync(context, limits, cancellation);
-        string[] found = [.. topics.Keys.Where(name => topics[name].Error != ErrorCode.UnknownTopicOrPartition)];
+        string[] found = [.. topics.Keys.Where(name => !TopicLookup.IsAbsent(topics[name].Error))];
         return found is [] ? [] :
         [
             .. found.SelectMany(name => TopicEffects.OfDeletion(name, counts.GetValueOrDefault(name).Deleted)),

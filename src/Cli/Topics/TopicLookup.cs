@@ -9,6 +9,8 @@ namespace KRaftSharp.Cli.Topics;
 /// <summary>Resolves topic and partition arguments, and suggests similar names for an unknown topic.</summary>
 internal static class TopicLookup
 {
+    public const string PatternHint = "patterns work only in lists, such as 'kraftsharp topics list'; name each topic";
+
     /// <exception cref="ToolException">A topic does not exist.</exception>
     public static async Task<IReadOnlyList<TopicView>> FindAsync(
         KafkaAdmin admin, IReadOnlyCollection<string> names, CancellationToken cancellation)
@@ -23,7 +25,9 @@ internal static class TopicLookup
 
             if (!result.IsOk)
             {
-                throw new KafkaException(result.Error, $"topic '{name}': {result.Text}");
+                throw result.Error == ErrorCode.InvalidTopic && IsPattern(name)
+                    ? NoPatterns(name, result.Error)
+                    : new KafkaException(result.Error, $"topic '{name}': {result.Text}");
             }
         }
 
@@ -55,12 +59,35 @@ internal static class TopicLookup
         return [.. partitions.Distinct()];
     }
 
-    /// <summary>Looks up offsets. Partitions that fail are reported and left out.</summary>
+    /// <summary>Looks up offsets. Partitions that fail are left out, and reported once for each cause.</summary>
     public static async Task<Dictionary<TopicPartition, long>> OffsetsAsync(
         ToolContext context, KafkaAdmin admin, IEnumerable<TopicPartition> partitions, OffsetSpec spec,
-        CancellationToken cancellation) => context.SkipFailed(
-            "partition", await admin.Logs.ListOffsetsAsync(partitions, spec, readCommitted: false, cancellation))
-            .ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
+        CancellationToken cancellation)
+    {
+        var results = await admin.Logs.ListOffsetsAsync(partitions, spec, readCommitted: false, cancellation);
+
+        // Programs read the errors in JSON, so there each partition has its own.
+        foreach (var alike in results.Where(one => !one.Value.IsOk).GroupBy(
+            one => context.Screen.IsJson ? $"{one.Key}" : CauseOf(one.Key), one => one.Key))
+        {
+            Outcome first = results[alike.First()];
+            context.Skip(Name([.. alike]), alike.Count() == 1 ? first : new Outcome(first.Error, alike.Key));
+        }
+
+        return results.Where(one => one.Value.IsOk).ToDictionary(one => one.Key, one => one.Value.Value.Offset);
+
+        string CauseOf(TopicPartition one) => results[one].Text.Replace($"{one} ", "each ", StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns <c>partition 'orders-0'</c>, or <c>partitions orders:0,3</c> as commands take them.</summary>
+    public static string Name(IReadOnlyList<TopicPartition> partitions) => partitions is [var only]
+        ? $"partition '{only}'"
+        : "partitions " + string.Join(' ', partitions.GroupBy(one => one.Topic, one => one.Partition)
+            .Select(topic => $"{topic.Key}:{string.Join(',', topic.Order())}"));
+
+    /// <summary>True if the error of a lookup says that no topic has this name, or that none can have it.</summary>
+    public static bool IsAbsent(ErrorCode error) =>
+        error is ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidTopic;
 
     /// <summary>Returns the partitions without a leader. A lookup of them would last until the timeout.</summary>
     public static async Task<IEnumerable<TopicPartition>> LeaderlessAsync(
@@ -74,6 +101,11 @@ internal static class TopicLookup
     public static async Task<ToolException> UnknownAsync(
         KafkaAdmin admin, string name, CancellationToken cancellation)
     {
+        if (IsPattern(name))
+        {
+            return NoPatterns(name, ErrorCode.UnknownTopicOrPartition);
+        }
+
         IReadOnlyList<TopicView> all = await admin.Topics.ListAsync(includeInternal: true, cancellation);
         return new ToolException(
             $"topic '{name}' does not exist",
@@ -81,6 +113,11 @@ internal static class TopicLookup
             ?? "'kraftsharp topics list' shows the existing topics",
             ErrorCode.UnknownTopicOrPartition);
     }
+
+    public static bool IsPattern(string name) => name.AsSpan().ContainsAny('*', '?');
+
+    private static ToolException NoPatterns(string name, ErrorCode error) =>
+        new($"topic '{name}' does not exist", PatternHint, error);
 
     private static (string Topic, int[]? Partitions) Parse(string text)
     {

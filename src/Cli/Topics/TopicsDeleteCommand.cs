@@ -34,10 +34,14 @@ internal static class TopicsDeleteCommand
                 ? await new PlanChecks(admin, cancellation).TryDeletionsAsync(wanted)
                 : await admin.Topics.DeleteAsync(wanted, cancellation))
             {
-                if (result.Error == ErrorCode.UnknownTopicOrPartition && context.Value(ifExists))
+                if (TopicLookup.IsAbsent(result.Error) && context.Value(ifExists))
                 {
                     all ??= await admin.Topics.ListAsync(includeInternal: false, cancellation);
-                    if (SimilarNames.Question(name, all.Select(topic => topic.Name).Except(wanted))
+                    if (TopicLookup.IsPattern(name))
+                    {
+                        context.Warn($"warning: there is no topic '{name}': {TopicLookup.PatternHint}");
+                    }
+                    else if (SimilarNames.Question(name, all.Select(topic => topic.Name).Except(wanted))
                         is [_, ..] question)
                     {
                         context.Warn($"warning: Nothing to delete: there is no topic '{name}'.{question}");
@@ -45,7 +49,7 @@ internal static class TopicsDeleteCommand
 
                     changes.Done($"there is no topic {name}", ("topic", name), ("deleted", false));
                 }
-                else if (result.Error == ErrorCode.UnknownTopicOrPartition)
+                else if (TopicLookup.IsAbsent(result.Error))
                 {
                     ToolException error = await TopicLookup.UnknownAsync(admin, name, cancellation);
                     changes.Fail(error.Error, error.Message, error.Hint, ("topic", name), ("deleted", false));

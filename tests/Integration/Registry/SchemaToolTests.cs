@@ -46,6 +46,12 @@ public sealed class SchemaToolTests(RegistryFixture three)
         await ExpectAsync(2, "line 1: the text is not valid UTF-8", $"{produce} --file {latin1}");
 
         await ExpectAsync(0, Line + Line, $"consume {format} -f {format} --from-beginning --until-end");
+
+        ToolRun stored = await ToolCluster.RunLineAsync(
+            $"consume {format} -f %x -o 0 -n 1", three.Cluster.BootstrapServers);
+        await ToolCluster.RunLineAsync(
+            $"produce {format} -f hex --key {stored.Output}", three.Cluster.BootstrapServers, stored.Output);
+        await ExpectAsync(0, $"{Line.Trim()}={Line}", $"consume {format} --decode -f %k=%s\\n -o 0 -e");
     }
 
     private string Write(string name, string text)

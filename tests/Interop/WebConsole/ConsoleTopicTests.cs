@@ -173,7 +173,7 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await cluster.ToolAsync("produce", "console-import", "--format", "json", "--file", cluster.PathOf("export"));
         await page.GoAsync("topics/console-import?record=2-0");
         await page.BeginAsync("Produce again");
-        await page.SubmitAsync("Produced");
+        await page.SubmitAsync("Produced to console-import-2 ");
 
         string copy = await ExportAsync("produce.jsonl");
         Assert.StartsWith(original.Replace("console-export", "console-import"), copy);

@@ -10,6 +10,7 @@ public sealed class RecordFormatTests
 {
     [Theory]
     [InlineData("%s\\n", "value\n")]
+    [InlineData("%v", "value")]
     [InlineData("%t/%p@%o %k=%s", "flights/3@42 key=value")]
     [InlineData("%T|%h|%K|%S|%d", "1000|a=1,b=NULL|3|5|1")]
     [InlineData("100%% \\t\\\\", "100% \t\\")]

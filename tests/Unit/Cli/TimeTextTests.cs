@@ -26,6 +26,8 @@ public sealed class TimeTextTests
     [InlineData("Mon, 28 Dec 2026 12:00:00 GMT")]
     [InlineData("1798459200000")]
     [InlineData("10m")]
+    [InlineData("-10m")]
+    [InlineData("today 13:00")]
     [InlineData("10 minutes ago")]
     [InlineData("PT10M")]
     public void Parse_ClearTime_IsRead(string text) => Assert.Equal(
@@ -41,7 +43,6 @@ public sealed class TimeTextTests
         Assert.StartsWith(time, TimeText.Describe(TimeText.Parse(text, Now, Berlin), Now, Berlin));
 
     [Theory]
-    [InlineData("yesterday 14:00", "zone")]
     [InlineData("2026-12-28 05:52:58", "'2026-12-28 05:52:58 +01:00' for this machine's zone")]
     [InlineData("2026-07-01", "'2026-07-01 00:00:00 +02:00'")]
     [InlineData("2026-07-01 10:00 CET", "zone")]

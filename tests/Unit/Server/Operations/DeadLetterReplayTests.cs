@@ -46,6 +46,18 @@ public sealed class DeadLetterReplayTests
     }
 
     [Theory]
+    [InlineData("t", 3, 2)]
+    [InlineData("t", 2, null)]
+    [InlineData("other", 3, null)]
+    public void Place_NamedTarget_KeepsThePartitionOnlyInItsOwnTopic(string target, int partitions, int? expected)
+    {
+        ConsumerRecord record = Letter("k", "v");
+        DeadLetter letter = DeadLetter.Parse(record)!;
+
+        Assert.Equal(expected, letter.Place(letter.Restore(record, target), partitions).Partition);
+    }
+
+    [Theory]
     [InlineData("5", false, false, null)]
     [InlineData("5", false, true, 5L)]
     [InlineData("-1", false, true, null)]

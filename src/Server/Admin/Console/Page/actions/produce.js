@@ -35,6 +35,12 @@ function part(name, label, record, latest) {
       ['NULL', name === 'key' ? 'Null' : 'Null (tombstone)'],
       ...schema ? [['SCHEMA', `JSON, encoded by ${schema.subject} v${schema.version}`]] : []] }),
     isOutdated: (header, values) => header.name === idHeader?.name && format === 'SCHEMA' && !isUnchanged(values),
+    /** True if the request has the original's bytes, also where the user has only chosen another format. */
+    isSame(values) {
+      const sent = this.encode(values);
+      if (!sent || !data) return !sent && !data;
+      return (sent.type === 'STRING' ? toBase64(utf8(sent.data)) : sent.data) === stored(data);
+    },
     encode(values) {
       const { [formatName]: type, [name]: input } = values;
       if (isUnchanged(values)) return data && { type: 'BINARY', data: stored(data) };
@@ -68,6 +74,8 @@ export async function produce(topic, record) {
     return original ? { name: original.name, value: stored(original.value) }
       : { name: pair(line)[0], value: toBase64(utf8(pair(line)[1])) };
   };
+  // Clients hash keys differently, so only the original's partition is sure to hold the other records of its key.
+  const keptPartition = values => record && values.topic === topic && key.isSame(values) ? record.partition : undefined;
   openAction({
     title: record ? 'Produce again' : 'Produce a record',
     submit: 'Produce',
@@ -77,10 +85,11 @@ export async function produce(topic, record) {
       field('headers', 'Headers, one per line',
         { rows: 2, optional: true, placeholder: 'name=value', value: record?.headers.map(headerLine).join('\n') }),
       field('topic', 'Topic', { value: topic, half: true }),
-      field('partition', 'Partition', { type: 'integer', optional: true, placeholder: 'By key', half: true }),
+      field('partition', 'Partition', { type: 'integer', optional: true, half: true,
+        placeholder: record ? `${record.partition}; by key if key or topic changes` : 'By key' }),
     ],
     request: values => ['POST', url`~/topics/${values.topic}/records`, {
-      partition_id: values.partition,
+      partition_id: values.partition ?? keptPartition(values),
       key: key.encode(values),
       value: value.encode(values),
       headers: lines(values.headers).map(headerOf)

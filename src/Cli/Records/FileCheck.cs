@@ -1,0 +1,46 @@
+using KRaftSharp.Client.Producer;
+
+namespace KRaftSharp.Cli.Records;
+
+/// <summary>Passes each record of the input to <paramref name="take"/>, and its warnings to <paramref name="warn"/>.
+/// </summary>
+internal delegate Task RecordSource(Action<string> warn, Func<ProducerRecord, ValueTask> take);
+
+/// <summary>Reads a file to its end without sending it, so that a corrected file repeats no records.</summary>
+internal sealed class FileCheck(
+    ToolContext context, InputRecords records, ProducedTopic topic, CancellationToken cancellation)
+{
+    private TopicLimits? _limits;
+    private int? _highestPartition;
+    private bool _hasRecords;
+
+    /// <param name="read">Reads the file from its start in each call.</param>
+    public async Task RunAsync(RecordSource read, KafkaProducer producer)
+    {
+        await read(context.Warn, CheckAsync);
+        if (_hasRecords && _limits is null)
+        {
+            // A malformed file must not create a topic, but only a topic that exists has limits to check.
+            await topic.PrepareAsync(producer, cancellation);
+            await read(static _ => { }, CheckAsync);
+        }
+
+        await topic.RequirePartitionAsync(_highestPartition, cancellation);
+        if (_limits is { AreKnown: false })
+        {
+            context.Warn("the file was not checked against the topic's settings, because they could not be read");
+        }
+    }
+
+    private async ValueTask CheckAsync(ProducerRecord record)
+    {
+        _hasRecords = true;
+        records.CheckSize(record);
+        _limits ??= await topic.LimitsAsync(cancellation);
+        _limits?.Check(record, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        if (record.Partition > (_highestPartition ?? -1))
+        {
+            _highestPartition = record.Partition;
+        }
+    }
+}

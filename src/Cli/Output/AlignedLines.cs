@@ -16,7 +16,7 @@ internal sealed class AlignedLines(Report report, List<int> kept, int[] widths, 
 
     /// <summary>Returns the width that each column needs, with its title broken at the spaces.</summary>
     public static int[] WidthsOf(Report report) => [.. report.Columns.Select(
-        (name, i) => report.Rows.Select(row => row[i].Text).Concat(name.Split(' ')).Max(text => text.Length))];
+        (name, i) => report.Rows.Select(row => row[i].Text).Concat(name.Split(' ')).Max(text => text.Width()))];
 
     public static int WidthOf(IEnumerable<int> columns, int[] widths) =>
         columns.Sum(i => widths[i] + Gap.Length) - Gap.Length;
@@ -38,7 +38,8 @@ internal sealed class AlignedLines(Report report, List<int> kept, int[] widths, 
         {
             (string text, Style style) = cellOf(i);
             bool isLast = i == last;
-            Page.Append(_isNumeric[i] ? text.PadLeft(widths[i]) : text.PadRight(isLast ? 0 : widths[i]), style);
+            int length = Math.Max(0, widths[i] - text.Width()) + text.Length;
+            Page.Append(_isNumeric[i] ? text.PadLeft(length) : text.PadRight(isLast ? 0 : length), style);
             Page.Append(isLast ? "\n" : Gap);
         }
     }

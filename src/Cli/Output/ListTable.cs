@@ -21,7 +21,7 @@ internal sealed class ListTable(Report report, int width, Func<Tone, Style> styl
 
         // A name that fits in no case must not cost the other rows their columns.
         int room = width - AlignedLines.WidthOf(kept.Except(expendable), widths) + widths[0];
-        int[] fitting = [.. report.Rows.Select(row => row[0].Text.Length).Where(length => length <= room)];
+        int[] fitting = [.. report.Rows.Select(row => row[0].Text.Width()).Where(length => length <= room)];
         needed[0] = widths[0] = Math.Max(fitting.DefaultIfEmpty().Max(), report.Columns[0].Length);
         List<string> dropped = [];
         foreach (int i in expendable.TakeWhile(_ => Spare() < 0))
@@ -42,7 +42,7 @@ internal sealed class ListTable(Report report, int width, Func<Tone, Style> styl
         foreach (Cell[] row in report.Rows)
         {
             string name = row[0].Text;
-            if (name.Length > widths[0])
+            if (name.Width() > widths[0])
             {
                 lines.Page.Append($"{name}\n", styleOf(row[0].Tone));
                 name = "";
@@ -65,18 +65,18 @@ internal sealed class ListTable(Report report, int width, Func<Tone, Style> styl
 
     private static string Shorten(Cell cell, int room)
     {
-        if (cell.Text.Length <= room)
+        if (cell.Text.Width() <= room)
         {
             return cell.Text;
         }
 
         if (cell.Names is not { } names)
         {
-            return cell.Text[..(room - Cut.Length)] + Cut;
+            return TextWidth.Start(cell.Text, room - Cut.Length) + Cut;
         }
 
         // Long names tend to differ at their end.
         string first = VisibleText.Line(names[0]) + (names.Count > 1 ? $" +{names.Count - 1}" : "");
-        return first.Length <= room ? first : Cut + first[^(room - Cut.Length)..];
+        return first.Width() <= room ? first : Cut + TextWidth.End(first, room - Cut.Length);
     }
 }

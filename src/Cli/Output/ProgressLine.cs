@@ -83,5 +83,5 @@ internal sealed class ProgressLine(ToolConfiguration configuration) : IDisposabl
         done / total is > 0.01 and < 1 and var part ? $"  {Quantities.Duration(elapsed / part * (1 - part))} left" : "";
 
     // A line that wraps could not be redrawn.
-    private string Fit(string line) => line.Length < configuration.Width ? line : line[..(configuration.Width - 1)];
+    private string Fit(string line) => TextWidth.Start(line, configuration.Width - 1);
 }

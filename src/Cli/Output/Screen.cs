@@ -112,6 +112,17 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         }
     }
 
+    /// <summary>Breaks a sentence at its spaces for a person, and indents the further lines. A script gets one line.
+    /// </summary>
+    public IEnumerable<string> Wrap(string text)
+    {
+        const string Indent = "    ";
+        string line = VisibleText.Line(text);
+        return IsForPerson && line.Width() > configuration.Width
+            ? Words.Wrap(line, configuration.Width - Indent.Length).Select((part, i) => i == 0 ? part : Indent + part)
+            : [line];
+    }
+
     /// <summary>Prints a text of several lines. In a pipe it stays exact.</summary>
     public void PrintDocument(string text) =>
         configuration.Output.WriteLine(IsTerminal ? VisibleText.Block(text) : text);
@@ -139,7 +150,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
 
             if (IsTerminal && report.Prose is { } lines)
             {
-                lines.ToList().ForEach(line => PrintNote($"  {line}"));
+                lines.SelectMany(line => Wrap($"  {line}")).ToList().ForEach(PrintNote);
             }
             else
             {
@@ -160,7 +171,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         List<string> lines = [parts[0]];
         foreach (string part in parts.Skip(1))
         {
-            if (lines[^1].Length + part.Length + 3 > width) // 3 for the separators
+            if (lines[^1].Width() + part.Width() + 3 > width) // 3 for the separators
             {
                 lines.Add($"  {part}");
             }
@@ -214,7 +225,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
     // A narrower table would break its cells within words and numbers.
     private static int WidthOf(IEnumerable<string> columns, Report report) => 1 + columns.Select(
         (column, i) => 3 + Math.Max(
-            column.Split('\n').Max(word => word.Length), report.Rows.Max(row => row[i].Text.Length))).Sum();
+            column.Split('\n').Max(word => word.Width()), report.Rows.Max(row => row[i].Text.Width()))).Sum();
 
     private static Table ToTable(IReadOnlyList<string> columns, Report report)
     {

@@ -10,7 +10,7 @@ internal static class Words
         List<string> lines = [words[0]];
         foreach (string word in words.Skip(1))
         {
-            if (lines[^1].Length + 1 + word.Length > width)
+            if (lines[^1].Width() + 1 + word.Width() > width)
             {
                 lines.Add(word);
             }

@@ -7,6 +7,25 @@ public sealed class ListTableTests
     private const string Name = "shop.billing.invoices.of.the.last.year";
 
     [Theory]
+    [InlineData("订单", "订单     1")]
+    [InlineData("e\u0301", "e\u0301        1")]
+    [InlineData("🚀", "🚀       1")]
+    public void List_WithWideOrCombiningCharacters_IsAlignedInCells(string name, string line)
+    {
+        using StringWriter output = new();
+        Report report = new("group", "lag") { Expendable = [] };
+        report.Add(name, 1);
+
+        new Screen(new() { Output = output, IsOutputTerminal = true }, OutputFormat.Text).Show(report);
+
+        Assert.Equal(["group  lag", line], output.ToString().ReplaceLineEndings("\n").Split('\n')[..2]);
+    }
+
+    [Fact]
+    public void Cut_InsideAWideCharacter_LeavesItOut() =>
+        Assert.Equal(("订", "🚀"), (TextWidth.Start("订单🚀", 3), TextWidth.End("订单🚀", 3)));
+
+    [Theory]
     [InlineData(100, "topic +partitions +reads", "  shop.orders.created,shop.orders.paid")]
     [InlineData(75, "topic +partitions +reads", "  shop.orders.created +1")]
     [InlineData(60, "topic +reads", "  ...orders.created +1")]

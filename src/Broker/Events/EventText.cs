@@ -15,8 +15,8 @@ internal static class EventText
         : string.Create(CultureInfo.InvariantCulture, $"{ms / 1000.0:0.#} s");
 
     /// <summary>Lists the first items, and counts the rest.</summary>
-    public static string List(IReadOnlyCollection<string> items) => string.Join(", ", items.Take(MaxListed))
-        + (items.Count > MaxListed ? $", and {items.Count - MaxListed} more" : "");
+    public static string List(IReadOnlyCollection<string> items, int max = MaxListed) =>
+        string.Join(", ", items.Take(max)) + (items.Count > max ? $", and {items.Count - max} more" : "");
 
     /// <summary>Returns Kafka's spelling of a constant, such as DESCRIBE_CONFIGS.</summary>
     public static string NameOf(Enum value) => JsonNamingPolicy.SnakeCaseUpper.ConvertName(value.ToString());

@@ -168,6 +168,15 @@ internal sealed class GroupCoordinator(
                 shard.Offsets.ExpectReset(groupId, commits[i].Partition);
             }
 
+            for (int i = 0; origin.OldOffsets is { } replaced && i < commits.Count; i++)
+            {
+                if (shard.Offsets.Get(groupId, commits[i].Partition) is { } old)
+                {
+                    (string topic, int partition) = commits[i].Partition;
+                    replaced[(topic, partition)] = old.Offset;
+                }
+            }
+
             return groupError == ErrorCode.None
                 ? shard.Commits.Commit(groupId, commits, retentionMs, transaction, deferred, origin.IsCopy)
                 : deferred.AfterPendingWrites(OffsetWriteResult.Reject(groupError));

@@ -133,17 +133,32 @@ internal sealed class EventsCommand
             output.WriteLine(string.Join('\t', Columns));
         }
 
-        foreach (NodeEvent one in events)
+        foreach (NodeEvent one in context.Screen.IsForPerson ? WithoutRepeatedCauses(events) : events)
         {
             output.WriteLine(context.Screen switch
             {
                 { IsJson: true } => JsonSerializer.Serialize(one, ActivityJson.Default.NodeEvent),
                 { IsTsv: true } => string.Join('\t', CellsOf(one).Select(static cell => cell.Text)),
-                _ => $"{Cell.Time(one.TimeMs).Text}  {VisibleText.Line(one.Line())}",
+                _ => string.Join(output.NewLine, context.Screen.Wrap($"{Cell.Time(one.TimeMs).Text}  {one.Line()}")),
             });
         }
 
         output.Flush();
+    }
+
+    /// <summary>Leaves out the join or leave of a member if the group's next event is the rebalance that names it as
+    /// its cause.</summary>
+    internal static IEnumerable<NodeEvent> WithoutRepeatedCauses(IEnumerable<NodeEvent> events)
+    {
+        NodeEvent[] all = [.. events];
+        HashSet<NodeEvent> repeated =
+        [
+            .. all.GroupBy(one => one.Group).SelectMany(same => same.Zip(same.Skip(1)))
+                .Where(pair => pair is ({ Kind: EventKinds.Group, Count: 1 }, { Kind: EventKinds.Rebalance })
+                    && pair.Second.Why == pair.First.What && pair.Second.Host == pair.First.Host)
+                .Select(pair => pair.First),
+        ];
+        return all.Where(one => !repeated.Contains(one));
     }
 
     private static Cell[] CellsOf(NodeEvent one) =>

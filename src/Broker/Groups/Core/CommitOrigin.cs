@@ -8,4 +8,7 @@ internal readonly record struct CommitOrigin(
 {
     /// <summary>True if a mirror has read the offsets in another cluster.</summary>
     public bool IsCopy { get; init; }
+
+    /// <summary>If set, the coordinator adds the offsets that the commit replaces.</summary>
+    public Dictionary<(string Topic, int Partition), long>? OldOffsets { get; init; }
 }

@@ -95,9 +95,15 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
             commit.MemberId, commit.GroupInstanceId, commit.GenerationIdOrMemberEpoch, false, context.Version, isReset)
         {
             IsCopy = OwnMessages.OffsetCopy.Read(commit.UnknownTags) is true,
+            OldOffsets = commit.GenerationIdOrMemberEpoch < 0 ? [] : null,
         };
         (ErrorCode error, IReadOnlyList<ErrorCode> byPartition) = await groups.CommitAsync(
             commit.GroupId, origin, commits, context.Version <= LastWithRetention ? commit.RetentionTimeMs : -1, null);
+        if (error == ErrorCode.None && origin.OldOffsets is not null)
+        {
+            context.NewNote().OldOffsets = origin.OldOffsets;
+        }
+
         for (int i = 0; i < open.Count; i++)
         {
             open[i].ErrorCode = error == ErrorCode.None ? byPartition[i] : error;

@@ -5,7 +5,7 @@ using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>The details of a refusal that Kafka's response has no place for. Events show them.</summary>
+/// <summary>The details of a result that Kafka's response has no place for. Events show them.</summary>
 internal sealed class RequestNotes
 {
     public Dictionary<TopicPartition, string> Causes => field ??= [];
@@ -13,6 +13,9 @@ internal sealed class RequestNotes
     /// <summary>The last operation that the ACLs have denied, for each type of resource. A fetch checks the topics of
     /// its session on other threads.</summary>
     public ConcurrentDictionary<AclResourceType, AclOperation> Denied => field ??= new(1, 1);
+
+    /// <summary>The offsets that a group had before the request reset them.</summary>
+    public Dictionary<(string Topic, int Partition), long>? OldOffsets { get; set; }
 
     /// <summary>The response that a producer with acks=0 does not get.</summary>
     public IApiMessage? Unsent { get; set; }

@@ -11,6 +11,9 @@ internal static class OffsetChanges
     /// <summary>The start of the default id of Java's admin client, which Kafka's tools use.</summary>
     private const string AdminClientId = "adminclient-";
 
+    // So many offsets of 14 digits fit into the text of an event.
+    private const int MaxOldOffsets = 100;
+
     private static readonly ChangeVerb Delete = new("deleted the offsets", "delete the offsets");
     private static readonly ChangeVerb Remove = new("removed the instance", "remove the instance");
 
@@ -58,6 +61,19 @@ internal static class OffsetChanges
             }),
         _ => null,
     };
+
+    /// <summary>Lists the offsets that a reset has replaced in one topic, so that an operator can undo it. Returns null
+    /// if the group had none there.</summary>
+    public static string? OldOffsetsOf(IEnumerable<Change> changes, Dictionary<(string, int), long> old)
+    {
+        (string Topic, int Partition)[] reset = [.. changes.Where(one => one.Verb == Reset || one.Verb == Commit)
+            .Select(one => (one.Key!, one.Partition!.Value)).OrderBy(one => one.Value)];
+        string[] offsets = Array.ConvertAll(
+            reset, one => old.TryGetValue(one, out long at) ? $"{one.Partition}={at}" : $"{one.Partition}=none");
+        return reset.Any(old.ContainsKey)
+            ? $"the old offsets by partition were {EventText.List(offsets, MaxOldOffsets)}"
+            : null;
+    }
 
     private static IEnumerable<Change>? Commits(OffsetCommitRequest commit, TopicsImage topics, string clientId)
     {

@@ -8,7 +8,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Watching.Changes;
 
 /// <summary>The changes of one request, which become events when their results are known.</summary>
-/// <param name="isCheck">True for a dry run. Tools make one before a change, so its refusal is news.</param>
+/// <param name="isCheck">True if the request only validates. Tools send one for a dry run, and also before a real
+/// change, so its refusal is news.</param>
 internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<Change> asked, bool isCheck)
 {
     private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
@@ -48,7 +49,10 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
             if (error == ErrorCode.None)
             {
                 rest = verb == ChangeVerb.Create ? sizes.GetValueOrDefault(about.Topic!, rest) : rest;
-                TellSuccess(about.By(author) with { Kind = verb.Kind, What = verb.Done + rest, Why = Why }, verb);
+                string? why = notes?.OldOffsets is { } old
+                    ? OffsetChanges.OldOffsetsOf(same.Select(static one => one.Change), old)
+                    : Why;
+                TellSuccess(about.By(author) with { Kind = verb.Kind, What = verb.Done + rest, Why = why }, verb);
             }
             else
             {
@@ -127,7 +131,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
             return null;
         }
 
-        string wish = verb.Asked + details, check = isCheck ? " (dry run)" : "";
+        string wish = verb.Asked + details, check = isCheck ? " (at validation)" : "";
         bool isForAuthor = Refusals.DeniedType(result.Error) is not null && !HasUnsentNames;
         bool isUnknown = result.Error == ErrorCode.RequestTimedOut;
         NodeEvent told = Refusals.Of(about, result.Error, result.Message, notes) with

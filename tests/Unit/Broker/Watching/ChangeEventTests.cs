@@ -113,6 +113,20 @@ public sealed class ChangeEventTests
     }
 
     [Fact]
+    public void Offsets_Reset_AreToldWithTheOldOnes()
+    {
+        ManualConnection job = Cluster.As(Job, Cluster.Coordinator("g"));
+        foreach (long offset in (long[])[7, 3])
+        {
+            OffsetCommitRequest reset = new() { GroupId = "g", UnknownTags = OwnMessages.OffsetReset.ToFields(true) };
+            reset.Topics.Add(new() { Name = Orders.Name, Partitions = [new() { CommittedOffset = offset }] });
+            job.Send<OffsetCommitResponse>(reset, 9).Await();
+        }
+
+        Assert.EndsWith("orders-0 to 3: the old offsets by partition were 0=7", Cluster.LinesOf(Job)[^1]);
+    }
+
+    [Fact]
     public void User_IsRemovedAgainAndAgain_IsToldOnlyWithWhatWent()
     {
         ManualConnection job = Cluster.As(Job);

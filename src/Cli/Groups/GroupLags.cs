@@ -41,7 +41,7 @@ internal static class GroupLags
         return (
             from reader in readers
             let rows = rowsOf(reader).Where(row => !row.IsDeleted).ToArray()
-            let sum = GroupLag.Sum(rows.Select(row => row.Lag))
+            let sum = GroupLag.Sum(rows.Select(row => row.Lag).DefaultIfEmpty(new GroupLag(Counted: null)))
             select (reader.Id, rows.Any(row => row.HasCommit) ? sum : sum with { Counted = null })).ToDictionary();
 
         async Task<Reader?> TryAsync(GroupListing group)
@@ -58,10 +58,9 @@ internal static class GroupLags
         }
     }
 
-    /// <summary>Marks a lower bound with a plus, except for a script, which reads a number.</summary>
-    public static Cell CellOf(GroupLag lag, Screen screen) => lag.Counted is { } count
-        ? Cell.Of(count, screen.IsForPerson && !lag.IsComplete ? $"{count}+" : $"{count}")
-            .As(lag.IsCaughtUp() ? Tone.Plain : Tone.Warning)
+    /// <summary>Shows a person the full lag, and a script the lag after the committed offsets.</summary>
+    public static Cell CellOf(GroupLag lag, Screen screen) => (screen.IsForPerson ? lag.Full : lag.Counted) is { } count
+        ? ((Cell)count).As(count == 0 ? Tone.Plain : Tone.Warning)
         : Cell.None;
 
     /// <summary>Returns a group's offsets, and the lags of a share group. Unknown numbers are negative.</summary>
@@ -78,6 +77,10 @@ internal static class GroupLags
         return (await admin.Groups.ListOffsetsAsync(group, partitions: null, requireStable: false, cancellation))
             .ToDictionary(one => one.Key, one => (one.Value.Offset, -1L));
     }
+
+    /// <summary>Returns those offsets of a group that are known.</summary>
+    public static Dictionary<TopicPartition, long> Committed(Positions offsets) =>
+        offsets.Where(pair => pair.Value.Offset >= 0).ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
 
     private static async Task<Reader> ReaderAsync(
         KafkaAdmin admin, string id, GroupType type, IReadOnlyList<GroupMember> members, CancellationToken cancellation)

@@ -54,15 +54,17 @@ internal static class GroupsDescribeCommand
 
                 LagRow[] rows = await GroupLags.OfAsync(admin, result.Value, cancellation);
                 GroupLag total = GroupLag.Sum(rows.Select(row => row.Lag));
-                caveats.AddRange(total.Caveat() is { } caveat ? [$"{id}: {caveat}"] : []);
-                Page page = Describe(result.Value, rows, GroupLags.CellOf(total, context.Screen));
+                string? caveat = context.Screen.IsForPerson ? total.Note() : total.Caveat();
+                caveats.AddRange(caveat is null ? [] : [$"{id}: {caveat}"]);
+                Page page = Describe(result.Value, rows, GroupLags.CellOf(total, context.Screen), context.Screen);
                 rebalances.AddTo(page, id);
                 pages.Add(progress.IsEmpty ? page : page.Fact("progress", progress.StateOf(id, total))
                     .Fact("last commit", progress.LastCommitOf(id)).Fact("oldest unread", progress.OldestUnreadOf(id)));
             }
 
             context.Screen.Show(pages);
-            caveats.ForEach(context.Warn);
+            Action<string> tell = context.Screen.IsForPerson ? context.Screen.PrintNote : context.Warn;
+            caveats.SelectMany(context.Screen.Wrap).ToList().ForEach(tell);
             if (context.Value(ids) is not { Length: > 0 })
             {
                 context.ReportGap(await admin.Groups.CheckCoordinatorsAsync(cancellation));
@@ -73,29 +75,37 @@ internal static class GroupsDescribeCommand
         return command;
     }
 
-    private static Page Describe(GroupDescription group, LagRow[] rows, Cell total)
+    private static Page Describe(GroupDescription group, LagRow[] rows, Cell total, Screen screen)
     {
-        Report offsets = new("topic", "partition", "committed", "log end", "lag", "member")
+        bool isForPerson = screen.IsForPerson;
+        Dictionary<string, string> clients = ClientNames(group);
+        Report offsets = new("topic", "partition", "committed", "log end", "lag", isForPerson ? "client" : "member")
         {
             Heading = ["topic"],
         };
-        foreach (LagRow row in rows.Where(row => row.IsListed))
+        foreach (LagRow row in rows.Where(row => row.IsListed || (isForPerson && row.Lag.Full != 0)))
         {
-            Cell lag = row is { HasCommit: true, Lag.Counted: { } count } ? count : Cell.None;
+            Cell lag = row.HasCommit || isForPerson ? GroupLags.CellOf(row.Lag, screen) : Cell.None;
             offsets.Add(
                 row.Partition.Topic, row.Partition.Partition, Cell.Known(row.Committed), Cell.Known(row.LogEnd),
-                lag.As(row.Lag.IsCaughtUp() ? Tone.Good : Tone.Warning), row.Member);
+                lag.As(row.Lag.IsCaughtUp() ? Tone.Good : Tone.Warning),
+                isForPerson && row.Member is { } owner ? clients[owner] : row.Member);
         }
 
         Report members = new("member", "client", "host", "instance", "epoch", "partitions")
         {
             Title = "members",
-            Minor = group.Type == GroupType.Classic ? ["epoch"] : [],
+            Minor =
+            [
+                .. group.Type == GroupType.Classic ? (string[])["epoch"] : [],
+                .. group.Members.All(member => member.InstanceId is null) ? (string[])["instance"] : [],
+            ],
         };
         foreach (GroupMember member in group.Members.OrderBy(member => member.Id, StringComparer.Ordinal))
         {
             members.Add(
-                member.Id, member.ClientId, member.Host, member.InstanceId, Cell.Known(member.Epoch),
+                member.Id, isForPerson && member.InstanceId is null ? clients[member.Id] : member.ClientId,
+                isForPerson ? member.Host.TrimStart('/') : member.Host, member.InstanceId, Cell.Known(member.Epoch),
                 (string[])[.. member.Assignment.GroupBy(partition => partition.Topic).Select(
                     topic => $"{topic.Key}:{string.Join(',', topic.Select(one => one.Partition).Order())}")]);
         }
@@ -121,6 +131,15 @@ internal static class GroupsDescribeCommand
             .Add("offsets", offsets)
             .Add("memberStates", members);
     }
+
+    /// <summary>Maps each <see cref="LagRow.Member"/> to its instance id, or else its client id. Members that share a
+    /// client id, as those with a library's default do, are numbered.</summary>
+    private static Dictionary<string, string> ClientNames(GroupDescription group) => group.Members
+        .DistinctBy(member => member.InstanceId ?? member.Id).OrderBy(member => member.Id, StringComparer.Ordinal)
+        .GroupBy(member => member.InstanceId ?? member.ClientId, member => member.InstanceId ?? member.Id)
+        .SelectMany(same => same.Select(
+            (id, i) => (id, same.Count() > 1 || same.Key is "" ? $"{same.Key}#{i + 1}" : same.Key)))
+        .ToDictionary();
 
     private static async Task<ToolException> UnknownAsync(KafkaAdmin admin, string id, CancellationToken cancellation)
     {

@@ -34,7 +34,8 @@ internal static class GroupsListCommand
             context.Screen.Show(ReportOf(context.Screen, groups, members, lags, await watching));
             if (lags.Count(one => one.Value.UncountedPartitions > 0) is > 0 and int partial)
             {
-                context.Warn($"the lag of {Amounts.Of(partial, "group")} leaves out partitions without a commit");
+                string verb = context.Screen.IsForPerson ? "includes the records of" : "leaves out";
+                context.Warn($"the lag of {Amounts.Of(partial, "group")} {verb} partitions without a commit");
             }
 
             context.ReportGap(await admin.Groups.CheckCoordinatorsAsync(cancellation));

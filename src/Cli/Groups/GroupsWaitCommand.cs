@@ -1,5 +1,4 @@
 using System.CommandLine;
-using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Operations;
@@ -63,9 +62,9 @@ internal static class GroupsWaitCommand
             ? [.. wait.Lines(), .. (await GroupRebalances.ReadAsync(context, admin, [wait.Group], cancellation))
                 .LinesOf(wait.Group).Select(line => $"  {line}")]
             : [$"the cluster at {context.Servers} has not described the group in that time"];
-        foreach (string line in lines)
+        foreach (string line in lines.SelectMany(context.Screen.Wrap))
         {
-            await context.Configuration.Error.WriteLineAsync(VisibleText.Line(line));
+            await context.Configuration.Error.WriteLineAsync(line);
         }
     }
 }

@@ -38,12 +38,14 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
         await using KafkaAdmin admin = context.Admin();
         IReadOnlyList<GroupListing> groups = await admin.Groups.ListAvailableAsync(cancellation: cancellation);
         bool isShare = groups.Any(one => one.Id == group && one.Type == GroupType.Share);
-        Dictionary<TopicPartition, long> current = (await GroupLags.OffsetsAsync(admin, group, isShare, cancellation))
-            .Where(pair => pair.Value.Offset >= 0).ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
+        Dictionary<TopicPartition, long> current =
+            GroupLags.Committed(await GroupLags.OffsetsAsync(admin, group, isShare, cancellation));
         HashSet<TopicPartition> partitions = [.. await _partitions.FindAsync(context, admin, cancellation)];
         Dictionary<TopicPartition, long> target = await _target.ResolveAsync(
             context, admin, group, partitions, current, cancellation);
-        string[] known = current.Count > 0 ? [group] : [.. groups.Select(one => one.Id)];
+        string[] known = current.Count > 0
+            ? [group]
+            : [.. groups.Select(one => one.Id).Where(id => id != _target.SourceOf(context))];
         if (target.Count == 0)
         {
             throw new ToolException(
@@ -59,13 +61,18 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
             ? await ApplyAsync(admin, group, isShare, target, cancellation)
             : null;
         Print(context, current, target, results);
+        PlanChecks checks = new(admin, cancellation);
         if (results is null)
         {
-            PlanChecks checks = new(admin, cancellation);
             await checks.RequireEmptyGroupAsync(group);
             await Task.WhenAll(target.Keys.Select(one => one.Topic).Distinct().Select(
                 topic => checks.RequireOnTopicAsync(topic, AclOperation.Read)));
             context.Warn("nothing was changed: add --execute to apply the reset");
+        }
+        else if (results.Values.Any(result => result.Error is ErrorCode.UnknownMemberId or ErrorCode.NonEmptyGroup))
+        {
+            // The coordinator of a running group takes a reset for the commit of a member that it does not know.
+            await checks.RequireEmptyGroupAsync(group);
         }
 
         return results?.Values.FirstOrDefault(result => !result.IsOk) is { } failed

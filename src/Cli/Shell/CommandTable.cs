@@ -68,6 +68,7 @@ internal static class CommandTable
         "kraftsharp groups wait billing --assigned 2",
         "kraftsharp groups reset-offsets billing orders --to-earliest --execute",
         "kraftsharp groups reset-offsets billing --since yesterday",
+        "kraftsharp groups reset-offsets billing-v2 --to-group billing --execute",
         "kraftsharp groups delete billing",
         "kraftsharp schemas list",
         "kraftsharp schemas show orders-value",

@@ -12,11 +12,12 @@ internal sealed record PartitionStanding(TopicPartition Partition, long? Committ
     /// <summary>The offset at which its unread records begin.</summary>
     public long Next => Math.Max(Committed ?? 0, Range?.Start ?? 0);
 
-    public GroupLag Behind =>
-        Committed is null ? GroupLag.WithoutCommit(Range?.Start, Range?.End) : GroupLag.After(Next, Range?.End);
+    public GroupLag Behind => Committed is { } offset
+        ? GroupLag.After(offset, Range?.End)
+        : GroupLag.WithoutCommit(Range?.Start, Range?.End);
 
-    /// <summary>The offsets that a wait still expects a commit for.</summary>
-    public long Lag => (Behind.Counted ?? 0) + Behind.UncountedRecords;
+    /// <summary>The part of the lag that is still in the log. A wait expects a commit for it.</summary>
+    public long Lag => GroupLag.After(Next, Range?.End).Full ?? 0;
 }
 
 /// <summary>A group with all partitions of the topics that it reads.</summary>
@@ -74,11 +75,12 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
                 + (Partitions.Count > 0 ? LagText() : "no known topic"),
             .. Some([.. Partitions.Where(one => !one.Behind.IsCaughtUp()).Select(LineOf)]),
             .. Some([.. Members.Select(LineOf)]),
+            .. Behind.Note() is { } note ? (string[])[$"  {note}"] : [],
         ];
 
-    private string LagText() => Partitions.Any(one => one.Range is null)
-        ? "an unknown lag"
-        : $"a lag of {Partitions.Sum(one => one.Lag)}";
+    private GroupLag Behind => GroupLag.Sum(Partitions.Select(one => one.Behind));
+
+    private string LagText() => Behind.Full is { } lag ? $"a lag of {lag}" : "an unknown lag";
 
     private static IEnumerable<string> Some(string[] lines) => lines.Length > MaxLines
         ? [.. lines[..MaxLines], $"  and {lines.Length - MaxLines} more"]

@@ -138,6 +138,7 @@ public sealed class KitCallTests
             group billing is Stable, with 1 member and a lag of 1
               orders-0: nothing is committed, and the log ends at 1
               member \S+ of client 'shop' has orders-0
+              The lag includes 1 record in 1 partition without a committed offset.*
               \S+ shop joined.*
               \S+ rebalanced to 1 member
             """,

@@ -76,6 +76,23 @@ public sealed class GroupsTests(ToolCluster cluster)
     }
 
     [Fact]
+    public async Task ResetOffsets_ToAnotherGroup_CopiesAllOrNothing()
+    {
+        await CommitAsync("model", "modelled", 2);
+        await CommitAsync("stranger", "strange", 1);
+
+        Assert.Equal(0, (await CopyAsync("model-2", "model")).Code);
+        Assert.Contains("has no offsets to copy", (await CopyAsync("model-2", "modle")).Error);
+        Assert.Contains("has no offset for modelled-0", (await CopyAsync("model-2", "stranger")).Error);
+
+        Assert.Equal(2, await CommittedAsync("model-2", "modelled"));
+        Assert.Equal(-1, await CommittedAsync("model-2", "strange"));
+
+        Task<ToolRun> CopyAsync(string group, string source) =>
+            cluster.RunAsync("groups", "reset-offsets", group, "--to-group", source, "--execute");
+    }
+
+    [Fact]
     public async Task WrongUse_IsSaid()
     {
         await CommitAsync("right", "right", 1);

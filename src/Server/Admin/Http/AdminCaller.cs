@@ -77,17 +77,17 @@ internal sealed class AdminCaller(AdminRole role, string method)
     public IEnumerable<TopicImage> VisibleTopics(MetadataImage image, AclOperation operation = AclOperation.Describe) =>
         image.Topics.InNameOrder.Where(topic => Allows(operation, AclResourceType.Topic, topic.Name));
 
-    /// <summary>Returns the names of the allowed operations on a topic or the cluster.</summary>
+    /// <summary>Returns the names of the allowed operations on a topic, a group or the cluster.</summary>
     public string[] OperationsOn(AclResourceType type, string name)
     {
-        AclOperation[] all =
-        [
-            .. type == AclResourceType.Topic
-                ? (AclOperation[])[AclOperation.Read, AclOperation.Write, AclOperation.Delete]
-                : [AclOperation.ClusterAction, AclOperation.IdempotentWrite],
-            AclOperation.Create, AclOperation.Alter, AclOperation.Describe, AclOperation.DescribeConfigs,
-            AclOperation.AlterConfigs,
-        ];
+        AclOperation[] own = type switch
+        {
+            AclResourceType.Topic =>
+                [AclOperation.Read, AclOperation.Write, AclOperation.Delete, AclOperation.Create, AclOperation.Alter],
+            AclResourceType.Group => [AclOperation.Read, AclOperation.Delete],
+            _ => [AclOperation.ClusterAction, AclOperation.IdempotentWrite, AclOperation.Create, AclOperation.Alter],
+        };
+        AclOperation[] all = [.. own, AclOperation.Describe, AclOperation.DescribeConfigs, AclOperation.AlterConfigs];
         return [.. all.Where(operation => Allows(operation, type, name)).Select(NameOf)];
     }
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Network.Requests;
 using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Server.Admin.Http;
@@ -17,6 +18,9 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
     public static HttpChange? Current => Ambient.Value;
 
     public Actor Actor { get; } = ActorOf(call);
+
+    /// <summary>The details that the route adds to the events of its Kafka requests.</summary>
+    public RequestNotes Notes { get; } = new();
 
     /// <summary>True once a Kafka request or a mirror has told a change for it.</summary>
     public bool HasTold { get; set; }

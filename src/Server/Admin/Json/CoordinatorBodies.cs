@@ -6,7 +6,20 @@ internal sealed record GroupSummary(string GroupId, string Type, string State, s
 internal sealed record GroupData(
     string GroupId, string Type, string State, int Coordinator, string Assignor, int? Epoch,
     IReadOnlyList<GroupMemberData> Members, IReadOnlyList<GroupLagData> Lags, long TotalLag,
-    string ProtocolType = "", string? Purpose = null);
+    string ProtocolType = "", string? Purpose = null)
+{
+    /// <summary>The partitions of the group's topics that have no commit, whether or not they are assigned.</summary>
+    public IReadOnlyList<UncommittedLagData> Uncommitted { get; init; } = [];
+
+    /// <summary>The lag with the records of those partitions; null if it is unknown.</summary>
+    public long? FullLag { get; init; }
+
+    /// <summary>A sentence on those records, or null.</summary>
+    public string? FullLagNote { get; init; }
+}
+
+/// <param name="Lag">The offsets that the partition holds; null without a leader.</param>
+internal sealed record UncommittedLagData(string Topic, int Partition, long? End, long? Lag);
 
 internal sealed record GroupMemberData(
     string MemberId, string? InstanceId, string ClientId, string Host, int? Epoch,

@@ -63,12 +63,10 @@ internal sealed class GroupSampler(KafkaGateway kafka, GroupCalls calls, OffsetC
             .. members.SelectMany(all => all.SelectMany(one => one.Assignment), (all, one) => (all.Key, one.Topic))
                 .Union(committed.Select(one => one.Key)).Where(one => committed[one].Count() < CountOf(one.Item2)),
         ];
-        (string, int)[] wanted = [.. partial.SelectMany(Missing).Distinct()];
-        var found = await Task.WhenAll(
-            offsets.ListAsync(wanted, OffsetCalls.Earliest), offsets.ListAsync(wanted, OffsetCalls.Latest));
+        var found = await offsets.RangesAsync([.. partial.SelectMany(Missing).Distinct()]);
         return Array.ConvertAll(partial, read =>
         {
-            (long? Start, long? End)[] ranges = [.. Missing(read).Select(one => (At(0, one), At(1, one)))];
+            (long? Start, long? End)[] ranges = [.. Missing(read).Select(one => found[one])];
             return new UncommittedPart(
                 read.Group, read.Topic, ranges.Length,
                 GroupLag.Sum(ranges.Select(one => GroupLag.WithoutCommit(one.Start, one.End))),
@@ -79,8 +77,6 @@ internal sealed class GroupSampler(KafkaGateway kafka, GroupCalls calls, OffsetC
 
         IEnumerable<(string, int)> Missing((string Group, string Topic) read) =>
             Enumerable.Range(0, CountOf(read.Topic)).Except(committed[read]).Select(index => (read.Topic, index));
-
-        long? At(int side, (string, int) partition) => found[side].TryGetValue(partition, out long at) ? at : null;
     }
 
     private Task<List<GroupPosition>> ShareOffsetsAsync(int broker, ListedGroup[] groups)

@@ -80,7 +80,7 @@ internal sealed class KafkaGateway(
         using RpcResult response = await (AdminCaller.CurrentUser is { } user
             ? users.SendAsync(user, channel, request, maxVersion, timeout)
             : channel.SendAsync(request, maxVersion, timeout));
-        pending?.End(response.Response, author);
+        pending?.End(response.Response, author, HttpChange.Current?.Notes);
         if (pending is { HasTold: true })
         {
             HttpChange.Current?.HasTold = true;

@@ -33,6 +33,18 @@ internal sealed class LagCalls(GroupCalls groups, OffsetCalls offsets, ShareOffs
             owners.GetValueOrDefault(partition)));
     }
 
+    /// <summary>Measures the partitions without a commit in the topics of <paramref name="lags"/>.</summary>
+    public async Task<(string Topic, int Partition, long? End, GroupLag Lag)[]> UncommittedAsync(
+        IReadOnlyList<PartitionLag> lags, Func<string, int> partitionsOf)
+    {
+        (string Topic, int Partition)[] wanted = [.. lags.Select(one => one.Topic).Distinct()
+            .SelectMany(topic => Enumerable.Range(0, partitionsOf(topic)), (topic, index) => (topic, index))
+            .Except(lags.Where(one => one.Current is not null).Select(one => (one.Topic, one.Partition)))];
+        var ranges = await offsets.RangesAsync(wanted);
+        return Array.ConvertAll(wanted, one =>
+            (one.Topic, one.Partition, ranges[one].End, GroupLag.WithoutCommit(ranges[one].Start, ranges[one].End)));
+    }
+
     /// <summary>Returns the lag of a share group, whose partitions have no single owner.</summary>
     private async Task<IReadOnlyList<PartitionLag>> OfShareAsync(AdminGroupDescription description)
     {
@@ -57,6 +69,9 @@ internal sealed record PartitionLag(string Topic, int Partition, long? Current, 
     /// <summary>The lag reported by the share coordinator, or null.</summary>
     public long? KnownLag { get; init; }
 
+    /// <summary>The lag after the committed offset, or null without a commit.</summary>
+    public GroupLag? Behind => Current is { } current ? GroupLag.After(current, End, KnownLag) : null;
+
     /// <summary>The lag, or 0 if either offset is unknown.</summary>
-    public long Lag => (Current is { } current ? GroupLag.After(current, End, KnownLag).Counted : KnownLag) ?? 0;
+    public long Lag => Behind?.Counted ?? KnownLag ?? 0;
 }

@@ -53,6 +53,15 @@ internal sealed class OffsetCalls(KafkaGateway kafka, TimeProvider time)
         return offsets;
     }
 
+    /// <summary>Returns the first and the end offset of each partition. They are null without a leader.</summary>
+    public async Task<Dictionary<(string, int), (long? Start, long? End)>> RangesAsync((string, int)[] partitions)
+    {
+        var found = await Task.WhenAll(ListAsync(partitions, Earliest), ListAsync(partitions, Latest));
+        return partitions.ToDictionary(one => one, one => (At(0, one), At(1, one)));
+
+        long? At(int side, (string, int) partition) => found[side].TryGetValue(partition, out long at) ? at : null;
+    }
+
     private async Task<Lookup[]> CallAsync(
         int leader, IEnumerable<(string, int)> partitions, long timestamp, bool isUncommitted, bool isStable)
     {

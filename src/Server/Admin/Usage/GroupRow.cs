@@ -63,6 +63,17 @@ internal sealed record GroupRow(
     /// <summary>A sentence on what the lag leaves out, or null.</summary>
     public string? LagCaveat => Behind.Caveat();
 
+    /// <summary>The lag with the records of the partitions that have no commit. The console shows this one.</summary>
+    public long? FullLag => Whole.Full;
+
+    /// <summary>A sentence on those records, or null.</summary>
+    public string? FullLagNote => Whole.Note();
+
+    /// <summary>The operations that the caller may perform on the group.</summary>
+    public string[] AuthorizedOperations { get; init; } = [];
+
+    private GroupLag Whole { get; init; }
+
     private GroupLag Behind => new(Lag - Unassigned.Sum(one => one.Lag), UncountedPartitions, UncountedRecords);
 
     private double SecondsLeft => Math.Max(
@@ -87,13 +98,14 @@ internal sealed record GroupRow(
         group.Topics is [_, ..] all && all.All(one => one.Lag is not null) ? all.Sum(one => one.Lag) : null,
         group.Topics.Any(one => one.Rate is not null) ? group.Topics.Sum(one => one.Rate) : null,
         group.Topics.Any(one => one.Rate is not null)
-            ? group.Topics.Sum(one => one.ProduceRate) + (group.Uncommitted ?? []).Sum(one => one.ProduceRate)
+            ? group.Topics.Sum(one => one.ProduceRate) + AssignedWithoutCommit(group).Sum(one => one.ProduceRate)
             : null)
     {
-        UncountedPartitions = (group.Uncommitted ?? []).Sum(one => one.UncountedPartitions),
-        UncountedRecords = (group.Uncommitted ?? []).Sum(one => one.UncountedRecords),
+        UncountedPartitions = AssignedWithoutCommit(group).Sum(one => one.UncountedPartitions),
+        UncountedRecords = AssignedWithoutCommit(group).Sum(one => one.UncountedRecords),
         AwaitsCommit = group.Topics.All(one => one.AwaitsCommit || one.IsUnassigned),
         Unassigned = Array.FindAll(group.Topics, one => one.IsUnassigned && one.Lag > 0),
+        Whole = GroupLag.Sum(group.Lags().Select(one => one.Lag).DefaultIfEmpty(new GroupLag(Counted: null))),
         Slowest = group.Slowest,
         HasStopped = group.HasStopped,
         Purpose = group.Purpose,
@@ -134,6 +146,9 @@ internal sealed record GroupRow(
         };
         return this with { Progress = progress, ProgressText = text + note + unread };
     }
+
+    private static IEnumerable<UncommittedUsage> AssignedWithoutCommit(GroupUsage group) =>
+        (group.Uncommitted ?? []).Where(one => !one.IsUnassigned);
 
     private static string Roughly(double seconds)
     {

@@ -84,7 +84,8 @@ internal sealed class GroupTracks(TimeProvider time)
         {
             Topics = Array.ConvertAll(
                 group.Topics, one => left.Contains(one.Topic) ? one with { IsUnassigned = true, Stalled = [] } : one),
-            Uncommitted = group.Uncommitted?.Where(one => !left.Contains(one.Topic)).ToArray(),
+            Uncommitted = group.Uncommitted?
+                .Select(one => one with { IsUnassigned = left.Contains(one.Topic) }).ToArray(),
         };
     }
 
@@ -186,7 +187,8 @@ internal sealed class GroupTracks(TimeProvider time)
         (part.EndSum, _uncommittedEnds.Baseline((part.Group, part.Topic, part.Partitions)))
             is ({ } end, var (before, seconds))
             ? Math.Max(0, end - before) / seconds
-            : null);
+            : null,
+        IsUnknown: part.Lag.Full is null);
 
     private GroupTopicUsage Summarize((string Group, string Topic, int Partitions) key, Track[] tracks, long nowMs)
     {

@@ -21,7 +21,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
     [
         new("filter", "string", "Words that the name must all have, in any case. A star stands for any text."),
         new("name", "string", "The exact name."),
-        new("sort", "string", "name (default), size, rate or lag; for topics also partitions or records."),
+        new("sort", "string", "name (default), size, rate, lag or full_lag; for topics also partitions or records."),
         new("order", "string", "asc or desc. The default is asc for names and desc for numbers."),
         new("offset", "integer", "The number of rows to skip."),
         new("limit", "integer", "The number of rows (default 50, maximum 1000)."),
@@ -72,6 +72,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         MetadataImage image = services.Image;
         var parts = nodes.SelectMany(node => node.Topics ?? []).ToLookup(topic => topic.Name);
         var readers = VisibleGroups(call, nodes).SelectMany(one => one.Topics).ToLookup(topic => topic.Topic);
+        var lags = VisibleGroups(call, nodes).SelectMany(one => one.Lags()).ToLookup(one => one.Topic, one => one.Lag);
         Func<string, bool> isWanted = NameFilter(call);
         bool showsInternal = call.Flag("internal") || call.Query("name") is not null;
         bool showsHealthy = !call.Flag("unhealthy");
@@ -91,6 +92,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                 ["lag"] = topic => readers[topic.Name].Max(reader => reader.Lag),
                 ["partitions"] = topic => topic.Partitions.Count,
                 ["records"] = topic => parts[topic.Name].Sum(part => part.Records),
+                ["full_lag"] = topic => lags[topic.Name].Max(lag => lag.Full),
             });
         TopicRow[] rows =
         [
@@ -112,7 +114,11 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                    tiers?.Sum(one => one.RemoteBytes), tiers?.Sum(one => one.UploadLagBytes),
                    image.Mirrors.CheckWritable(topic.Id, topic.Name),
                    image.Mirrors.Closed(topic.Id)?.Owner is { IsRestore: false } owner ? owner.Name : null,
-                   own.Sum(one => one.Damaged)),
+                   own.Sum(one => one.Damaged))
+               {
+                   FullLag = lags[topic.Name].Max(lag => lag.Full),
+                   AuthorizedOperations = call.Caller.OperationsOn(AclResourceType.Topic, topic.Name),
+               },
         ];
         int[] missing = Missing(nodes.Where(node => node.Topics is null || node.Groups is null));
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageTopicRow);
@@ -138,9 +144,12 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                 ["size"] = one => one.Row.Partitions,
                 ["rate"] = one => one.Row.Rate,
                 ["lag"] = one => one.Row.Lag,
+                ["full_lag"] = one => one.Row.FullLag,
             });
         GroupRow[] rows = await Task.WhenAll(page.Select(one => CompleteAsync(
-            one.Group, one.Row, topic => (hasTopic?.Invoke(topic) ?? true) && call.Caller.MayDescribeTopic(topic))));
+            one.Group,
+            one.Row with { AuthorizedOperations = call.Caller.OperationsOn(AclResourceType.Group, one.Row.Id) },
+            topic => (hasTopic?.Invoke(topic) ?? true) && call.Caller.MayDescribeTopic(topic))));
         await JudgeIdleAsync(Array.ConvertAll(page, one => one.Group), rows);
         int[] missing = Missing(nodes.Where(node => node.Groups is null));
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageGroupRow);

@@ -30,13 +30,13 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
     private readonly CancellationTokenSource _stopped = new();
     private readonly NodeSampler _sampler = new(services.Node, services.Listeners, services.Time);
     private readonly BusiestSeries _topics = new(Tracked, "records_in", "bytes_in", "bytes_out", "size_bytes");
-    private readonly BusiestSeries _groups = new(Tracked, "lag", "rate", "uncounted_records");
+    private readonly BusiestSeries _groups = new(Tracked, "lag", "rate", "uncounted_records", "full_lag");
     private readonly BusiestSeries _mirrors = new(Tracked, "lag", LagAge, "unknown_lags");
     private readonly Dictionary<string, TimeSeries> _disks = [];
 
     private readonly TimeSeries _node = new(
         "bytes_in", "bytes_out", "records_in", "requests", "produce_p50_ms", "produce_p99_ms", "fetch_p50_ms",
-        "fetch_p99_ms", "cpu", "memory_bytes", "connections", "log_bytes", "lag");
+        "fetch_p99_ms", "cpu", "memory_bytes", "connections", "log_bytes", "lag", "full_lag");
 
     public ClusterUsage Usage { get; } = new(services);
 
@@ -121,13 +121,14 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
             _node.Add(
                 node.TimeMs, Math.Max(0, node.BytesIn), Math.Max(0, node.BytesOut), Math.Max(0, node.MessagesIn),
                 node.Requests, produce?.P50, produce?.P99, fetch?.P50, fetch?.P99, node.Cpu, node.MemoryBytes,
-                node.Connections, usage.Topics?.Sum(topic => topic.DiskBytes), groups?.Sum(one => one.Lag));
+                node.Connections, usage.Topics?.Sum(topic => topic.DiskBytes), groups?.Sum(one => one.Lag),
+                groups?.Sum(one => one.FullLag));
             _topics.Add(
                 node.TimeMs, usage.Topics ?? [], topic => topic.Name, topic => 1 + topic.BytesIn + topic.BytesOut,
                 topic => [topic.RecordsIn, topic.BytesIn, topic.BytesOut, topic.SizeBytes]);
             _groups.Add(
                 node.TimeMs, groups ?? [], one => one.Id, one => 0.01 + (one.Rate + one.ProduceRate ?? 0),
-                one => [one.Lag, one.Rate, one.UncountedRecords]);
+                one => [one.Lag, one.Rate, one.UncountedRecords, one.FullLag]);
             _mirrors.Add(node.TimeMs, mirrors, topics => topics.Key, _ => 1, topics =>
                 [topics.Sum(one => one.Lag), topics.Max(one => one.LagAgeMs), topics.Count(one => !one.IsLagKnown)]);
             foreach (DiskState disk in node.Disks.Where(disk => disk.IsOnline))

@@ -28,6 +28,12 @@ internal sealed record GroupUsage(
         Slowest = Topics.All(one => one.IsUnassigned || isWanted(one.Topic)) ? Slowest : null,
     };
 
+    /// <summary>Returns the lag in each topic, with the records of the partitions that have no commit.</summary>
+    public IEnumerable<(string Topic, Operations.GroupLag Lag)> Lags() => Topics
+        .Select(one => (one.Topic, Lag: new Operations.GroupLag(one.Lag)))
+        .Concat((Uncommitted ?? []).Select(one => (one.Topic, Lag: one.Lag())))
+        .GroupBy(one => one.Topic, one => one.Lag, (topic, parts) => (topic, Operations.GroupLag.Sum(parts)));
+
     /// <summary>Returns true if the group has no members, and its lag has no record.</summary>
     public async Task<bool> HasLeftNothingAsync(Func<string, UnreadRange, Task<bool>> mayHaveRecord) =>
         Topics.All(one => one.Unread is not null) && await Operations.GroupLag.IsEmptyAsync(
@@ -37,8 +43,14 @@ internal sealed record GroupUsage(
 
 /// <summary>The partitions of a topic that a group's lag leaves out, because it has not committed there.</summary>
 /// <param name="UncountedPartitions">Those of them that are not known to be empty.</param>
+/// <param name="IsUnknown">True if the leader of one of them has not reported its offsets.</param>
+/// <param name="IsUnassigned">True if the members read only other topics.</param>
 internal sealed record UncommittedUsage(
-    string Topic, int UncountedPartitions, long UncountedRecords, double? ProduceRate);
+    string Topic, int UncountedPartitions, long UncountedRecords, double? ProduceRate, bool IsUnknown = false,
+    bool IsUnassigned = false)
+{
+    public Operations.GroupLag Lag() => new(IsUnknown ? null : 0, UncountedPartitions, UncountedRecords);
+}
 
 /// <param name="Lag">Null if the end of a partition is unknown.</param>
 /// <param name="Rate">The growth of the committed offsets, without resets.</param>
@@ -78,7 +90,14 @@ internal sealed record TopicRow(
     string Name, bool IsInternal, int Partitions, int ReplicationFactor, int Offline, int UnderReplicated,
     int UnderMinIsr, long? SizeBytes, long? DiskBytes, long Records, double RecordsIn, double? BytesIn,
     double? BytesOut, int Groups, long? Lag, string? Retention, string? Warning, bool IsTiered, long? RemoteBytes,
-    long? UploadLagBytes, string? ReadOnly = null, string? Mirror = null, int Damaged = 0);
+    long? UploadLagBytes, string? ReadOnly = null, string? Mirror = null, int Damaged = 0)
+{
+    /// <summary>Like <see cref="Lag"/>, with the records of the partitions that have no commit.</summary>
+    public long? FullLag { get; init; }
+
+    /// <summary>The operations that the caller may perform on the topic.</summary>
+    public string[] AuthorizedOperations { get; init; } = [];
+}
 
 /// <param name="IsAvailable">True if this node has tiered storage.</param>
 /// <param name="IsCopying">False for a tiered topic whose remote records are only read.</param>

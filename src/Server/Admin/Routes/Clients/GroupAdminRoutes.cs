@@ -40,6 +40,9 @@ internal sealed class GroupAdminRoutes(AdminServices services)
     {
         AdminGroupDescription group = await services.Groups.DescribeAsync(call.Route("group_id"));
         IReadOnlyList<PartitionLag> lags = await services.Lags.OfAsync(group);
+        var uncommitted = await services.Lags.UncommittedAsync(lags, PartitionsOf);
+        GroupLag whole = GroupLag.Sum(
+            lags.Select(one => one.Behind).OfType<GroupLag>().Concat(uncommitted.Select(one => one.Lag)));
         return AdminResponse.Ok(
             new GroupData(
                 group.Group.Id, group.Group.Type, group.Group.State, group.Group.Coordinator, group.Assignor,
@@ -49,7 +52,13 @@ internal sealed class GroupAdminRoutes(AdminServices services)
                     [.. member.Assignment.Select(one => new PartitionBody(one.Topic, one.Partition))]))],
                 [.. lags.Select(lag => new GroupLagData(
                     lag.Topic, lag.Partition, lag.Current, lag.End, lag.Lag, lag.Owner?.Id))],
-                lags.Sum(lag => lag.Lag), group.Group.ProtocolType, GroupPurposes.Of(group.Group.ProtocolType)),
+                lags.Sum(lag => lag.Lag), group.Group.ProtocolType, GroupPurposes.Of(group.Group.ProtocolType))
+            {
+                Uncommitted = Array.ConvertAll(
+                    uncommitted, one => new UncommittedLagData(one.Topic, one.Partition, one.End, one.Lag.Full)),
+                FullLag = lags.Count > 0 ? whole.Full : null,
+                FullLagNote = whole.Note(),
+            },
             AdminJson.Default.GroupData);
     }
 
@@ -101,6 +110,7 @@ internal sealed class GroupAdminRoutes(AdminServices services)
             group, listed is null ? await GroupIdsAsync() : [group], changes.Any(one => one.After != one.Before))));
         if (!call.IsDryRun && changes.Count > 0)
         {
+            HttpChange.Current?.Notes.OldOffsets = committed.ToDictionary();
             var offsets = changes.Select(change => ((change.Topic, change.Partition), change.After));
             await (isShare ? services.Shares.AlterAsync(group, offsets) : services.Groups.CommitAsync(group, offsets));
         }

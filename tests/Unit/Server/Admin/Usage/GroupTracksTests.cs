@@ -121,6 +121,7 @@ public sealed class GroupTracksTests
 
         Assert.Equal((text, written / 10.0), (row.ProgressText, row.ProduceRate));
         Assert.Equal((records > 0, records > 0), (row.CatchUpSeconds is null, row.LagCaveat is not null));
+        Assert.Equal((End - offset, End - offset + records + written), (row.Lag!.Value, row.FullLag!.Value));
 
         GroupUsage Add(long committed, long end)
         {
@@ -131,6 +132,15 @@ public sealed class GroupTracksTests
                 new UncommittedPart("g", "t", 1, GroupLag.WithoutCommit(0, end), end))[0];
         }
     }
+
+    [Theory]
+    [InlineData(30L, 20L)]
+    [InlineData(null, null)]
+    public void FullLag_BeforeTheFirstCommit_IsAllRecordsOrUnknown(long? end, long? lag) => Assert.Equal(
+        lag,
+        Row(_tracks.Add(
+            [new ListedGroup("g", 1, "", "Stable", "classic")], [], new Dictionary<(string, int), long>(),
+            new UncommittedPart("g", "t", 1, GroupLag.WithoutCommit(10, end), end))[0]).FullLag);
 
     [Fact]
     public void Members_BeforeTheirNextCommitIsDue_AreMeasured() => Assert.Equal(

@@ -108,7 +108,7 @@ async function start() {
   showOutage();
   root.classList.remove('disconnected');
   fill($('about'), session.cluster_name && h('b', session.cluster_name), session.cluster_id && [
-    h('small.soft', { title: 'The cluster id' }, session.cluster_id),
+    h('small.soft.id', { title: 'The cluster id' }, session.cluster_id),
     h('small.soft.wide', `Version ${session.version}`)]);
   fill($('identity'), h('span', { title: session.cluster_id }, `Node ${session.node}`),
     isLoggedIn() && session.login_required && h('span', session.principal ?? session.role),

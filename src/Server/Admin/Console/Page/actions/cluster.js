@@ -1,6 +1,6 @@
 // Actions on partitions, brokers and the quorum.
 import { h } from '../lib/dom.js';
-import { url, withQuery } from '../lib/api.js';
+import { get, session, url, withQuery } from '../lib/api.js';
 import { firstOf, partitionName, plural } from '../lib/format.js';
 import { field, integer, list } from '../ui/forms.js';
 import { note, soft } from '../ui/widgets.js';
@@ -105,13 +105,18 @@ export const unregister = id => ({
   done: () => `Unregistered broker ${id}.`,
 });
 
-export const addVoter = {
+/** Returns the name of the listener that the voters use, or undefined if the user may not read this node's configs. */
+export const controllerListener = () => get(url`~/brokers/${session.node}/configs/controller.listener.names`)
+  .then(({ value }) => list(value)[0], () => undefined);
+
+export const addVoter = listener => ({
+  submit: 'Add voter',
   title: 'Add a voter',
   about: 'A running controller joins a dynamic quorum (KIP-853).',
   fields: [
     field('id', 'Node id', { type: 'integer', half: true }), field('directory', 'Directory id', { half: true }),
-    field('host', 'Host', { half: true }), field('port', 'Port', { type: 'integer', value: 9093, half: true }),
-    field('name', 'Listener name', { value: 'CONTROLLER' }),
+    field('host', 'Host', { half: true }), field('port', 'Port', { type: 'integer', half: true }),
+    field('name', 'Listener name', { value: listener }),
   ],
   request: ({ id, directory, ...endpoint }) =>
     ['POST', '/v1/quorum/voters', { voter_id: id, directory_id: directory, endpoints: [endpoint] }],
@@ -119,7 +124,7 @@ export const addVoter = {
     ['quorum', 'add-voter', id, '--directory-id', directory, '--listener', `${name}=${host}:${port}`],
   preview: accepted,
   done: (_, { id }) => `Added voter ${id}.`,
-};
+});
 
 export const removeVoter = id => ({
   title: `Remove voter ${id}`,

@@ -1,12 +1,12 @@
 // Actions on topics and their dead letters.
 import { call, emit, get, url, withQuery } from '../lib/api.js';
 import { exact, plural } from '../lib/format.js';
-import { live } from '../lib/live.js';
 import { openAction } from '../ui/dialogs.js';
 import { field, lines, pair } from '../ui/forms.js';
 import { note, table } from '../ui/widgets.js';
 
 const REPLAY_BATCH = 100;
+const COUNT_OR_DEFAULT = { type: 'integer', optional: true, placeholder: "The brokers' default", half: true };
 const POLICIES = [['', "The brokers' default"], ['delete', 'Delete old records'],
   ['compact', 'Compact: keep the newest record of each key'], ['compact,delete', 'Compact, and delete old records']];
 const RETENTION =
@@ -23,8 +23,8 @@ export const createTopic = () => ({
   title: 'Create a topic',
   fields: [
     field('name', 'Name'),
-    field('partitions', 'Partitions', { type: 'integer', value: 3, half: true }),
-    field('factor', 'Replication factor', { type: 'integer', value: Math.min(3, live.brokerCount), half: true }),
+    field('partitions', 'Partitions', COUNT_OR_DEFAULT),
+    field('factor', 'Replication factor', COUNT_OR_DEFAULT),
     field('cleanup.policy', 'Cleanup', { choices: POLICIES }),
     ...RETENTION.map(([unit, label, example]) => field(unit, label, { unit, optional: true, half: true,
       placeholder: `Default, or ${example}`, when: values => values['cleanup.policy'] !== 'compact' })),
@@ -32,8 +32,10 @@ export const createTopic = () => ({
   ],
   request: ({ name, partitions, factor, ...rest }) => ['POST', url`~/topics`,
     { topic_name: name, partitions_count: partitions, replication_factor: factor, configs: configsOf(rest) }],
-  command: ({ name, partitions, factor, ...rest }) => ['topics', 'create', name, '--partitions', partitions,
-    '--replication-factor', factor, ...configsOf(rest).map(item => ['--config', `${item.name}=${item.value}`])],
+  command: ({ name, partitions, factor, ...rest }) => ['topics', 'create', name,
+    partitions === undefined ? [] : ['--partitions', partitions],
+    factor === undefined ? [] : ['--replication-factor', factor],
+    ...configsOf(rest).map(item => ['--config', `${item.name}=${item.value}`])],
   done: (_, { name }) => {
     location.hash = url`#/topics/${name}`;
     return `Created topic ${name}.`;

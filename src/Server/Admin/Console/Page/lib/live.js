@@ -3,7 +3,7 @@ import { emit, get, url } from './api.js';
 import { parse } from './json.js';
 
 /** `events` are changes that no metadata record describes. `bootstrap` is a broker's address. */
-export const live = { overview: null, events: [], bootstrap: null, brokerCount: 1 };
+export const live = { overview: null, events: [], bootstrap: null };
 // A sample can take two seconds. A frozen node keeps the stream open, so only its silence shows.
 const SILENCE_MS = 3000;
 let source = null, retry = null, pending = null, silence = null;
@@ -42,7 +42,6 @@ function announce(records) {
 }
 
 function setBrokers(brokers) {
-  live.brokerCount = brokers.length;
   if (brokers.length) live.bootstrap = `${brokers[0].host}:${brokers[0].port}`;
 }
 

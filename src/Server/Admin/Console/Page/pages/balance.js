@@ -2,7 +2,7 @@
 import { h } from '../lib/dom.js';
 import { get, url } from '../lib/api.js';
 import { byteRate, bytes, dateTime, duration, exact, partitionName, plural } from '../lib/format.js';
-import { actionButton, openAction } from '../ui/dialogs.js';
+import { clusterButton, clusterConfigButton, openAction } from '../ui/dialogs.js';
 import { field, integer } from '../ui/forms.js';
 import { colour, dot, empty, figures, hint, link, meter, note, pill, section, soft, table } from '../ui/widgets.js';
 import { placementSections } from './operations.js';
@@ -132,9 +132,9 @@ function activity({ is_enabled: isOn, interval_ms, heal_after_ms, rest, run, pla
     ['Reason', plan => sentence(plan.summary), 'prose'],
   ];
   return [
-    section(['Moves', run && actionButton('Stop', stop, 'small')],
+    section(['Moves', run && clusterButton('Stop', stop, 'small')],
       run ? running(run) : empty('The balancer moves nothing.')),
-    section(['Automatic mode', actionButton(isOn ? 'Switch off' : 'Switch on', setMode(!isOn), 'small')],
+    section(['Automatic mode', clusterConfigButton(isOn ? 'Switch off' : 'Switch on', setMode(!isOn), 'small')],
       note(isOn ? 'good' : '', !isOn ? 'Off. Replicas move only on request.'
         : `On. It checks every ${duration(interval_ms)}, and ${heal_after_ms < 0 ? 'never replaces a dead broker'
           : `replaces the replicas of a broker that is fenced for ${duration(heal_after_ms)}`}.`),
@@ -151,7 +151,7 @@ export function balancePage(view) {
     figures(...plan.measures.map(({ name, deviation, is_even }) => [capital(name),
       h(is_even ? 'span.good' : 'span.warn', is_even ? 'Even' : 'Uneven'),
       `up to ${Math.round(deviation * 100)} % from the mean`])),
-    section(['Plan', plan.moves > 0 && actionButton('Balance', balance, 'small')], showPlan(plan)),
+    section(['Plan', plan.moves > 0 && clusterButton('Balance', balance, 'small')], showPlan(plan)),
   ];
   const polled = (/** @type {number} */ every) => ({ every, watch: [] });
   return [

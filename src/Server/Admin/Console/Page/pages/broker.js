@@ -3,7 +3,7 @@ import { get, url } from '../lib/api.js';
 import { bytes, duration, exact } from '../lib/format.js';
 import { overview } from '../lib/live.js';
 import { historySection } from '../ui/charts.js';
-import { actionButton, changeButton } from '../ui/dialogs.js';
+import { changeButton, clusterButton, clusterRights, requiring } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
 import { heading, link, note, section, toolbar } from '../ui/widgets.js';
 import { fence, restartSafety, unfence, unregister } from '../actions/cluster.js';
@@ -15,12 +15,14 @@ export function brokerPage(view, id, tab) {
   const sampled = render => view.panel(overview, render, { events: ['sample'] });
   return [
     heading(`Broker ${id}`, link('#/cluster', 'Cluster'), sampled(now => h('div.row',
-      own(now.nodes)[0]?.is_held ? actionButton('Unfence', unfence(id)) : actionButton('Fence', fence(id)),
+      own(now.nodes)[0]?.is_held ? clusterButton('Unfence', unfence(id)) : clusterButton('Fence', fence(id)),
       own(now.brokers).some(broker => broker.state === 'alive' && (broker.is_cordoned || !broker.keeps))
-        && changeButton('Recommission', async () => (await import('./balance.js')).openAdd(id)),
+        && requiring('ALTER', clusterRights(),
+          changeButton('Recommission', async () => (await import('./balance.js')).openAdd(id))),
       own(now.brokers).some(broker => !broker.is_cordoned || broker.keeps)
-        && changeButton('Decommission', async () => (await import('./balance.js')).openRetire(id), 'danger'),
-      actionButton('Unregister', unregister(id))))),
+        && requiring('ALTER', clusterRights(),
+          changeButton('Decommission', async () => (await import('./balance.js')).openRetire(id), 'danger')),
+      clusterButton('Unregister', unregister(id))))),
     sampled(now => brokerTable(now, own(now.brokers))),
     view.tabs(url`#/cluster/${id}`, tab, {
       Status: () => [

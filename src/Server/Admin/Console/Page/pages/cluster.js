@@ -5,13 +5,13 @@ import { byteRate, bytes, count, dateTime, duration, exact, plural, rate, sum } 
 import { live, overview } from '../lib/live.js';
 import { loadEvents } from '../lib/sentences.js';
 import { chart, historySection, timeAxis } from '../ui/charts.js';
-import { actionButton } from '../ui/dialogs.js';
+import { changeButton, clusterButton, clusterRights, openAction, requiring } from '../ui/dialogs.js';
 import { incomplete } from '../ui/lists.js';
 import { showTour } from '../ui/tour.js';
 import {
   button, colour, dot, empty, figures, heading, hint, link, meter, nodeTag, note, pill, section, soft, table,
 } from '../ui/widgets.js';
-import { addVoter, removeVoter } from '../actions/cluster.js';
+import { addVoter, controllerListener, removeVoter } from '../actions/cluster.js';
 import { findings } from './findings.js';
 
 export const HEALTH = {
@@ -20,12 +20,12 @@ export const HEALTH = {
   Red: ['Red', 'bad', 'Some reads or writes fail.'],
 };
 const ABSENT = { fenced: 'Fenced', stopping: 'Stopping', unreachable: 'Unreachable' };
-const DAY = 864e5;
+const DAY = 864e5, SILENT_MS = 3000;
 const CHARTS = [
   ['Records in', rate, 'records_in'], ['Bytes in', byteRate, 'bytes_in'], ['Bytes out', byteRate, 'bytes_out'],
   ['Produce latency, p50 / p99', duration, 'produce_p50_ms', 'produce_p99_ms'],
   ['Fetch latency, p50 / p99', duration, 'fetch_p50_ms', 'fetch_p99_ms'],
-  ['Lag of groups, by coordinator', count, 'lag'], ['Size of logs', bytes, 'log_bytes'],
+  ['Lag of groups, by coordinator', count, 'full_lag'], ['Size of logs', bytes, 'log_bytes'],
   ['CPU cores', value => value?.toFixed(2) ?? '–', 'cpu'], ['Memory', bytes, 'memory_bytes'],
 ];
 
@@ -41,7 +41,8 @@ export function clusterPage(view) {
       hint('A broker leads some partitions and keeps replicas of others. A fenced broker leads none.'),
       sampled(now => brokerTable(now, now.brokers)))),
     h('div.pair',
-      section(['Quorum', sampled(now => now.is_quorum_dynamic && actionButton('Add voter', addVoter, 'small'))],
+      section(['Quorum', sampled(now => now.is_quorum_dynamic && requiring('ALTER', clusterRights(),
+        changeButton('Add voter', async () => openAction(addVoter(await controllerListener())), 'small')))],
         hint('The voters replicate the metadata log. Their leader is the active controller.'), sampled(quorum)),
       section(['Events', link('#/events', 'Who did what')], view.panel(loadEvents, loaded => {
         events = [...loaded, ...live.events].sort((a, b) => a.ms - b.ms).slice(-100).reverse();
@@ -118,16 +119,26 @@ function scanTable(nodes) {
 function quorum({ quorum, time_ms, nodes, health, is_quorum_dynamic }) {
   if (!quorum) return note('bad', health.outage?.message ?? 'The leader has not described the quorum in time.');
   const isVoter = row => quorum.voters.includes(row);
+  const isSilent = ({ last_fetch_ms: ms }) => !ms || time_ms - ms > SILENT_MS;
+  const role = row => {
+    if (row.id === quorum.leader) return 'Leader';
+    if (isSilent(row)) return [isVoter(row) ? 'Voter ' : 'Observer ', pill('Not fetching', 'bad')];
+    return isVoter(row) ? 'Follower' : 'Observer';
+  };
+  // A leader knows only the fetches since its own election.
+  const lastFetch = row => {
+    if (!isSilent(row)) return 'now';
+    return h('span.bad', row.last_fetch_ms ? `${duration(time_ms - row.last_fetch_ms)} ago` : 'not since the election');
+  };
   const latency = nodes.find(row => row.node === quorum.leader)?.commit_ms;
   return [table('Quorum', [
     ['Node', row => link(`#/cluster/${row.id}`, dot(colour(row.id)), `Node ${row.id}`)],
-    ['Role', row => row.id === quorum.leader ? 'Leader' : isVoter(row) ? 'Follower' : 'Observer'],
+    ['Role', role],
     ['Log end', row => row.log_end_offset < 0 ? '–' : exact(row.log_end_offset), 'num.wide'],
     ['Lag', row => row.log_end_offset < 0 ? '–' : exact(Math.max(0, row.lag)), 'num.wide'],
-    ['Last fetch', ({ id, last_fetch_ms: ms }) => id === quorum.leader ? '–' : !ms ? 'never'
-      : time_ms - ms > 3000 ? h('span.bad', `${duration(time_ms - ms)} ago`) : 'now'],
+    ['Last fetch', row => row.id === quorum.leader ? '–' : lastFetch(row), 'wrap'],
     is_quorum_dynamic && quorum.voters.length > 1
-      && ['', row => isVoter(row) && actionButton('Remove', removeVoter(row.id))],
+      && ['', row => isVoter(row) && clusterButton('Remove', removeVoter(row.id))],
   ], [...quorum.voters, ...quorum.observers]),
   h('p.caption', `Epoch ${quorum.epoch}. A majority has all records below offset ${exact(quorum.high_watermark)}.`,
     latency > 0 && ` A commit takes ${duration(latency)}.`,

@@ -1,7 +1,7 @@
 // The configs of a topic or a broker, edited in place.
 import { fill, h } from '../lib/dom.js';
 import { call, change, get, getAll, url } from '../lib/api.js';
-import { changeButton, changed, openAction } from '../ui/dialogs.js';
+import { changeButton, changed, clusterRights, openAction, requiring } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
 import { showWords } from '../ui/units.js';
 import { button, note, options, pill, soft, toolbar } from '../ui/widgets.js';
@@ -24,7 +24,7 @@ export function configsTab(view, resource, owner) {
   const path = url`~/${resource}s/${owner}/configs`, clusterPath = url`~/broker-configs`;
   const isOwn = row => row.source === `DYNAMIC_${resource.toUpperCase()}_CONFIG`;
   const isShared = row => resource === 'broker' && row.source === 'DYNAMIC_DEFAULT_BROKER_CONFIG';
-  let focusTarget = null, failure = null;
+  let focusTarget = null, failure = null, rights = null;
 
   function edit(row, isOpen) {
     focusTarget = `[data-key="${CSS.escape(row.name)}"] ${isOpen ? 'input' : '.buttons button'}`;
@@ -97,6 +97,7 @@ export function configsTab(view, resource, owner) {
   async function load() {
     schema ??= new Map((await get('/v1/config-schema')).map(key => [`${key.resource} ${key.name}`, key]));
     const configs = await getAll(path);
+    rights ??= resource === 'topic' ? (await get(url`/v1/lists/topics?name=${owner}`)).items[0] : clusterRights();
     if (resource === 'topic' && !configs.some(({ name }) => name === PROTECTION.name)) configs.push(PROTECTION);
     return configs.map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config }))
       .filter(row => view.matches(row.name) && !(view.query.show && row.is_default))
@@ -119,7 +120,8 @@ export function configsTab(view, resource, owner) {
       ['Default', row => [display(row.default, row.default_in_words), inherited(row)], 'wrap.soft.default'],
       ['Set by', row => SOURCES[row.source] && pill(SOURCES[row.source], isOwn(row) ? 'accent' : '')],
       ['', row => row.is_read_only || (row.ignored && !isOwn(row) && !isShared(row)) ? soft('Read-only')
-        : changeButton(isEdited(row) ? 'Cancel' : 'Edit', () => edit(row, !isEdited(row)))],
+        : requiring('ALTER_CONFIGS', rights,
+          changeButton(isEdited(row) ? 'Cancel' : 'Edit', () => edit(row, !isEdited(row))))],
     ], rows, 'No settings.', row => row.name);
   }, { watch: [...LIST_QUERY, 'edit'] });
   return [

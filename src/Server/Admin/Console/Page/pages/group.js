@@ -1,57 +1,68 @@
 // One group: lag, offsets, and members with their partitions.
-import { h } from '../lib/dom.js';
+import { fill, h } from '../lib/dom.js';
 import { get, url } from '../lib/api.js';
 import { count, duration, exact, partitionName, plural, rate, shorten, sum } from '../lib/format.js';
 import { seriesSection } from '../ui/charts.js';
-import { actionButton } from '../ui/dialogs.js';
+import { actionButton, requiring } from '../ui/dialogs.js';
 import { pagedTable } from '../ui/lists.js';
 import {
   colour, dot, empty, figures, heading, hint, link, meter, section, soft, table, topicLink,
 } from '../ui/widgets.js';
 import { deleteGroup, resetOffsets } from '../actions/groups.js';
-import { groupState, markedLag, progressOf } from './groups.js';
+import { groupState, progressOf } from './groups.js';
 
 const MAX_LINES = 24, LINE_HEIGHT = 17;
 
-const isKnown = row => row.current !== null && row.end !== null;
 const ago = ms => (ms ?? null) === null ? '–' : `${duration(Math.max(1, Math.round(ms / 1000)) * 1000)} ago`;
 
 export function groupPage(view, id) {
   const load = () => Promise.all([get(url`/v1/groups/${id}`), get(url`/v1/lists/groups?name=${id}`),
     get(url`/v1/groups/${id}/ages`).catch(() => ({ partitions: [] }))]);
-  const reset = h('span', actionButton('Reset offsets', resetOffsets(id)));
+  const buttons = h('div.row');
   const rebalances = [];
   const charts = h('div', seriesSection(view, url`/v1/groups/${id}/history`,
-    [['Lag', 'lag', count], ['Consume rate', 'rate', rate], ['Records without a commit', 'uncounted_records', count]],
-    rebalances));
+    [['Lag', 'full_lag', count], ['Consume rate', 'rate', rate]], rebalances));
   return [
-    heading(id, link('#/groups', 'Groups'), h('div.row', reset, actionButton('Delete', deleteGroup(id)))),
+    heading(id, link('#/groups', 'Groups'), buttons),
     view.panel(load, ([group, { items: [listed] }, ages]) => {
       const readsNothing = Boolean(group.purpose) && !group.lags.length;
-      reset.hidden = charts.hidden = readsNothing;
+      charts.hidden = readsNothing;
+      fill(buttons, !readsNothing && requiring('READ', listed, actionButton('Reset offsets', resetOffsets(id))),
+        requiring('DELETE', listed, actionButton('Delete', deleteGroup(id))));
       if (readsNothing) return workers(group);
       const members = new Map(group.members.sort((a, b) => a.member_id.localeCompare(b.member_id))
         .map((member, i) => [member.member_id, () => [dot(colour(i + 1)), member.instance_id ?? member.client_id]]));
-      const lag = group.lags.some(isKnown) && group.lags.every(row => row.end !== null) ? group.total_lag : null;
+      group = { ...group, lags: partitionsOf(group) };
       // The verdict is from a sample, which is older than the lag beside it.
-      if (listed?.progress === 'caught_up' && lag > listed.lag) {
+      if (listed?.progress === 'caught_up' && group.full_lag > listed.full_lag) {
         listed = { ...listed, progress: 'measuring', progress_text: 'Measuring' };
       }
       return [
         h('p.lead', groupState(group), ' ', progress(group, listed), ' ',
           soft(`A ${group.type.toLowerCase()} group on broker ${group.coordinator}`,
             group.assignor && `, assignor ${group.assignor}`, group.epoch !== null && `, epoch ${group.epoch}`, '.')),
-        figures(['Progress', listed ? progressOf(listed) : '–'], ['Lag', markedLag({ ...listed, lag })],
+        figures(['Progress', listed ? progressOf(listed) : '–'], ['Lag', exact(group.full_lag)],
           ['Oldest unread', duration(ages.lag_age_ms)], ['Last commit', ago(ages.last_commit_age_ms)],
           ['Consume rate', rate(listed?.rate)], ['Produce rate', rate(listed?.produce_rate)]),
         section('Members', h('div.members', memberTable(group, members), diagram(group))),
         section('Offsets', hint('After a restart or a rebalance, a consumer continues at the committed offset.'),
-          offsetTable(view, group, members, new Map(ages.partitions.map(row => [partitionName(row), row])))),
+          offsetTable(view, group, listed, members,
+            new Map(ages.partitions.map(row => [partitionName(row), row])))),
       ];
     }, { every: 2000, watch: ['page'] }),
     view.lazy(async () => (await import('./activity.js')).rebalanceSection(view, id, rebalances)),
     charts,
   ];
+}
+
+/** Returns the rows of the group's partitions, whose lags add up to that of the group. An unknown lag is null. */
+function partitionsOf({ lags, uncommitted }) {
+  const rows = new Map(lags.map(row => [partitionName(row), { ...row, lag: row.end === null ? null : row.lag }]));
+  for (const row of uncommitted) {
+    const name = partitionName(row);
+    if (rows.has(name) || row.lag !== 0) rows.set(name, { current: null, ...rows.get(name), ...row });
+  }
+  return [...rows.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
 }
 
 const workers = group => [
@@ -65,21 +76,21 @@ const workers = group => [
   ], group.members)),
 ];
 
-function progress({ lags, total_lag }, listed) {
-  if (listed?.progress === 'caught_up' && listed.lag === total_lag) {
-    return ['The group has caught up.', total_lag > 0 && ' Its lag has only markers, and aborted or deleted records.'];
+function progress({ lags, full_lag: lag, full_lag_note: note }, listed) {
+  if (listed?.progress === 'caught_up' && listed.full_lag === lag) {
+    return ['The group has caught up.', lag > 0 && ' Its lag has only markers, and aborted or deleted records.'];
   }
-  const leaderless = lags.filter(row => row.end === null).length, caveat = listed?.lag_caveat;
-  return [lags.every(row => row.current === null) && 'The group has committed no offsets, so its lag is unknown. ',
-    total_lag > 0 && `The group is ${caveat || leaderless ? 'at least ' : ''}${plural(total_lag, 'record')} behind. `,
+  const leaderless = lags.filter(row => row.end === null).length;
+  return [lags.every(row => row.current === null) && 'The group has committed no offsets. ',
+    lag > 0 && `The group is ${note ? 'up to ' : ''}${plural(lag, 'record')} behind. `,
     listed?.waiting_partitions > 0 && 'Some partitions stand still while their member reads the backlog of another. ',
-    leaderless > 0 && `The lag of ${plural(leaderless, 'partition')} is unknown: no leader responds. `, caveat];
+    leaderless > 0 && `The lag of ${plural(leaderless, 'partition')} is unknown: no leader responds. `, note];
 }
 
 function memberTable(group, members) {
-  const lags = new Map(group.lags.filter(isKnown).map(row => [partitionName(row), Number(row.lag)]));
-  const lagOf = ({ assignment }) => assignment.some(item => lags.has(partitionName(item)))
-    ? sum(assignment, item => lags.get(partitionName(item)) ?? 0) : null;
+  const lags = new Map(group.lags.filter(row => row.lag !== null).map(row => [partitionName(row), Number(row.lag)]));
+  const lagOf = ({ assignment }) => assignment.length && assignment.every(item => lags.has(partitionName(item)))
+    ? sum(assignment, item => lags.get(partitionName(item))) : null;
   return !members.size ? empty('No members. Offsets can be reset now.') : table('Members', [
     ['Client', member => members.get(member.member_id)(), 'clip'],
     ['Host', member => member.host.replace('/', ''), 'wide'],
@@ -104,7 +115,7 @@ function diagram({ members }) {
       h('text', { x: 230, y: y(i, members) }, shorten(member.instance_id ?? member.client_id, 16)))));
 }
 
-function offsetTable(view, group, members, ages) {
+function offsetTable(view, group, listed, members, ages) {
   const isShare = group.type.toLowerCase() === 'share';
   const largest = group.lags.reduce((max, row) => Math.max(max, Number(row.lag)), 0);
   return pagedTable(view, 'Offsets', [
@@ -117,7 +128,8 @@ function offsetTable(view, group, members, ages) {
     ['High watermark', row => exact(row.end), 'num.wide'],
     !isShare && ['Last commit', row => ago(ages.get(partitionName(row))?.last_commit_age_ms), 'num.extra'],
     ['Oldest unread', row => duration(ages.get(partitionName(row))?.lag_age_ms), 'num.wide'],
-    ['Lag', row => [isKnown(row) ? exact(row.lag) : '–', meter(Number(row.lag) / largest)], 'num'],
-    ['', row => actionButton('Reset', resetOffsets(group.group_id, row.topic, row.partition))],
+    ['Lag', row => [exact(row.lag), meter(Number(row.lag) / largest)], 'num'],
+    ['', row =>
+      requiring('READ', listed, actionButton('Reset', resetOffsets(group.group_id, row.topic, row.partition)))],
   ], group.lags, 'No committed offsets.', partitionName);
 }

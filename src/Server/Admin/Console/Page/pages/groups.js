@@ -2,7 +2,7 @@
 import { h } from '../lib/dom.js';
 import { url } from '../lib/api.js';
 import { exact, rate } from '../lib/format.js';
-import { actionButton } from '../ui/dialogs.js';
+import { actionButton, requiring } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { heading, hint, link, pill, soft, toolbar, topicLink } from '../ui/widgets.js';
 import { resetOffsets } from '../actions/groups.js';
@@ -18,12 +18,10 @@ const TONES = {
 
 export const progressOf = group => h(TONES[group.progress] ?? 'span.soft', group.progress_text);
 
-const leftOut = group => group.lag !== null && group.lag_caveat;
-export const markedLag = group => leftOut(group) ? h('span.term', { title: leftOut(group) }, exact(group.lag), '+')
-  : exact(group.lag);
+const lagOf = ({ full_lag: lag, full_lag_note: title }) => title ? h('span.term', { title }, exact(lag)) : exact(lag);
 
 export const groupList = (view, topic) => [
-  hint('The consumers of a group share the partitions. Lag counts the records after the committed offsets.'),
+  hint('The consumers of a group share the partitions. Lag counts the records that it has not committed.'),
   toolbar(view.filter('Filter groups'), view.select('State', 'show', STATES)),
   view.panel(() => loadPage(view, 'groups', { topic, state: view.query.show }), page => [sortedTable(view, 'Groups', [
     ['Name', group => link(url`#/groups/${group.id}`, group.id), 'grow', 'name'],
@@ -32,12 +30,14 @@ export const groupList = (view, topic) => [
       [topics.slice(0, 1).map(topicLink), topics.length > 1 && soft(` +${topics.length - 1}`)], 'clip.extra'],
     ['Members', group => exact(group.members), 'num.wide'],
     ['Partitions', group => exact(group.partitions), 'num.extra', 'size'],
-    ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', markedLag, 'num', 'lag'],
+    ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', lagOf, 'num', 'full_lag'],
     ['Progress', progressOf, 'num.phrase'],
-    ['', group => !group.purpose && actionButton('Reset offsets', resetOffsets(group.id, topic)), 'wide'],
+    ['', group => !group.purpose
+      && requiring('READ', group, actionButton('Reset offsets', resetOffsets(group.id, topic))), 'wide'],
   ], page, topic ? 'No group has committed an offset in this topic.'
     : 'No groups yet. Start a consumer with a group.id.'),
-  page.items.some(leftOut) && h('p.caption', 'A lag with + leaves out the records of partitions without a committed offset.')],
+  page.items.some(group => group.full_lag_note)
+    && h('p.caption', 'An underlined lag includes all records of partitions without a committed offset.')],
   { every: 2000, watch: LIST_QUERY }),
 ];
 

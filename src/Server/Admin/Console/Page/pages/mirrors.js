@@ -3,7 +3,7 @@ import { allows, call, get, url } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { duration, exact, firstOf, plural, sum } from '../lib/format.js';
 import { chart, historySection, timeAxis } from '../ui/charts.js';
-import { actionButton } from '../ui/dialogs.js';
+import { clusterButton } from '../ui/dialogs.js';
 import { field } from '../ui/forms.js';
 import { LIST_QUERY, incomplete, pagedTable } from '../ui/lists.js';
 import { empty, facts, hint, link, note, pill, section, table, toolbar, topicLink } from '../ui/widgets.js';
@@ -12,7 +12,7 @@ import { groupState } from './groups.js';
 /** @typedef {import('../ui/view.js').View} View */
 /** @typedef {{ topic: string, state: string, lag: number, lost: number, reason: ?string, lag_age_ms: number,
  *   silent_ms: ?number }} Topic */
-/** @typedef {{ id: string, state: string, topics: string[], lag: ?number }} Group */
+/** @typedef {{ id: string, state: string, topics: string[], full_lag: ?number }} Group */
 /** @typedef {{ mirror: string, source: string, source_cluster_id: string, pattern: ?string, acls: boolean,
  *   topics: Topic[], warnings: string[] }} Mirror */
 /** @typedef {{ topic: string, partition: number, first_offset: number }} Aborted */
@@ -85,19 +85,19 @@ const makeWritable = (name, verb) => ({
 
 /** @param {string} name */
 const actions = name => [
-  actionButton('Promote', {
+  clusterButton('Promote', {
     ...makeWritable(name, 'promote'),
     title: `Promote ${name}`,
     about: 'Stop the producers and consumers of the source first. The last records and group offsets are then copied.',
   }),
-  actionButton('Fail over', {
+  clusterButton('Fail over', {
     ...makeWritable(name, 'failover'),
     title: `Fail over ${name}`,
     about: 'For a source that is gone. Records that have not arrived yet will be missing here.',
     danger: true,
     confirm: name,
   }),
-  actionButton('Delete', {
+  clusterButton('Delete', {
     title: `Delete ${name}`,
     danger: true,
     request: () => ['DELETE', url`/v1/mirrors/${name}`],
@@ -143,7 +143,7 @@ const reasons = topics => [...Map.groupBy(topics, row => row.reason)].map(([reas
 /** @type {Columns<Group>} */
 const GROUP_COLUMNS = [
   ['Group', row => link(url`#/groups/${row.id}`, row.id), 'grow'], ['State', groupState],
-  ['Topics', row => firstOf(row.topics, 3), 'wrap.wide'], ['Lag', row => exact(row.lag), 'num'],
+  ['Topics', row => firstOf(row.topics, 3), 'wrap.wide'], ['Lag', row => exact(row.full_lag), 'num'],
 ];
 
 /** @param {{ total: number, items: Group[] }} page */
@@ -172,7 +172,7 @@ function charts(history) {
 /** @param {View} view */
 const listPage = view => [
   hint('A mirror copies another Kafka cluster into this one, with the same offsets: to move in, or as a standby.'),
-  toolbar(view.filter('Filter mirrors'), allows('ALTER') && actionButton('Create mirror', create, 'primary')),
+  toolbar(view.filter('Filter mirrors'), allows('ALTER') && clusterButton('Create mirror', create, 'primary')),
   view.panel(() => get('/v1/mirrors', view.signal), (/** @type {Mirror[]} */ mirrors) => pagedTable(view, 'Mirrors',
     MIRROR_COLUMNS, mirrors.filter(row => view.matches(row.mirror)), 'No mirrors.',
     (/** @type {Mirror} */ row) => row.mirror), RELOAD),
@@ -191,7 +191,7 @@ const mirrorPage = (view, name) => [
       'No topic of the source matches.', (/** @type {Topic} */ row) => row.topic),
   ], RELOAD),
   section('Groups', hint('After a switch, the consumers of these groups continue at the copied offsets.'),
-    view.panel(() => get(url`/v1/lists/groups?mirror=${name}&sort=lag&limit=20`, view.signal), groups, RELOAD)),
+    view.panel(() => get(url`/v1/lists/groups?mirror=${name}&sort=full_lag&limit=20`, view.signal), groups, RELOAD)),
   historySection(view, url`/v1/mirrors/${name}/history`, charts),
 ];
 

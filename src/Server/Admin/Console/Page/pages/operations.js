@@ -3,12 +3,12 @@ import { h } from '../lib/dom.js';
 import { get } from '../lib/api.js';
 import { byteRate, exact, partitionName, plural, rate } from '../lib/format.js';
 import { overview } from '../lib/live.js';
-import { actionButton, changeButton } from '../ui/dialogs.js';
+import { changeButton, clusterButton, clusterConfigButton } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { empty, hint, note, section, table, toolbar, topicLine } from '../ui/widgets.js';
 import { cancelReassignment, elect, throttle } from '../actions/cluster.js';
 import { openReplay } from '../actions/topics.js';
-import { topicState } from './topics.js';
+import { recordCount, topicState } from './topics.js';
 
 const MAX_MOVES = 200;
 
@@ -23,7 +23,7 @@ export const deadLettersPage = view => [
   toolbar(view.filter('Filter topics'), view.select('Show', 'show', [['', 'With records'], ['all', 'Also empty']])),
   view.panel(() => deadLetterTopics(view), page => sortedTable(view, 'Dead letter topics', [
     ['Topic', topic => h('div', topicLine(topic.name, page.items), topicState(topic)), 'line', 'name'],
-    ['Records', topic => topic.offline ? 'Unknown' : exact(topic.records), 'num', 'records'],
+    ['Records', recordCount, 'num', 'records'],
     ['Rate', topic => rate(topic.records_in), 'num.wide', 'rate'],
     ['', topic => topic.records > 0 && changeButton('Replay', () => openReplay(topic.name))],
   ], page, 'No topic with "dlq" in its name has records. Other topics offer the replay above their dead letters.'),
@@ -31,12 +31,12 @@ export const deadLettersPage = view => [
 ];
 
 export const placementSections = view => [
-  section(['Reassignments', actionButton('Set throttle', throttle, 'small')],
+  section(['Reassignments', clusterConfigButton('Set throttle', throttle, 'small')],
     view.panel(() => get('/v1/reassignments/throttle'), ({ brokers }) => brokers
       .filter(row => row.leader_bytes_per_second).map(row =>
         note('', `Broker ${row.broker} is throttled to ${byteRate(row.leader_bytes_per_second)}.`))),
     view.panel(() => get('/v1/reassignments'), reassignments, { every: 2000 })),
-  section(['Leader balance', actionButton('Elect preferred leaders', elect('preferred'), 'small')],
+  section(['Leader balance', clusterButton('Elect preferred leaders', elect('preferred'), 'small')],
     view.panel(overview, ({ partitions: { not_preferred } }) => not_preferred
       ? note('warn', `The preferred replica does not lead ${plural(not_preferred, 'partition')}.`)
       : note('good', 'Every partition is led by its preferred replica.'), { events: ['sample'] })),
@@ -47,6 +47,6 @@ const reassignments = moves => !moves.length
   : [table('Reassignments', [
     ['Partition', partitionName, 'grow'], ['Adding', move => move.adding_replicas.join(', ')],
     ['Removing', move => move.removing_replicas.join(', ')], ['In sync', move => move.isr.join(', ')],
-    ['', move => actionButton('Revert', cancelReassignment(move))],
+    ['', move => clusterButton('Revert', cancelReassignment(move))],
   ], moves.slice(0, MAX_MOVES), { key: partitionName }),
   moves.length > MAX_MOVES && note('', `The first ${MAX_MOVES} of ${exact(moves.length)}.`)];

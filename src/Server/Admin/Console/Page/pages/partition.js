@@ -3,7 +3,7 @@ import { h } from '../lib/dom.js';
 import { get, url } from '../lib/api.js';
 import { bytes, clock, dateTime, exact } from '../lib/format.js';
 import { changesLeader } from '../lib/sentences.js';
-import { actionButton } from '../ui/dialogs.js';
+import { clusterButton } from '../ui/dialogs.js';
 import { PAGE_SIZE, offsetOf, pager } from '../ui/lists.js';
 import { colour, dot, empty, hint, link, meter, nodeTag, pill, scroller, section, soft, table } from '../ui/widgets.js';
 import { elect, reassign } from '../actions/cluster.js';
@@ -17,8 +17,8 @@ export const replicaDot = (state, id) => dot(toneOf(state, id));
 
 const actions = (topic, { partition, leader, replicas }) => [
   leader !== replicas[0]
-    && actionButton('Elect leader', elect(leader === null ? 'unclean' : 'preferred', { topic, partition })),
-  actionButton('Reassign', reassign({ topic, partition }, replicas)),
+    && clusterButton('Elect leader', elect(leader === null ? 'unclean' : 'preferred', { topic, partition })),
+  clusterButton('Reassign', reassign({ topic, partition }, replicas)),
   h('a.button', { href: url`#/topics/${topic}?partitions=${partition}` }, 'Records'),
 ];
 

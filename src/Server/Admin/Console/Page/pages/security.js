@@ -2,7 +2,7 @@
 import { h } from '../lib/dom.js';
 import { get, getAll, session, url } from '../lib/api.js';
 import { dateTime, exact } from '../lib/format.js';
-import { actionButton, openAction } from '../ui/dialogs.js';
+import { actionButton, clusterButton, clusterConfigButton, openAction } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
 import { button, empty, hint, note, pill, soft, toolbar } from '../ui/widgets.js';
 import * as actions from '../actions/security.js';
@@ -19,12 +19,12 @@ const users = view => [
   hint('These users authenticate with SCRAM. Users of PLAIN, OAuth, Kerberos and certificates are defined elsewhere.'),
   !session.login_required && note('warn', 'This node has no SASL listener, so clients connect without authentication.'),
   list(view, 'users', () => get('/v1/users'), user => user.name,
-    [actionButton('Remove by name', actions.removeUser()),
-      actionButton('Create user', actions.setPassword(), 'primary')], [
+    [clusterButton('Remove by name', actions.removeUser()),
+      clusterButton('Create user', actions.setPassword(), 'primary')], [
       ['Name', user => user.name, 'grow'],
       ['Mechanisms', user => user.credentials.map(({ mechanism }) => [pill(mechanism), ' ']), 'wide'],
       ['', ({ name }) => [h('a.button', { href: url`#/security/acls?filter=User:${name}` }, 'ACLs'),
-        actionButton('Set password', actions.setPassword(name)), actionButton('Remove', actions.removeUser(name))]],
+        clusterButton('Set password', actions.setPassword(name)), clusterButton('Remove', actions.removeUser(name))]],
     ]),
 ];
 
@@ -36,14 +36,14 @@ const acls = view => !session.authorizer
     hint('An ACL allows or denies one operation on a resource. DENY overrides ALLOW, and super users need no ACL.'),
     h('div.cards', list(view, 'ACLs', () => getAll(url`~/acls?page_size=10000`), aclText, [
       button('Check access', () => openAction(actions.checkAccess)),
-      actionButton('Create ACL', actions.createAcl(), 'primary'),
+      clusterButton('Create ACL', actions.createAcl(), 'primary'),
     ], [
       ['Principal', acl => acl.principal, 'wrap'],
       ['Permission', acl => pill(acl.permission, acl.permission === 'DENY' ? 'bad' : 'good')],
       ['Operation', acl => acl.operation],
       ['Resource', acl => [h('span.soft.nowrap', acl.resource_type), ` ${acl.resource_name} `,
         acl.pattern_type === 'PREFIXED' && pill('Prefix'), acl.warnings?.map(text => note('warn', text))], 'wrap'],
-      ['Host', acl => acl.host], ['', acl => actionButton('Delete', actions.deleteAcl(acl))],
+      ['Host', acl => acl.host], ['', acl => clusterButton('Delete', actions.deleteAcl(acl))],
     ])),
   ];
 
@@ -65,10 +65,10 @@ const quotaLines = quota => actions.QUOTAS.filter(([name]) => quota.values[name]
 export const quotas = view => [
   hint('A quota applies on each broker. A client that exceeds it is throttled.'),
   list(view, 'quotas', () => get('/v1/quotas'), quota => actions.entityText(quota.entity),
-    actionButton('Add quota', actions.setQuota(), 'primary'), [
+    clusterConfigButton('Add quota', actions.setQuota(), 'primary'), [
       ['Applies to', quota => [actions.entityText(quota.entity), quotaLines(quota)], 'wrap'],
       ...actions.QUOTAS.map(([name, title]) => [title, quota => exact(quota.values[name]), 'num.wide']),
-      ['', quota => actionButton('Edit', actions.setQuota(quota))],
+      ['', quota => clusterConfigButton('Edit', actions.setQuota(quota))],
     ]),
 ];
 

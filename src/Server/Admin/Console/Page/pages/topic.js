@@ -4,7 +4,7 @@ import { allows, get, session, url } from '../lib/api.js';
 import { byteRate, bytes, exact, plural, rate } from '../lib/format.js';
 import { setTopicName } from '../lib/sentences.js';
 import { seriesSection } from '../ui/charts.js';
-import { actionButton, changeButton } from '../ui/dialogs.js';
+import { actionButton, changeButton, requiring } from '../ui/dialogs.js';
 import { incomplete } from '../ui/lists.js';
 import { figures, heading, hint, link, note, pill, toolbar } from '../ui/widgets.js';
 import { produce } from '../actions/produce.js';
@@ -13,7 +13,7 @@ import { configsTab } from './configs.js';
 import { groupList } from './groups.js';
 import { recordLog } from './metadata.js';
 import { partitionDetail, partitionsTab } from './partition.js';
-import { copyState, topicState } from './topics.js';
+import { copyState, recordCount, topicSize, topicState } from './topics.js';
 
 // Keeps the figures on screen while another tab of the same topic loads.
 let lastPage = null;
@@ -23,11 +23,11 @@ function summary(page) {
   const [topic] = page.items;
   return !topic ? note('warn', 'This topic does not exist, or you have no access to it. ',
     link('#/topics', 'Show all topics')) : [figures(
-    ['Records', exact(topic.records), topic.retention?.replace(/^\d/, 'up to $&')],
-    ['Size', bytes(topic.size_bytes),
-      topic.is_tiered ? `and ${bytes(topic.remote_bytes)} remote` : `${bytes(topic.disk_bytes)} total`],
+    ['Records', recordCount(topic), topic.retention?.replace(/^\d/, 'up to $&')],
+    ['Size', topicSize(topic), !topic.offline
+      && (topic.is_tiered ? `and ${bytes(topic.remote_bytes)} remote` : `${bytes(topic.disk_bytes)} total`)],
     ['Rate', rate(topic.records_in), byteRate(topic.bytes_in)],
-    ['Lag', exact(topic.lag), plural(topic.groups, 'group')],
+    ['Lag', exact(topic.full_lag), plural(topic.groups, 'group')],
     ['Partitions', exact(topic.partitions)],
     ['Replicas', topic.replication_factor, topicState(topic) || pill('In sync', 'good')]), incomplete(page),
   topic.read_only && note('', h('p', topic.read_only, ' ',
@@ -43,9 +43,10 @@ async function loadStory(topic) {
 // A record from outside, or another partition, would corrupt an internal topic.
 const buttons = (name, topic) => [
   topic?.is_internal ? pill('Internal') : copyState(topic) || [
-    changeButton('Produce', () => produce(name), 'primary'),
-    actionButton('Add partitions', growTopic(name)), actionButton('Empty', emptyTopic(name))],
-  actionButton('Delete', deleteTopic(name)),
+    requiring('WRITE', topic, changeButton('Produce', () => produce(name), 'primary')),
+    requiring('ALTER', topic, actionButton('Add partitions', growTopic(name))),
+    requiring('DELETE', topic, actionButton('Empty', emptyTopic(name)))],
+  requiring('DELETE', topic, actionButton('Delete', deleteTopic(name))),
 ];
 
 function head(view, name, tabs) {

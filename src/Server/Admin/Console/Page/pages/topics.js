@@ -15,6 +15,11 @@ export const topicState = topic => topic.offline ? pill(`${topic.offline} offlin
   : topic.under_min_isr ? pill(`${topic.under_min_isr} under min ISR`, 'bad')
     : topic.damaged ? pill(`${topic.damaged} corrupt`, 'bad')
       : topic.under_replicated > 0 && pill(`${topic.under_replicated} under-replicated`, 'warn');
+// Only leaders report these figures, so with an offline partition their sums are too small.
+const ofAllPartitions = text => topic => !topic.offline ? text(topic)
+  : h('span.term', { title: `There is no leader for ${plural(topic.offline, 'partition')}.` }, 'Unknown');
+export const recordCount = ofAllPartitions(topic => exact(topic.records));
+export const topicSize = ofAllPartitions(topic => bytes(topic.size_bytes));
 export const copyState = topic => topic?.read_only && pill(topic.mirror ? 'Read-only copy' : 'Restoring', 'accent');
 const pills = topic => [topic.is_internal && pill('Internal'), copyState(topic), topicState(topic)];
 const title = topic => [topicLink(topic.name), ' ', pills(topic)];
@@ -43,12 +48,13 @@ export function topicsPage(view) {
       ['Partitions', topic => exact(topic.partitions), 'num.wide', 'partitions'],
       ['Replicas', topic => topic.replication_factor, 'num.extra'],
       ['Retention', topic => topic.retention ?? '–', 'clip.extra'],
-      ['Records', topic => exact(topic.records), 'num.wide', 'records'],
-      ['Size', topic => bytes(topic.size_bytes), 'num', 'size'],
+      ['Records', recordCount, 'num.wide', 'records'],
+      ['Size', topicSize, 'num', 'size'],
       page.items.some(topic => topic.is_tiered) && ['Remote', topic => bytes(topic.remote_bytes), 'num.wide'],
       ['Rate', topic => rate(topic.records_in), 'num', 'rate'],
       ['In', topic => byteRate(topic.bytes_in), 'num.spare'], ['Out', topic => byteRate(topic.bytes_out), 'num.spare'],
-      ['Groups', topic => exact(topic.groups), 'num.spare'], ['Lag', topic => exact(topic.lag), 'num', 'lag'],
+      ['Groups', topic => exact(topic.groups), 'num.spare'],
+      ['Lag', topic => exact(topic.full_lag), 'num', 'full_lag'],
     ], page, NO_TOPICS)], { every: 2000, watch: [...LIST_QUERY, 'layout'] }),
   ];
 }

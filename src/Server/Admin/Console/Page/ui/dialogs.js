@@ -36,6 +36,23 @@ export const changeButton = (text, onclick, style) => button(text, onclick, styl
 export const actionButton = (text, action, style = '') =>
   changeButton(text, () => openAction({ submit: text, ...action }), `${style}.${action.danger ? 'danger' : ''}`);
 
+/** Disables a button if the user's ACLs lack an operation. `resource` is a row of the list of topics or groups. While
+ *  its operations are unknown, the button stays, and the node decides. */
+export function requiring(operation, resource, control) {
+  const isDenied = !control.disabled && resource?.authorized_operations?.includes(operation) === false;
+  return Object.assign(control, isDenied && { disabled: true, title: `You lack the permission ${operation}` });
+}
+
+export const clusterRights = () => ({ authorized_operations: session.cluster_operations });
+
+/** The button of an action that needs ALTER on the cluster. */
+export const clusterButton = (text, action, style = '') =>
+  requiring('ALTER', clusterRights(), actionButton(text, action, style));
+
+/** The button of an action that needs ALTER_CONFIGS on the cluster. */
+export const clusterConfigButton = (text, action, style = '') =>
+  requiring('ALTER_CONFIGS', clusterRights(), actionButton(text, action, style));
+
 /** Reloads all panels, and again when the change has reached the other brokers. */
 export function changed(message, warnings = []) {
   if (message || warnings.length) toast([message, ...warnings].filter(Boolean).join(' '));

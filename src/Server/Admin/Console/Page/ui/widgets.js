@@ -5,7 +5,8 @@ import { TOKENS, isJson, pretty } from '../lib/json.js';
 
 const MAX_HIGHLIGHTED = 100_000;
 const TERMS = new Map(Object.entries({
-  Lag: 'The number of offsets between the committed offset of a group and the end of the log.',
+  Lag: 'The number of offsets between the committed offset of a group and the end of the log. '
+    + 'Without a commit, all records of the partition count.',
   Offset: 'The position of a record in its partition.',
   Replicas: 'The copies of a partition, each on another broker.',
   Records: 'End offsets minus start offsets. Compaction and transactions make the real number lower.',

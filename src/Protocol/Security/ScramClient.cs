@@ -18,7 +18,7 @@ public sealed class ScramClient(
     public string Mechanism => algorithm.Name;
 
     private string FirstBare =>
-        $"n={user.Replace("=", "=3D").Replace(",", "=2C")},r={_nonce}{(isToken ? ",tokenauth=true" : "")}";
+        $"n={ScramName.Escape(user)},r={_nonce}{(isToken ? ",tokenauth=true" : "")}";
 
     public ValueTask<byte[]> BeginAsync(CancellationToken cancellation) =>
         new(Encoding.UTF8.GetBytes("n,," + FirstBare));

@@ -48,7 +48,9 @@ public static partial class ScramArgument
             _ => throw Invalid("it needs either password, or saltedpassword and salt"),
         };
         string name = parts.GetValueOrDefault("name") ?? throw Invalid("it needs a name");
-        return Record(algorithm, name, salt, salted, count);
+        return ScramName.Check(name) is { } reason
+            ? throw Invalid(reason)
+            : Record(algorithm, name, salt, salted, count);
 
         byte[]? Bytes(string key) => parts.TryGetValue(key, out string? value)
             ? ScramAlgorithm.Decode(value) ?? throw Invalid($"{key} must be Base64")

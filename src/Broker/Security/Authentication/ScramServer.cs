@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Broker.Security.Authentication;
@@ -7,13 +8,13 @@ namespace KRaftSharp.Broker.Security.Authentication;
 /// <summary>SASL/SCRAM (RFC 5802) with delegation tokens (KIP-48).</summary>
 internal sealed partial class ScramServer(ScramUsers users, string serverNonce) : ISaslServer
 {
-    private const int MaxMessageBytes = 8192;
-
     private FirstRound? _first;
 
     public ValueTask<SaslResult> EvaluateAsync(ReadOnlyMemory<byte> token)
     {
-        string text = token.Length <= MaxMessageBytes ? Encoding.UTF8.GetString(token.Span) : throw Malformed();
+        string text = token.Length <= ScramName.MaxMessageBytes && Utf8.IsValid(token.Span)
+            ? Encoding.UTF8.GetString(token.Span)
+            : throw Malformed();
         return new(_first is null ? Challenge(text) : Verify(_first, text));
     }
 
@@ -27,7 +28,7 @@ internal sealed partial class ScramServer(ScramUsers users, string serverNonce) 
 
     private SaslResult Challenge(string text)
     {
-        GroupCollection parts = FirstMessage().Match(text) is { Success: true } match && Ascii.IsValid(text)
+        GroupCollection parts = FirstMessage().Match(text) is { Success: true } match
             ? match.Groups
             : throw Malformed();
         (string id, string bare, string nonce) = (parts["id"].Value, parts["bare"].Value, parts["nonce"].Value);
@@ -82,9 +83,10 @@ internal sealed partial class ScramServer(ScramUsers users, string serverNonce) 
         };
     }
 
+    // Names may be any UTF-8 text. Extensions are ASCII, as in Kafka.
     [GeneratedRegex("""
-        \An,(?<id>a=[^,\0]+)?, (?<bare> (m=[^,\0]+,)? n=(?<name>[^,\0]+), r=(?<nonce>[!-~-[,]]+)
-        (?> ,tokenauth=(?<token>[^,\0]+) | ,[A-Za-z]+=[^,\0]+ )* )\z
+        \An,(?<id>a=[^,\0]+)?, (?<bare> (m=[\x01-\x7F-[,]]+,)? n=(?<name>[^,\0]+), r=(?<nonce>[!-~-[,]]+)
+        (?> ,tokenauth=(?<token>[\x01-\x7F-[,]]+) | ,[A-Za-z]+=[\x01-\x7F-[,]]+ )* )\z
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex FirstMessage();
 

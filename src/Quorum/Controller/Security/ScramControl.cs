@@ -100,6 +100,11 @@ internal sealed class ScramControl(ControllerState state)
             return error;
         }
 
+        if (ScramName.Check(upsertion.Name) is { } reason)
+        {
+            return new(ErrorCode.UnacceptableCredential, reason);
+        }
+
         return upsertion.Iterations switch
         {
             < ScramAlgorithm.MinIterations => new(ErrorCode.UnacceptableCredential, "Too few iterations"),

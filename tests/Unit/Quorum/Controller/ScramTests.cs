@@ -37,6 +37,7 @@ public sealed class ScramTests
     [InlineData("u", (sbyte)1, 4095, ErrorCode.UnacceptableCredential)]
     [InlineData("u", (sbyte)2, 16385, ErrorCode.UnacceptableCredential)]
     [InlineData("", (sbyte)1, 4096, ErrorCode.UnacceptableCredential)]
+    [InlineData("a\0b", (sbyte)1, 4096, ErrorCode.UnacceptableCredential)]
     public void Upsert_WhatCannotBe_IsRefused(string user, sbyte mechanism, int iterations, ErrorCode expected)
     {
         Assert.Equal(expected, Upsert(user, mechanism, iterations, [1], [2]));

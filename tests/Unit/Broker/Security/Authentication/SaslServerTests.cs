@@ -71,6 +71,27 @@ public sealed class SaslServerTests
     public async Task Scram_FirstMessage_FollowsKafkasGrammar(string message, bool isAccepted) =>
         Assert.Equal(isAccepted, await RunAsync(new ScramServer(_users, Nonce), message) is not null);
 
+    [Theory]
+    [InlineData("zo\u00eb")]
+    [InlineData("CN=\u674e, O=2C=3D \U0001F600")]
+    public async Task Scram_NameWithAnyCharacters_LogsIn(string name)
+    {
+        var user = (UserScramCredentialRecord)ScramArgument.Parse(User.Replace("user", $"\"{name}\"")).Record;
+        ScramCredential credential = _users.Find("user", false)!.Value.Credential;
+        MetadataImage image = MetadataImage.Empty with
+        {
+            Scram = new() { Credentials = ScramImage.Empty.Credentials.Add((1, user.Name), credential) },
+        };
+        ScramServer server = new(new ScramUsers(ScramAlgorithm.Sha256, () => image, ""), Nonce);
+        ScramClient client = new(ScramAlgorithm.Sha256, name, "pencil");
+        byte[] final = client.Continue((await server.EvaluateAsync(await client.BeginAsync(default))).Token)!;
+        Assert.Equal($"User:{name}", (await server.EvaluateAsync(final)).Principal);
+    }
+
+    [Fact]
+    public void AddScram_NameTooLongForALogin_IsRefused() =>
+        Assert.Throws<NodeConfigException>(() => ScramArgument.Parse(User.Replace("user", new string('=', 3000))));
+
     [Fact]
     public async Task Scram_DelegationToken_LogsInItsOwnerUntilItExpires()
     {

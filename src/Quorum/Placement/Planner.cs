@@ -6,8 +6,9 @@ namespace KRaftSharp.Quorum.Placement;
 public static class Planner
 {
     /// <summary>Returns the replicas of <paramref name="count"/> new partitions, or an error message.</summary>
+    /// <param name="existing">The replicas of the partitions that the topic already has.</param>
     public static (int[][] Replicas, string? Error) Place(
-        IEnumerable<PlacementBroker> brokers, int count, int factor, Prng prng)
+        IEnumerable<PlacementBroker> brokers, int count, int factor, Prng prng, params IReadOnlyList<int[]> existing)
     {
         if (factor <= 0)
         {
@@ -20,9 +21,17 @@ public static class Planner
             return ([], "All brokers are currently fenced, or have all their log directories cordoned.");
         }
 
-        return factor > usable.Count
-            ? ([], TooFewBrokers(factor, usable.Count))
-            : (new RackRotation(usable, prng).Place(count, factor), null);
+        if (factor > usable.Count)
+        {
+            return ([], TooFewBrokers(factor, usable.Count));
+        }
+
+        IEnumerable<int[]> orders = Rotation.Orders(usable, prng).Take(count);
+        bool hasOneRack = usable.TrueForAll(broker => broker.Rack == usable[0].Rack);
+        IEnumerable<IEnumerable<int>> placed = hasOneRack && existing.Count == 0
+            ? orders.Select(order => order.Take(factor))
+            : new TopicSpread(usable, existing).Place([.. orders], factor);
+        return ([.. placed.Select(replicas => replicas.Select(at => usable[at].Id).ToArray())], null);
     }
 
     public static string TooFewBrokers(int factor, int brokers) =>

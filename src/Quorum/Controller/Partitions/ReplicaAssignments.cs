@@ -60,11 +60,14 @@ internal sealed class ReplicaAssignments(ControllerState state)
     }
 
     /// <summary>Places new partitions.</summary>
-    public ApiError Place(int count, int replicationFactor, List<PartitionRegistration> partitions)
+    /// <param name="existing">The partitions that the topic already has.</param>
+    public ApiError Place(
+        int count, int replicationFactor, List<PartitionRegistration> partitions,
+        params IEnumerable<PartitionRegistration> existing)
     {
-        IEnumerable<PlacementBroker> brokers = state.Image.Cluster.Brokers.Values.Select(
-            broker => new PlacementBroker(broker.Id, broker.Rack, broker.IsFenced, !broker.TakesReplicas));
-        (int[][] placed, string? reason) = Planner.Place(brokers, count, replicationFactor, state.Prng);
+        int[][] held = [.. existing.Select(one => one.Replicas.Except(one.RemovingReplicas).ToArray())];
+        (int[][] placed, string? reason) =
+            Planner.Place(BrokersFor(replicationFactor), count, replicationFactor, state.Prng, held);
         for (int i = 0; reason is null && i < placed.Length; i++)
         {
             if (NewPartition(placed[i]) is { } partition)
@@ -82,6 +85,18 @@ internal sealed class ReplicaAssignments(ControllerState state)
             : new ApiError(
                 ErrorCode.InvalidReplicationFactor,
                 $"Unable to replicate the partition {replicationFactor} time(s): {reason}");
+    }
+
+    /// <summary>Lists the brokers for the planner. One in controlled shutdown usually returns soon, and gets its share.
+    /// It counts as fenced if a partition could otherwise miss all active brokers, which fails the request.</summary>
+    private IEnumerable<PlacementBroker> BrokersFor(int replicationFactor)
+    {
+        ClusterImage cluster = state.Image.Cluster;
+        int inactive = cluster.Brokers.Keys.Count(id => !cluster.IsActive(id));
+        bool canMissActive = inactive >= replicationFactor && inactive < cluster.Brokers.Count;
+        return cluster.Brokers.Values.Select(broker => new PlacementBroker(
+            broker.Id, broker.Rack, broker.IsFenced || (canMissActive && broker.InControlledShutdown),
+            !broker.TakesReplicas));
     }
 
     private static ApiError InvalidAssignment(string message) => new(ErrorCode.InvalidReplicaAssignment, message);

@@ -98,7 +98,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
         List<PartitionRegistration> partitions = [];
         ApiError error = wanted.Assignments is { } assigned
             ? assignments.Manual(assigned.Select(one => one.BrokerIds), existing, factor, partitions)
-            : assignments.Place(additional, factor, partitions);
+            : assignments.Place(additional, factor, partitions, topic.Partitions.Values);
         error = error.IsFailure ? error : budget.Take(partitions.SelectMany(static partition => partition.Replicas));
         for (int i = 0; !error.IsFailure && i < partitions.Count; i++)
         {

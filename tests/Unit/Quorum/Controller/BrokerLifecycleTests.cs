@@ -24,6 +24,17 @@ public sealed class BrokerLifecycleTests
     }
 
     [Fact]
+    public void CreateTopic_OneReplicaDuringAControlledShutdown_UsesTheOtherBrokers()
+    {
+        ControllerBench bench = ControllerBench.WithBrokers(3);
+        bench.CreateTopicOn("led", 0, 1);
+        bench.Heartbeat(0, wantShutDown: true);
+        Assert.True(bench.Image.Cluster.Broker(0) is { IsFenced: false, InControlledShutdown: true });
+
+        Assert.Equal(ErrorCode.None, bench.CreateTopic("t", partitions: 3).ErrorCode);
+    }
+
+    [Fact]
     public void Registration_OnlyAsABroker_RulesOutAVoter()
     {
         ClusterImage cluster = ControllerBench.WithBrokers(1).Image.Cluster;

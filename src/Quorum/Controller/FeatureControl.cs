@@ -26,9 +26,18 @@ internal sealed class FeatureControl(ControllerState state)
         UpdateFeaturesResponse response = new() { ErrorMessage = null };
         List<VersionedRecord> records = [];
         short? kraftVersion = null;
-        foreach (UpdateFeaturesRequest.FeatureUpdateKey update in request.FeatureUpdates)
+
+        // Other features can depend on the metadata.version of the same request, so its record comes first.
+        short metadataLevel = request.FeatureUpdates.FindLast(IsMetadataVersion)?.MaxVersionLevel
+            ?? state.MetadataVersion.Level;
+        foreach (var update in request.FeatureUpdates.OrderByDescending(IsMetadataVersion))
         {
-            if (Check(update, TypeOf(update, version)) is { } reason)
+            if (CheckControllers(update.Feature, update.MaxVersionLevel, Presence.Unknown) is not null)
+            {
+                return ControllerDecision.Premature;
+            }
+
+            if (Check(update, TypeOf(update, version), metadataLevel) is { } reason)
             {
                 response.ErrorCode = ErrorCode.InvalidUpdateVersion;
                 response.ErrorMessage = "The update failed for all features since the following feature had an error: "
@@ -100,6 +109,9 @@ internal sealed class FeatureControl(ControllerState state)
         },
         0);
 
+    private static bool IsMetadataVersion(UpdateFeaturesRequest.FeatureUpdateKey update) =>
+        update.Feature == MetadataVersion.FeatureName;
+
     private static UpgradeType TypeOf(UpdateFeaturesRequest.FeatureUpdateKey update, short version) => version switch
     {
         0 => update.AllowDowngrade ? UpgradeType.SafeDowngrade : UpgradeType.Upgrade,
@@ -115,21 +127,21 @@ internal sealed class FeatureControl(ControllerState state)
     };
 
     /// <summary>Validates an update. Returns Kafka's error message or null.</summary>
-    private string? Check(UpdateFeaturesRequest.FeatureUpdateKey update, UpgradeType type)
+    private string? Check(UpdateFeaturesRequest.FeatureUpdateKey update, UpgradeType type, short metadataLevel)
     {
-        if (CheckLevel(update, type) is { } invalid)
+        if (CheckLevel(update, type, metadataLevel) is { } invalid)
         {
             return $"Invalid update version {update.MaxVersionLevel} for feature {update.Feature}. {invalid}";
         }
 
-        return update.Feature == MetadataVersion.FeatureName
+        return IsMetadataVersion(update)
             && CheckMetadataVersion(update.MaxVersionLevel, type) is { } error
             ? $"Unsupported metadata.version downgrade from {state.MetadataVersion.Level} to "
                 + $"{update.MaxVersionLevel}. {error}"
             : null;
     }
 
-    private string? CheckLevel(UpdateFeaturesRequest.FeatureUpdateKey update, UpgradeType type)
+    private string? CheckLevel(UpdateFeaturesRequest.FeatureUpdateKey update, UpgradeType type, short metadataLevel)
     {
         short level = update.MaxVersionLevel;
         if (type == UpgradeType.Unknown)
@@ -163,7 +175,7 @@ internal sealed class FeatureControl(ControllerState state)
         {
             KnownFeatures.KRaftVersion => level < current ? "Can't downgrade the version of this feature." : null,
             MetadataVersion.FeatureName => null,
-            _ => CheckDependency(update.Feature, level),
+            _ => CheckDependency(update.Feature, level, metadataLevel),
         };
     }
 
@@ -188,9 +200,14 @@ internal sealed class FeatureControl(ControllerState state)
             }
         }
 
+        return CheckControllers(name, level, Presence.Present);
+    }
+
+    private string? CheckControllers(string name, short level, Presence presence)
+    {
         foreach (ControllerRegistration controller in state.Image.Cluster.Controllers.Values)
         {
-            if (controller.Id != state.Options.NodeId
+            if (controller.Id != state.Options.NodeId && state.PresenceOf(controller.Id) == presence
                 && Unsupported($"Controller {controller.Id}", controller.Features, name, level) is { } reason)
             {
                 return reason;
@@ -229,10 +246,10 @@ internal sealed class FeatureControl(ControllerState state)
             : "Refusing to perform the requested downgrade because it might delete metadata information.";
     }
 
-    private string? CheckDependency(string name, short level)
+    private static string? CheckDependency(string name, short level, short metadataLevel)
     {
         KnownFeatures.TryGet(name, out FeatureDefinition? known);
-        return known!.Requires.TryGetValue(level, out MetadataVersion needed) && state.MetadataVersion < needed
+        return known!.Requires.TryGetValue(level, out MetadataVersion needed) && metadataLevel < needed.Level
             ? $"{name}={level} requires {MetadataVersion.FeatureName} to be at least {needed.Level}"
             : null;
     }

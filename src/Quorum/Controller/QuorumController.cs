@@ -39,6 +39,7 @@ public sealed class QuorumController : IQuorumListener
     private readonly ITimer _timer;
     private volatile bool _isActive;
     private int _epoch = -1;
+    private long _activatedMs;
     private long _appendedEnd = -1;
     private long _wakeAtMs = long.MaxValue;
 
@@ -54,6 +55,7 @@ public sealed class QuorumController : IQuorumListener
         _state = new ControllerState(options, prng)
         {
             KRaftVersion = () => quorum.KRaftVersion,
+            PresenceOf = PresenceOf,
             WallClockMs = time.WallClockMs,
             ExpiryClockMs = time.ExpiryClockMs,
             MonotonicMs = time.MonotonicMs,
@@ -187,6 +189,19 @@ public sealed class QuorumController : IQuorumListener
         Arm();
     }
 
+    private Presence PresenceOf(int controllerId)
+    {
+        // A former controller that is now a broker fetches too. Its registration as a broker speaks for it.
+        bool isBroker = _state.Image.Cluster.Brokers.ContainsKey(controllerId);
+        long sinceMs = _time.MonotonicMs() - _options.BrokerSessionTimeoutMs;
+        if (_quorum.Voters.Contains(controllerId) || (!isBroker && _quorum.LastObservedMs(controllerId) > sinceMs))
+        {
+            return Presence.Present;
+        }
+
+        return _activatedMs > sinceMs ? Presence.Unknown : Presence.Retired;
+    }
+
     /// <summary>Appends and replays records. Returns the last offset, or null on failure.</summary>
     private long? Append(IReadOnlyList<VersionedRecord> records, bool isAtomic, string what, out ErrorCode error)
     {
@@ -266,6 +281,7 @@ public sealed class QuorumController : IQuorumListener
     {
         long nowMs = _time.MonotonicMs();
         _epoch = epoch;
+        _activatedMs = nowMs;
         _appendedEnd = -1;
         _state.Image = _committed.Image;
         _isActive = true;

@@ -46,6 +46,10 @@ public interface IQuorum
     /// <summary>The kraft.version. Level 1 enables dynamic voters (KIP-853). Any thread.</summary>
     short KRaftVersion { get; }
 
+    /// <summary>Returns the monotonic time at which an observer last fetched from this leader, or null if the leader
+    /// knows no such observer. Any thread.</summary>
+    long? LastObservedMs(int nodeId);
+
     /// <summary>Adds a listener, which first receives the latest snapshot and all committed batches. Any
     /// thread.</summary>
     void Register(IQuorumListener listener);

@@ -33,7 +33,7 @@ internal sealed class FakeQuorum(int nodeId) : IQuorum
 
     public LogPoint? LatestSnapshotId => null;
 
-    public VoterSet Voters { get; } = VoterSet.FromEndpoints([]);
+    public VoterSet Voters { get; set; } = VoterSet.FromEndpoints([]);
 
     public PeerEndpoint? LeaderEndpoint => null;
 
@@ -50,6 +50,11 @@ internal sealed class FakeQuorum(int nodeId) : IQuorum
         _batches.Take(_committedBatches).SelectMany(batch => batch.Records);
 
     public List<FakeSnapshotWriter> Snapshots { get; } = [];
+
+    /// <summary>The time of each observer's last fetch.</summary>
+    public Dictionary<int, long?> Observed { get; } = [];
+
+    public long? LastObservedMs(int nodeId) => Observed.GetValueOrDefault(nodeId);
 
     public void Register(IQuorumListener listener) => _listeners.Add(listener);
 

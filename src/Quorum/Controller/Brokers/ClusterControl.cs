@@ -130,8 +130,12 @@ internal sealed class ClusterControl(ControllerState state, BrokerSessions sessi
 
         if (!state.MetadataVersion.IsControllerUnregistrationSupported)
         {
-            return ControllerDecision.ResponseOnly(
-                new UnregisterControllerResponse { ErrorCode = ErrorCode.UnsupportedVersion });
+            return ControllerDecision.ResponseOnly(new UnregisterControllerResponse
+            {
+                ErrorCode = ErrorCode.UnsupportedVersion,
+                ErrorMessage = "Unregistering a controller needs metadata.version 4.4-IV2. A stopped controller that "
+                    + "is no voter does not block that upgrade.",
+            });
         }
 
         UnregisterControllerRecord record = new() { ControllerId = request.ControllerId };

@@ -11,7 +11,7 @@ internal sealed record ControllerDecision(
     /// <summary>A kraft.version upgrade that the quorum must apply or validate first.</summary>
     public short? KRaftVersion { get; init; }
 
-    /// <summary>The decision needs reports that have not arrived, and must be made again.</summary>
+    /// <summary>The decision needs reports or fetches that have not arrived, and must be made again.</summary>
     public static ControllerDecision Premature { get; } = new([], null);
 
     /// <summary>Creates a decision with a response and no records.</summary>

@@ -19,6 +19,9 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>Returns the quorum's kraft.version, which is not stored in a metadata record.</summary>
     public Func<short> KRaftVersion { get; init; } = static () => 0;
 
+    /// <summary>Returns the presence of the registered controller with an id.</summary>
+    public Func<int, Presence> PresenceOf { get; init; } = static _ => Presence.Present;
+
     /// <summary>Returns the time in milliseconds since the Unix epoch, for delegation tokens.</summary>
     public Func<long> WallClockMs { get; init; } = static () => 0;
 

@@ -1,4 +1,5 @@
 using KRaftSharp.Log;
+using KRaftSharp.Quorum.Raft.Roles;
 using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Quorum.Raft.Driver;
@@ -15,6 +16,10 @@ internal sealed record QuorumView(
     PeerEndpoint? LeaderEndpoint)
 {
     public long ServedUntilMs { get; init; } = long.MinValue;
+
+    /// <summary>The leader's live state. Other threads may call only <see cref="LeaderProgress.LastObservedMs"/>.
+    /// </summary>
+    public LeaderProgress? Progress { get; init; }
 
     public QuorumWait? Wait { get; init; }
 

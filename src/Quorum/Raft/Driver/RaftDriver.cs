@@ -141,6 +141,8 @@ public sealed class RaftDriver : IQuorum
     public void Handle(IApiMessage request, short version, Action<IApiMessage, IDisposable?> respond) =>
         _context.Strand.Post(OnRequest, new PendingRaftRequest(request, version, respond), null);
 
+    public long? LastObservedMs(int nodeId) => _loop?.View.Progress?.LastObservedMs(nodeId);
+
     public void UpgradeKRaftVersion(
         int epoch, short level, bool validateOnly, Action<ErrorCode, string?> completion) =>
         _context.Strand.Post(() =>

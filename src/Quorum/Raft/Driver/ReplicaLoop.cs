@@ -464,6 +464,7 @@ internal sealed class ReplicaLoop
         _log.Voters, _replica.LeaderEndpoint)
     {
         ServedUntilMs = _replica.ServedUntilMs,
+        Progress = _replica.Progress,
         MayHaveLostCommits = _replica.MayHaveLostCommits,
         History = _log.Histories.History,
         Conflict = _gate.Conflict,

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace KRaftSharp.Quorum.Raft.Roles;
 
 /// <summary>Tracks replica progress on the leader, for the high watermark and the check-quorum deadline.</summary>
@@ -11,8 +13,9 @@ internal sealed class LeaderProgress
     private VoterSet _voters;
     private readonly ReplicaKey _self;
     private readonly SortedDictionary<int, RaftReplicaProgress> _others = [];
-    private readonly SortedDictionary<ReplicaKey, RaftReplicaProgress> _observers = [];
     private readonly long _checkQuorumMs;
+    private volatile ImmutableSortedDictionary<ReplicaKey, RaftReplicaProgress> _observers =
+        ImmutableSortedDictionary<ReplicaKey, RaftReplicaProgress>.Empty;
 
     public LeaderProgress(VoterSet voters, ReplicaKey self, long epochStartOffset, long nowMs, int fetchTimeoutMs)
     {
@@ -52,7 +55,7 @@ internal sealed class LeaderProgress
             if (!voters.TryGet(id, out Voter? voter) || !voter.Value.IsFor(progress.Key))
             {
                 _others.Remove(id);
-                _observers[progress.Key] = progress;
+                _observers = _observers.SetItem(progress.Key, progress);
             }
         }
 
@@ -60,9 +63,8 @@ internal sealed class LeaderProgress
         {
             if (!voter.IsFor(_self) && !_others.ContainsKey(voter.Id))
             {
-                _others.Add(voter.Id, _observers.Remove(voter.Key, out RaftReplicaProgress? known)
-                    ? known
-                    : new RaftReplicaProgress(voter.Key));
+                _others.Add(voter.Id, _observers.GetValueOrDefault(voter.Key) ?? new RaftReplicaProgress(voter.Key));
+                _observers = _observers.Remove(voter.Key);
             }
         }
     }
@@ -91,9 +93,17 @@ internal sealed class LeaderProgress
             ExpireObservers(nowMs);
         }
 
-        found = new RaftReplicaProgress(key);
-        return _observers.Count < MaxObservers && _observers.TryAdd(key, found) ? found : null;
+        if (_observers.Count < MaxObservers)
+        {
+            _observers = _observers.Add(key, new RaftReplicaProgress(key));
+        }
+
+        return _observers.GetValueOrDefault(key);
     }
+
+    /// <summary>Returns the time of the last request of an observer with this id, or null. Any thread.</summary>
+    public long? LastObservedMs(int nodeId) =>
+        _observers.Where(one => one.Key.Id == nodeId).Max(one => (long?)one.Value.LastContactMs);
 
     /// <summary>Returns the highest offset that is durable on a majority, or -1 if it is not in this epoch
     /// yet.</summary>
@@ -149,7 +159,7 @@ internal sealed class LeaderProgress
         foreach (ReplicaKey key in _observers.Where(entry => entry.Value.LastContactMs + ObserverSessionMs < nowMs)
             .Select(entry => entry.Key).ToArray())
         {
-            _observers.Remove(key);
+            _observers = _observers.Remove(key);
         }
     }
 }

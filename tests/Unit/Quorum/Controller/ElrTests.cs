@@ -11,8 +11,8 @@ public sealed class ElrTests
 
     public ElrTests()
     {
-        _bench.CreateTopic("t", 1, 3, ("min.insync.replicas", "2"));
         _bench.Heartbeat(3, wantFence: true);
+        _bench.CreateTopic("t", 1, 3, ("min.insync.replicas", "2"));
         (First, Second, Third) = (Partition.Replicas[0], Partition.Replicas[1], Partition.Replicas[2]);
         _bench.Heartbeat(3);
     }

@@ -53,7 +53,7 @@ public sealed class DailyWorkTests(ToolCluster cluster)
         await Wait.UntilAsync(async () =>
             (await InOwnAsync("groups describe a/b")).Output.Contains("lag 0, progress Unknown: no commit in 1 "));
         Assert.Contains("leaves out 1 record in 1 partition", (await InOwnAsync("groups describe a/b")).Error);
-        Assert.Matches(@"Empty +0 +1\b", await OnTerminalAsync("groups list"));
+        Assert.Matches(@"Empty\S* +0 +(\e\[[\d;]+m *)?1\b", await OnTerminalAsync("groups list"));
         Assert.Matches(@"lag 1\b", await OnTerminalAsync("groups describe a/b"));
 
         async Task<string> OnTerminalAsync(string line) =>

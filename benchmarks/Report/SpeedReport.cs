@@ -48,12 +48,12 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         return
         [
             new("Start until the first record", "ms", [start[0][0], start[1][0]]),
-            new("Start with 10 TB of logs (native binary, sparse files)", "s", Row("large", "Clean start, s")),
+            new("Start with 10 TB of sparse logs", "s", Row("large", "Clean start, s"), Build: "native"),
             new("Resident memory after use", "MB", [start[0][1], start[1][1]]),
-            new("CPU time for each record, with TLS, zstd and two groups", "µs", Sides("traffic", 1)),
-            new("The same on three nodes, with three replicas", "µs", Sides("traffic", 3)),
-            new("A killed leader, until the next write", "ms", Row("failover", FailoverFigures.LeaderKilled)),
-            new("An unresponsive leader, until the next write", "ms", Row("failover", FailoverFigures.LeaderSilent)),
+            new("CPU for each record, with TLS, zstd and two groups", "µs", Sides("traffic", 1)),
+            new("The same with three replicas", "µs", Sides("traffic", 3)),
+            new("Failover of a killed leader", "ms", Row("failover", FailoverFigures.LeaderKilled)),
+            new("Failover of an unresponsive leader", "ms", Row("failover", FailoverFigures.LeaderSilent)),
         ];
 
         double[] Sides(string table, int nodes) => Row(table, BrokerFigures.Row(nodes, traffic))[..2];
@@ -170,8 +170,9 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     }
 
     private static string Table(Headline[] headlines) =>
-        Figures.Line([$"on {Environment.ProcessorCount} cores", "KRaftSharp", "Apache Kafka"]) + "|---|--:|--:|\n"
-        + string.Concat(headlines.Select(line => Figures.Line([line.Name, line.Cell(0), line.Cell(1)])));
+        Figures.Line([$"on {Environment.ProcessorCount} cores", "build", "KRaftSharp", "Apache Kafka"])
+        + "|---|---|--:|--:|\n"
+        + string.Concat(headlines.Select(line => Figures.Line([line.Name, line.Build, line.Cell(0), line.Cell(1)])));
 
     /// <summary>Returns the sides of the part cloud. Another checkout takes the place of the tuned Kafka.</summary>
     private CloudSide[] CloudSides()

@@ -47,12 +47,13 @@ internal sealed partial class GuideShell(LocalNodes cluster)
 
         string script = string.Concat(steps.Select(step => $"{step[0]}\nprintf {Separator}\n"));
         string output = await RunAsync(script
+            .Replace("127.0.0.1:19092", cluster.Bootstrap)
             .Replace("127.0.0.1:18080", cluster.AdminAddressOf(1)).Replace("kraftsharp cluster health", "green"));
 
         Assert.DoesNotMatch("\"error_code\":[45]", output);
         foreach ((string[] step, string printed) in steps.Zip(output.Split(Separator)))
         {
-            Assert.All(step.Skip(1).SelectMany(PatternsOf), pattern => Assert.Matches(pattern, printed));
+            Assert.All(PatternsOf(step), pattern => Assert.Matches(pattern, printed));
         }
     }
 
@@ -81,16 +82,24 @@ internal sealed partial class GuideShell(LocalNodes cluster)
             ["KRAFTSHARP_DATA"] = cluster.PathOf(),
         });
 
-    /// <summary>Turns shown output into regular expressions. Three dots stand for any text.</summary>
-    public static IEnumerable<string> PatternsOf(string shown) => TableFrame().Replace(shown, "")
-        .Split(["\n", "..."], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-        .Select(text => text.StartsWith('│') ? PipedRow(text) : Regex.Escape(text));
+    /// <summary>Turns the output that a step shows into regular expressions. Three dots stand for any text. If the
+    /// command ends with the comment "numbers vary", each number stands for any number.</summary>
+    public static IEnumerable<string> PatternsOf(string[] step)
+    {
+        Func<string, string> toPattern =
+            step[0].EndsWith("# numbers vary", StringComparison.Ordinal) ? WithAnyNumbers : Regex.Escape;
+        return TableFrame().Replace(step.ElementAtOrDefault(1) ?? "", "")
+            .Split(["\n", "..."], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Select(text => text.StartsWith('│') ? PipedRow(text) : toPattern(text));
+    }
+
+    private static string WithAnyNumbers(string text) => Number().Replace(Regex.Escape(text), Number().ToString());
 
     // In a pipe, tabs separate the cells. Their numbers depend on where the replicas were placed.
     private static string PipedRow(string row)
     {
         string[] cells = row.Split('│', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        return Number().Replace(Regex.Escape(string.Join('\t', cells)), Number().ToString());
+        return WithAnyNumbers(string.Join('\t', cells));
     }
 
     /// <summary>Matches the title, the header and the borders of a table, which only a terminal shows.</summary>

@@ -9,6 +9,7 @@ namespace KRaftSharp.Tests.Interop.Docs;
 public sealed class SnippetTests
 {
     private const string Continuation = "// With the first example";
+    private const string Excerpt = "// From ";
     private const string Quickstart = "127.0.0.1:19092";
 
     // The implicit usings of dotnet new console, and the further ones of dotnet new web.
@@ -63,6 +64,7 @@ public sealed class SnippetTests
             .. from path in paths
                let blocks = MarkdownPage.Read(Repository.Root, path).Blocks("csharp", "cs")
                from block in blocks.Index()
+               where !IsExcerpt(block.Item)
                let continues = block.Item.StartsWith(Continuation, StringComparison.Ordinal)
                from problem in ProjectOf(continues ? [blocks[0], block.Item] : [block.Item]).GetDiagnostics()
                where problem.Severity >= DiagnosticSeverity.Warning
@@ -122,6 +124,19 @@ public sealed class SnippetTests
         Assert.DoesNotContain(
             ProjectOf([code, RecordingConsole]).Emit(image).Diagnostics, it => it.Severity == DiagnosticSeverity.Error);
         return Assembly.Load(image.ToArray());
+    }
+
+    /// <summary>True if the block names another page, and all its code is in the first example of that page.</summary>
+    private static bool IsExcerpt(string block)
+    {
+        if (!block.StartsWith(Excerpt, StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        string[] lines = block.Split('\n');
+        string whole = MarkdownPage.Read(Repository.Root, lines[0][Excerpt.Length..]).Blocks("csharp")[0];
+        return lines.All(line => line.StartsWith("//", StringComparison.Ordinal) || whole.Contains(line));
     }
 
     private static async Task<string> RunAsync(Assembly program)

@@ -14,8 +14,8 @@ internal sealed partial record Outcome(string Output, string ExitCode)
     ];
 
     /// <summary>Names what a script of the release would miss. A row may gain columns at its end.</summary>
-    /// <param name="shown">The output that the release's manual shows.</param>
-    public IEnumerable<string> BreaksOf(Outcome released, string shown)
+    /// <param name="step">The command, and the output that the release's manual shows.</param>
+    public IEnumerable<string> BreaksOf(Outcome released, string[] step)
     {
         (string[] now, string[] before) = (Rows, released.Rows);
         return
@@ -23,7 +23,7 @@ internal sealed partial record Outcome(string Output, string ExitCode)
             .. ExitCode == released.ExitCode ? [] : new[] { $"exits with {ExitCode}, not {released.ExitCode}" },
             .. before.Where(old => !now.Any(row => Extends(row, old))).Select(old => $"lacks the row {old}"),
             .. now.Where(row => !before.Any(old => Extends(row, old))).Select(row => $"has the new row {row}"),
-            .. GuideShell.PatternsOf(shown)
+            .. GuideShell.PatternsOf(step)
                 .Where(pattern => Regex.IsMatch(released.Output, pattern) && !Regex.IsMatch(Output, pattern))
                 .Select(pattern => $"does not print {pattern}"),
         ];

@@ -10,7 +10,7 @@ public sealed class OutcomeTests
     [InlineData("done\norders\t3+\t1\tyes\n", "0", 2)]
     [InlineData("finished\norders\t3\t1\tyes\n", "0", 1)]
     public void Breaks_BesideTheRelease_AreWhatAScriptWouldMiss(string output, string code, int breaks) => Assert.Equal(
-        breaks, new Outcome(output, code).BreaksOf(new("done\norders\t3\t1\tyes\n", "0"), "done").Count());
+        breaks, new Outcome(output, code).BreaksOf(new("done\norders\t3\t1\tyes\n", "0"), ["list", "done"]).Count());
 
     [Theory]
     [InlineData("-\tapp joined", 0)]
@@ -21,6 +21,6 @@ public sealed class OutcomeTests
         Outcome released = new("2026-12-31 10:00:00Z\t180 ms\tapp\tapp joined\n", "0");
         Outcome now = new($"2026-12-31 10:00:01Z\t40 ms\t{cells}\n", "0");
 
-        Assert.Equal(breaks, now.BreaksOf(released, "").Count());
+        Assert.Equal(breaks, now.BreaksOf(released, ["describe"]).Count());
     }
 }

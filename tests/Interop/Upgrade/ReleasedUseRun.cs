@@ -61,7 +61,7 @@ internal static class ReleasedUseRun
             string[] found =
             [
                 .. from step in steps.Zip(sides[0], sides[1])
-                   from change in step.Third.BreaksOf(step.Second, step.First.ElementAtOrDefault(1) ?? "")
+                   from change in step.Third.BreaksOf(step.Second, step.First)
                    select $"{name}: '{step.First[0]}' {change}",
             ];
             int failed = sides[0].Count(outcome => outcome.ExitCode != "0");

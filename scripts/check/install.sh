@@ -83,8 +83,7 @@ for part in "${parts[@]}"; do
       retrying "build" dotnet build shop/App
       dotnet test shop/Tests >test.log || { cat test.log; fail "the test of $page failed"; } ;;
     sample)
-      tar -C "$root/samples" --exclude=bin --exclude=obj --exclude=packages.lock.json \
-        -c Shop Shop.Tests Outbox Outbox.Tests Testing | tar -x
+      tar -C "$root/samples" --exclude=bin --exclude=obj -c Shop Shop.Tests Outbox Outbox.Tests Testing | tar -x
       for project in Shop.Tests Outbox.Tests Testing; do
         retrying "build" dotnet build $project "-p:RestoreAdditionalProjectSources=$artifacts/packages"
       done ;;

@@ -147,8 +147,8 @@ replace_directory() {
   rm -rf "$2.old"
 }
 
-# A Release build of everything, with the analyzers and with warnings as errors. CI takes exactly the packages that
-# were committed.
+# A Release build of everything, with the analyzers and with warnings as errors. In CI, the tool must resolve
+# exactly the packages of its lock file.
 build_solution() (
   cd "$root"
   sources=$(mktemp)

@@ -74,11 +74,9 @@ public sealed class ScriptTests : IDisposable
     public async Task Restore_AsSubmoduleInCiForOneRuntime_SucceedsAndChangesNoFile() => Assert.Equal(
         "", await RunAsync("""
             cp "$origin"/src/Directory.* src
-            for project in Client Protocol Protocol.Generator; do
-              mkdir src/$project; cp "$origin"/src/$project/{*.csproj,packages.lock.json} src/$project
-            done
+            (cd "$origin" && tar -c src/*/*.csproj src/Cli/packages.lock.json) | tar -x
             mkdir ../modules; git init -q --separate-git-dir ../modules/repo; commit
-            CI=true dotnet restore src/Client -r linux-x64 -p:NuGetAudit=false --disable-build-servers >&2
+            CI=true dotnet restore src/Cli -r linux-x64 -p:NuGetAudit=false --disable-build-servers >&2
             git status --porcelain
             """));
 

@@ -140,9 +140,7 @@ public sealed class LayerTests(ITestOutputHelper output)
     public void Packages_ExceptTheTool_DependOnNoCloudSdk() => Assert.Equal(
         ["Cli", "CloudStores"],
         Directory.GetDirectories(Path.Combine(SourceTree.Root, "src")).Order(StringComparer.Ordinal)
-            .Where(folder => File.ReadAllText(Path.Combine(folder, "packages.lock.json")) is var text
-                && (text.Contains("\"AWSSDK.", StringComparison.Ordinal)
-                    || text.Contains("\"Azure.Storage.", StringComparison.Ordinal)))
+            .Where(folder => UsesCloudSdk(Directory.GetFiles(folder, "*.csproj").Single()))
             .Select(Path.GetFileName));
 
     /// <summary>The controller sees the quorum through its interface, so that tests can replace the driver.</summary>
@@ -151,4 +149,17 @@ public sealed class LayerTests(ITestOutputHelper output)
         file.StartsWith("src/Quorum/Controller/", StringComparison.Ordinal)
         && SourceTree.Parse(file).Usings.Any(used =>
             $"{used.Name}".StartsWith("KRaftSharp.Quorum.Raft.Driver", StringComparison.Ordinal)));
+
+    private static bool UsesCloudSdk(string projectFile)
+    {
+        XDocument project = XDocument.Load(projectFile);
+        string folder = Path.GetDirectoryName(projectFile)!;
+        return Included("PackageReference").Any(name => name.Split('.') is ["AWSSDK" or "Azure", ..])
+            || Included("ProjectReference").Any(path => UsesCloudSdk(Path.GetFullPath(path, folder)));
+
+        // A reference with an OutputItemType, such as Aspire's to the tool, is no dependency of the package.
+        IEnumerable<string> Included(string kind) => project.Descendants(kind)
+            .Where(reference => reference.Attribute("OutputItemType") is null)
+            .Attributes("Include").Select(include => include.Value);
+    }
 }

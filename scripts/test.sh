@@ -232,9 +232,10 @@ stage "tests"
 # Most processes of the tests live for seconds, and would spend a fifth of their CPU time on compiling methods again.
 export DOTNET_TC_CallCountThreshold=0x2000
 # CPU-bound tests run at a lower priority, beside those that mostly wait for sockets and processes.
+# Unit comes first, because it shows a simple mistake soonest.
 compute() {
-  run Property nice -n 5
   run Unit nice -n 5
+  run Property nice -n 5
 }
 # One after the other, because together they would load a small machine until its timeouts strike.
 communicate() {

@@ -54,6 +54,6 @@ list_results() {
 # limit is a share of the run.
 list_slow_classes() {
   awk -F'\t' '$1 == "passed" { sub(/\(.*/, "", $3); sub(/\.[^.]*$/, "", $3); took[$3] += $2; all += $2 }
-    END { for (name in took) if (took[name] > 10 && took[name] > all / 10) printf "slow: %s, %d s\n", name, took[name] }' \
+    END { for (name in took) if (took[name] > 10 && took[name] > all / 40) printf "slow: %s, %d s\n", name, took[name] }' \
     "$1"/*.log
 }

@@ -24,7 +24,7 @@ internal static class RecordStories
         }
         else if (key is ConsumerGroupMetadataKey or ShareGroupMetadataKey or StreamsGroupMetadataKey)
         {
-            stories.Begin(group);
+            stories.BeginEpoch(group);
             if (group.IsEmpty)
             {
                 stories.End(group);
@@ -48,7 +48,8 @@ internal static class RecordStories
         }
         else if (after is not null)
         {
-            stories.Blame(group, after, GroupCauses.Subscription, "changed its subscription or its settings");
+            stories.NoteCause(
+                stories.CauseOf(group, after, GroupCauses.Subscription, "changed its subscription or its settings"));
         }
         else if (before is not null)
         {

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Groups.Classic;
 using KRaftSharp.Broker.Groups.Consumer;
+using KRaftSharp.Broker.Groups.Core;
 using GroupDescription = KRaftSharp.Client.Admin.GroupDescription;
 
 namespace KRaftSharp.Testing.Groups;
@@ -10,6 +11,8 @@ namespace KRaftSharp.Testing.Groups;
 /// <summary>Begins a rebalance in the coordinator, because no request of Kafka's can ask for one.</summary>
 internal static class ForcedRebalance
 {
+    private static readonly RebalanceCause Cause = new(GroupCauses.Requested, "the test asked for it");
+
     /// <summary>True if the members keep their partitions while they join again.</summary>
     public static bool KeepsPartitions(GroupDescription group) =>
         group.Assignor.StartsWith("cooperative", StringComparison.Ordinal);
@@ -20,7 +23,7 @@ internal static class ForcedRebalance
     public static Task<bool> RevokeAsync(GroupCoordinator coordinator, string id) => RunAsync(coordinator, id, shard =>
         shard.Find(id) switch
         {
-            ClassicGroup classic => shard.Rebalances.Begin(classic),
+            ClassicGroup classic => shard.Rebalances.Begin(classic, Cause),
             ConsumerGroup group => new CoordinatorDecision(
             [
                 NextEpoch(group),
@@ -44,11 +47,7 @@ internal static class ForcedRebalance
         GroupCoordinator coordinator, string id, Func<GroupShard, CoordinatorDecision> decide) =>
         (await coordinator.Run<string>(id, (shard, deferred) =>
         {
-            if (shard.Find(id) is { } group)
-            {
-                shard.Stories.Blame(group, null, GroupCauses.Requested, "the test asked for it");
-            }
-
+            shard.Stories.NoteCause(Cause);
             return decide(shard) with { Committed = () => deferred.Set(id) };
         })).Value is not null;
 }

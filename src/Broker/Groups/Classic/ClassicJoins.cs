@@ -122,27 +122,22 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
             return CoordinatorDecision.Nothing;
         }
 
-        TellRejoin(joining, member);
-        Update(joining, member);
-        return rebalances.Begin(group);
-    }
-
-    private void TellRejoin(JoinContext joining, ClassicMember member)
-    {
-        ClassicGroup group = joining.Group;
         if (group.State == ClassicState.PreparingRebalance)
         {
             rebalances.Stories.Progressed(group, member.Facts);
+            Update(joining, member);
+            return rebalances.TryComplete(group);
         }
-        else if (!ChangesTopics(joining, member))
-        {
-            rebalances.Stories.Blame(group, member.Facts, GroupCauses.Requested, "asked for a rebalance");
-        }
-        else
-        {
-            rebalances.Stories.Blame(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
-        }
+
+        RebalanceCause cause = ChangesTopics(joining, member)
+            ? SubscriptionChange(group, member)
+            : rebalances.Stories.CauseOf(group, member.Facts, GroupCauses.Requested, "asked for a rebalance");
+        Update(joining, member);
+        return rebalances.Begin(group, cause);
     }
+
+    private RebalanceCause SubscriptionChange(ClassicGroup group, ClassicMember member) =>
+        rebalances.Stories.CauseOf(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
 
     // The metadata also holds the owned partitions, which the cooperative assignors change in each rebalance.
     private static bool ChangesTopics(JoinContext joining, ClassicMember member)
@@ -158,7 +153,8 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
     {
         ClassicMember member = NewMember(joining, memberId);
         rebalances.AddMember(joining.Group, member, joining.Response);
-        return rebalances.Begin(joining.Group);
+        RebalanceCause joined = rebalances.Stories.Joined(joining.Group, member.Facts);
+        return rebalances.Begin(joining.Group, joined);
     }
 
     /// <summary>Handles a static member's rejoin and fences its old id. A stable group rebalances only if its
@@ -174,12 +170,7 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         ClassicRebalances.RespondToSync(old, ClassicResponses.SyncError(ErrorCode.FencedInstanceId));
         group.Replace(old, member);
         bool changesTopics = ChangesTopics(joining, old);
-        if (changesTopics)
-        {
-            rebalances.Stories.Blame(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
-        }
-
-        rebalances.Stories.Replaced(group, old.Facts, member.Facts);
+        RebalanceCause joined = rebalances.Stories.Replaced(group, old.Facts, member.Facts);
         rebalances.RenewSession(group, member);
 
         // Only the leader watches for new partitions, and it cannot know of those that came while it was away.
@@ -187,7 +178,7 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
             || (group.IsLeader(memberId) && group.HasUnassigned(services.Image().Topics)))
         {
             member.Join = joining.Response;
-            return rebalances.Begin(group);
+            return rebalances.Begin(group, changesTopics ? SubscriptionChange(group, member) : joined);
         }
 
         JoinGroupResponse response = ClassicResponses.Joined(group, member);

@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Coordination;
-using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -15,8 +14,10 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
     public GroupStories Stories => stories;
 
     /// <summary>Starts a rebalance, or tries to complete the one in progress.</summary>
-    public CoordinatorDecision Begin(ClassicGroup group) =>
-        group.State is ClassicState.PreparingRebalance or ClassicState.Dead ? TryComplete(group) : Prepare(group);
+    public CoordinatorDecision Begin(ClassicGroup group, RebalanceCause cause) =>
+        group.State is ClassicState.PreparingRebalance or ClassicState.Dead
+            ? TryComplete(group)
+            : Prepare(group, cause);
 
     /// <summary>Completes the join phase if all members have joined. A group's first rebalance waits for the initial
     /// delay instead.</summary>
@@ -36,7 +37,6 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         group.Add(member);
-        stories.Joined(group, member.Facts);
         StartSessionTimer(group, member.Id, NewMemberJoinTimeoutMs);
     }
 
@@ -56,13 +56,14 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         timers.Set(SessionKey(group.Id, memberId), timeoutMs, () => Expire(group, memberId));
 
     /// <summary>Removes a member and fails its parked requests.</summary>
-    public void Remove(ClassicGroup group, ClassicMember member)
+    /// <returns>The cause of the rebalance that follows.</returns>
+    public RebalanceCause Remove(ClassicGroup group, ClassicMember member)
     {
         timers.Cancel(SessionKey(group.Id, member.Id));
         RespondToJoin(member, ClassicResponses.JoinError(ErrorCode.UnknownMemberId, member.Id));
         RespondToSync(member, ClassicResponses.SyncError(ErrorCode.UnknownMemberId));
         group.Remove(member.Id);
-        stories.Removed(group, member.Facts);
+        return stories.Removed(group, member.Facts);
     }
 
     public void CancelSessionTimer(ClassicGroup group, string memberId) =>
@@ -83,14 +84,14 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
     }
 
     /// <summary>Starts or advances a rebalance after members were removed.</summary>
-    public CoordinatorDecision AfterRemoval(ClassicGroup group) => group.State switch
+    public CoordinatorDecision AfterRemoval(ClassicGroup group, RebalanceCause cause) => group.State switch
     {
-        ClassicState.Stable or ClassicState.CompletingRebalance => Prepare(group),
+        ClassicState.Stable or ClassicState.CompletingRebalance => Prepare(group, cause),
         ClassicState.PreparingRebalance => TryComplete(group),
         _ => CoordinatorDecision.Nothing,
     };
 
-    public CoordinatorDecision Prepare(ClassicGroup group)
+    public CoordinatorDecision Prepare(ClassicGroup group, RebalanceCause cause)
     {
         if (group.State == ClassicState.CompletingRebalance)
         {
@@ -98,8 +99,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         timers.Cancel(SyncKey(group.Id));
-        stories.Blame(group, null, GroupCauses.Coordinator, "the coordinator could not keep the assignment");
-        stories.Begin(group);
+        stories.Begin(group, cause);
         bool isFirst = group.IsEmpty;
         group.TransitionTo(ClassicState.PreparingRebalance, services.WallClockMs);
         if (!isFirst)
@@ -154,7 +154,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
             ClearAssignments(group, error);
             timers.Set(RetryKey(group.Id), 0, () =>
                 group.State == ClassicState.CompletingRebalance && group.Generation == generation
-                    ? Prepare(group)
+                    ? Prepare(group, RebalanceCause.Coordinator)
                     : CoordinatorDecision.Nothing);
         }
     }
@@ -180,8 +180,9 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         if (group.Count > services.Options.MaxSize || group is { Count: > 0, LeaderId: null })
         {
             // Above a lowered size limit, the rebalance lets members commit before some are removed.
-            timers.Set(RetryKey(group.Id), 0, () =>
-                group.State == ClassicState.Stable ? Prepare(group) : CoordinatorDecision.Nothing);
+            timers.Set(RetryKey(group.Id), 0, () => group.State == ClassicState.Stable
+                ? Prepare(group, RebalanceCause.Coordinator)
+                : CoordinatorDecision.Nothing);
         }
     }
 
@@ -270,15 +271,16 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         stories.ExpectLate();
+        List<RebalanceCause> removals = [];
         foreach (string memberId in group.PendingSync.ToArray())
         {
             if (group.Member(memberId) is { } member)
             {
-                Remove(group, member);
+                removals.Add(Remove(group, member));
             }
         }
 
-        return Prepare(group);
+        return Prepare(group, removals.FirstOrDefault(RebalanceCause.Coordinator));
     }
 
     private CoordinatorDecision Expire(ClassicGroup group, string memberId)
@@ -299,7 +301,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
             return CoordinatorDecision.Nothing;
         }
 
-        Remove(group, member);
-        return AfterRemoval(group);
+        RebalanceCause cause = Remove(group, member);
+        return AfterRemoval(group, cause);
     }
 }

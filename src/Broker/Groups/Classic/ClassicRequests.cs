@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -50,10 +51,10 @@ internal sealed class ClassicRequests(ClassicRebalances rebalances)
             return CoordinatorDecision.Nothing;
         }
 
-        bool anyRemoved = false;
+        List<RebalanceCause> removals = [];
         foreach (LeaveGroupRequest.MemberIdentity leaving in request.Members)
         {
-            ErrorCode error = Leave(group, leaving, ref anyRemoved);
+            ErrorCode error = Leave(group, leaving, removals);
             response.Members.Add(new LeaveGroupResponse.MemberResponse
             {
                 MemberId = leaving.MemberId,
@@ -62,16 +63,18 @@ internal sealed class ClassicRequests(ClassicRebalances rebalances)
             });
         }
 
-        return anyRemoved ? rebalances.AfterRemoval(group) : CoordinatorDecision.Nothing;
+        // A member that leaves before its join is complete has no event, and so gives no cause.
+        return response.Members.Exists(static member => member.ErrorCode == ErrorCode.None)
+            ? rebalances.AfterRemoval(group, removals.FirstOrDefault(RebalanceCause.Coordinator))
+            : CoordinatorDecision.Nothing;
     }
 
-    private ErrorCode Leave(ClassicGroup group, LeaveGroupRequest.MemberIdentity leaving, ref bool anyRemoved)
+    private ErrorCode Leave(ClassicGroup group, LeaveGroupRequest.MemberIdentity leaving, List<RebalanceCause> removals)
     {
         string memberId = leaving.MemberId;
         if (leaving.GroupInstanceId is null && group.RemovePending(memberId))
         {
             rebalances.CancelSessionTimer(group, memberId);
-            anyRemoved = true;
             return ErrorCode.None;
         }
 
@@ -83,8 +86,7 @@ internal sealed class ClassicRequests(ClassicRebalances rebalances)
         ErrorCode error = group.CheckMember(memberId, leaving.GroupInstanceId);
         if (error == ErrorCode.None)
         {
-            rebalances.Remove(group, group.Member(memberId)!);
-            anyRemoved = true;
+            removals.Add(rebalances.Remove(group, group.Member(memberId)!));
         }
 
         return error;

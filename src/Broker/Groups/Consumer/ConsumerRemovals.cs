@@ -59,7 +59,7 @@ internal sealed class ConsumerRemovals(
                 Cancel(group.Id, group.Members.Values);
                 adopt(classic);
                 rebalances.Resume(classic);
-                rebalances.Prepare(classic);
+                rebalances.Prepare(classic, rebalances.Stories.NotedCause ?? RebalanceCause.Coordinator);
             },
             Committed = committed,
         };

@@ -22,6 +22,11 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
     private readonly Dictionary<(string Group, string Member), string> _users = [];
     private Operation _now;
 
+    /// <summary>The first change of a member in this operation. Consumer, share and streams groups change by replaying
+    /// records, and the record of a new epoch has no cause. So the replay of the member's record notes it here.
+    /// </summary>
+    public RebalanceCause? NotedCause => _now.Cause;
+
     /// <summary>Forgets what was noted for the previous operation of the shard.</summary>
     public void NextOperation() => _now = default;
 
@@ -43,25 +48,25 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
     /// <summary>Notes that the operation changes the group's protocol, which moves its classic members.</summary>
     public void ExpectConversion() => _now.IsConversion = true;
 
-    public void Joined(Group group, MemberFacts member)
+    public RebalanceCause Joined(Group group, MemberFacts member)
     {
         if (_now.User is { } user)
         {
             _users[(group.Id, member.Id)] = user;
         }
 
-        Tell(group, member, GroupCauses.Joined, "joined");
+        return Tell(group, member, GroupCauses.Joined, "joined");
     }
 
     /// <summary>Tells that a static member has come back under a new id.</summary>
-    public void Replaced(Group group, MemberFacts old, MemberFacts member)
+    public RebalanceCause Replaced(Group group, MemberFacts old, MemberFacts member)
     {
         _users.Remove((group.Id, old.Id));
         Progressed(group, member);
-        Joined(group, member);
+        return Joined(group, member);
     }
 
-    public void Removed(Group group, MemberFacts member)
+    public RebalanceCause Removed(Group group, MemberFacts member)
     {
         (string cause, string what) = _now switch
         {
@@ -76,25 +81,31 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
             _ => (GroupCauses.Left, "left"),
         };
         Progressed(group, member);
-        Tell(group, member, cause, what);
+        RebalanceCause removal = Tell(group, member, cause, what);
         _users.Remove((group.Id, member.Id));
+        return removal;
     }
 
-    /// <summary>Notes the cause of a rebalance that this operation may begin. The first cause counts.</summary>
-    public void Blame(Group group, MemberFacts? member, string cause, string what) => _now.Trigger ??= new Trigger(
-        cause, (member is null ? what : $"{EventLog.Cut(member.Name)} {what}") + Quoted(),
-        member is null ? null : ActorOf(group, member));
+    /// <summary>Describes an act of a member, with the reason that its client has sent.</summary>
+    public RebalanceCause CauseOf(Group group, MemberFacts member, string code, string what) =>
+        new(code, $"{EventLog.Cut(member.Name)} {what}{Quoted()}", ActorOf(group, member));
 
-    /// <summary>Begins a rebalance, or adds a cause to the one that runs.</summary>
-    public void Begin(Group group)
+    /// <summary>Sets <see cref="NotedCause"/>, unless this operation has one already.</summary>
+    public void NoteCause(RebalanceCause cause) => _now.Cause ??= cause;
+
+    /// <summary>Begins the rebalance of a consumer, share or streams group at the record of its new epoch.</summary>
+    public void BeginEpoch(Group group)
     {
         // A conversion writes the present epoch again, before the member that causes it.
-        if (_now is { IsConversion: true, Trigger: null })
+        if (_now is not { IsConversion: true, Cause: null })
         {
-            return;
+            Begin(group, NotedCause ?? new(GroupCauses.Topics, $"the partitions to assign have changed{Quoted()}"));
         }
+    }
 
-        Blame(group, null, GroupCauses.Topics, "the partitions to assign have changed");
+    /// <summary>Begins a rebalance, or adds a cause to the one that runs.</summary>
+    public void Begin(Group group, RebalanceCause cause)
+    {
         Count(group, isEnd: false);
         if (_open.TryGetValue(group.Id, out Rebalance? running))
         {
@@ -102,7 +113,7 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
             return;
         }
 
-        Rebalance rebalance = _open[group.Id] = new Rebalance(_now.Trigger!, services.Time.MonotonicMs());
+        Rebalance rebalance = _open[group.Id] = new Rebalance(cause, services.Time.MonotonicMs());
         timers.Set(TimerOf(group.Id), SlowMs, () =>
         {
             TellSlow(rebalance, group);
@@ -139,8 +150,8 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
         Count(group, isEnd: true);
 
         // Whatever has begun it, the last removal ends it.
-        done = group.MemberCount == 0 && _now.Trigger is { } last ? new Rebalance(last, done.StartMs) : done;
-        NodeEvent told = done.EventOf(group, "became empty") with { Cause = done.Trigger.Cause };
+        done = group.MemberCount == 0 && NotedCause is { } last ? new Rebalance(last, done.StartMs) : done;
+        NodeEvent told = done.EventOf(group, "became empty") with { Cause = done.Trigger.Code };
         if (group.MemberCount > 0)
         {
             long tookMs = services.Time.MonotonicMs() - done.StartMs;
@@ -173,16 +184,17 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
     private Actor ActorOf(Group group, MemberFacts member) => _now.Remover
         ?? new(_users.GetValueOrDefault((group.Id, member.Id)), member.Host.TrimStart('/'), member.ClientId);
 
-    private void Tell(Group group, MemberFacts member, string cause, string what)
+    private RebalanceCause Tell(Group group, MemberFacts member, string code, string what)
     {
+        RebalanceCause cause = CauseOf(group, member, code, what);
         if (!(_now.IsConversion && member.IsClassic))
         {
-            Blame(group, member, cause, what);
-            NodeEvent told =
-                NodeEvent.OfGroup(EventKinds.Group, group.Id, $"{EventLog.Cut(member.Name)} {what}{Quoted()}");
-            services.Events.Add(
-                told.By(ActorOf(group, member)) with { Cause = cause }, MemberPace, $"{cause} {group.Id}");
+            NoteCause(cause);
+            NodeEvent told = NodeEvent.OfGroup(EventKinds.Group, group.Id, cause.Text);
+            services.Events.Add(told.By(cause.Author) with { Cause = code }, MemberPace, $"{code} {group.Id}");
         }
+
+        return cause;
     }
 
     private void TellSlow(Rebalance rebalance, Group group)
@@ -195,12 +207,11 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
         }
     }
 
-    private sealed record Trigger(string Cause, string Text, Actor? Author);
-
     private record struct Operation(
-        bool IsRequest, bool IsLate, bool IsConversion, string? User, string? Reason, Actor? Remover, Trigger? Trigger);
+        bool IsRequest, bool IsLate, bool IsConversion, string? User, string? Reason, Actor? Remover,
+        RebalanceCause? Cause);
 
-    private sealed record Rebalance(Trigger Trigger, long StartMs)
+    private sealed record Rebalance(RebalanceCause Trigger, long StartMs)
     {
         public int FurtherCauses { get; set; }
 

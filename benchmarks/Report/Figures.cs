@@ -21,8 +21,15 @@ internal sealed class Figures(string name, params string[] headings)
     public void LeaveOut(string row, string reason) => _notes.Add($"\nLeft out: {row}. {reason}.\n");
 
     /// <summary>Names the loads whose cost was still falling at the end of their warm-up.</summary>
-    public void NoteCold(IEnumerable<string> loads) =>
-        _notes.Add($"\nNot fully warm when the time for the warm-up had passed: {string.Join("; ", loads)}.\n");
+    public void NoteCold(IEnumerable<(string Side, string Load)> loads)
+    {
+        IEnumerable<string> sides = loads.GroupBy(cold => cold.Side, cold => RowOf(cold.Load))
+            .Select(rows => $"{rows.Key} ({string.Join(", ", rows)})");
+        _notes.Add($"\nNot fully warm: {string.Join("; ", sides)}.\n");
+
+        // A load of another table, such as a latency, keeps its name.
+        string RowOf(string load) => _rows.ContainsKey(load) ? $"row {_rows.IndexOf(load) + 1}" : load;
+    }
 
     public override string ToString()
     {

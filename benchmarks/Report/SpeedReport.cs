@@ -85,9 +85,9 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         Side[] sides = [NewSide("KRaftSharp", "ours", 0), NewSide("Apache Kafka", "kafka", 400, "--kafka")];
         Side[] native =
             options.Contains("--native") ? [NewSide("KRaftSharp, native binary", "native", 200, "--native")] : [];
-        Side[] withOther =
+        Side[] other =
         [
-            .. sides, .. options["--against"].Select(checkout => new Side(
+            .. options["--against"].Select(checkout => new Side(
                 "The other checkout", Path.Combine(checkout, "scripts/cluster.sh"), Path.Combine(Data, "other"),
                 Port + 200)),
         ];
@@ -108,9 +108,10 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 "failover" => [await FailoverFigures.MeasureAsync(sides, turns)],
                 "brokers" => await MeasureBrokersAsync(sides, turns),
                 "native" => [await BrokerFigures.CompareBuildsAsync(sides[0], native.Single(), turns)],
-                "durable" =>
-                    await new DurableFigures(withOther, turns, new ReplicatedFloor(_root, Data)).MeasureAsync(),
-                "deletion" => [await new DeletionFigures(withOther, turns, isQuick ? 50 : 1000).MeasureAsync()],
+                "durable" => await new DurableFigures([.. sides, .. other], turns, new ReplicatedFloor(_root, Data))
+                    .MeasureAsync(),
+                "deletion" =>
+                    [await new DeletionFigures([sides[0], .. other], turns, isQuick ? 50 : 1000).MeasureAsync()],
                 "copies" => [await MeasureCopiesAsync(turns, isQuick)],
                 "clients" => await ClientFigures.MeasureAsync(sides[0], options["--client"], turns),
                 _ => throw new InvalidDataException($"unknown part {part}"),

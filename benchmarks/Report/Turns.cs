@@ -18,7 +18,7 @@ internal sealed class Turns(int rounds, bool isQuick)
     private readonly Stopwatch _time = Stopwatch.StartNew();
 
     /// <summary>The loads whose cost was still falling when the time for their warm-up had passed.</summary>
-    public List<string> NotWarm { get; } = [];
+    public List<(string Side, string Load)> NotWarm { get; } = [];
 
     public int Rounds => rounds;
 
@@ -84,7 +84,7 @@ internal sealed class Turns(int rounds, bool isQuick)
 
                 if (Elapsed - begun >= limit)
                 {
-                    NotWarm.Add($"{side.Name} ({load})");
+                    NotWarm.Add((side.Name, load));
                     break;
                 }
 

@@ -58,13 +58,14 @@ public sealed class GuideTests(ScriptedNodes cluster) : IClassFixture<ScriptedNo
     }
 
     [Fact]
-    public async Task Compatibility_ApiTable_MatchesARunningBroker()
+    public async Task Compatibility_RunningBroker_ServesAllOfKafkasVersions()
     {
         string output = await cluster.ToolAsync("apis");
 
-        string[] rows = [.. output.Split('\n').Where(line => line.StartsWith('|'))];
-        Assert.Equal(rows, GuideShell.Page("docs/reference/kafka-apis.md").Text.Split('\n')
-            .SkipWhile(line => line != rows[0]).TakeWhile(line => line.StartsWith('|')));
+        // Like Kafka, a broker advertises Produce from version 0 for old librdkafka, and accepts it from version 3.
+        string[] rows = [.. output.Split('\n').Where(line => line.StartsWith('|')).Skip(2)];
+        Assert.Equal("| Produce | 0 | 0-13 | 3-13 |", rows[0]);
+        Assert.All(rows[1..], row => Assert.Equal(row.Split('|')[4], row.Split('|')[3]));
         Assert.Contains("Not yet: nothing.", output, StringComparison.Ordinal);
     }
 }

@@ -45,6 +45,29 @@ public sealed class DeadLetterTests(AdminFixture admin) : IClassFixture<AdminFix
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public async Task Replay_ToTheOwnTopic_KeepsThePartitionOfEachKey(bool byTool)
+    {
+        string topic = $"own-{byTool}";
+        await admin.CreateTopicAsync(topic, 6);
+        await admin.CreateTopicAsync(topic + ".dlq");
+        await using KafkaProducer producer = KafkaProducer.Create(new() { BootstrapServers = admin.Bootstrap });
+
+        // librdkafka puts this key into partition 5, and Java's hash into 3.
+        RecordHeader[] headers =
+        [
+            new(DeadLetterHeaders.Topic, Bytes(topic)), new(DeadLetterHeaders.Partition, Bytes("5")),
+            new(DeadLetterHeaders.Offset, Bytes("0")),
+        ];
+        await producer.SendAsync(
+            new() { Topic = topic + ".dlq", Key = Bytes("alice"), Value = Bytes("tea"), Headers = headers });
+
+        Assert.Equal((1, 0), await ReplayAsync(byTool, topic, $"to={topic}"));
+        Assert.StartsWith("alice=tea", Assert.Single(await ReadAsync(topic, 5)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public async Task Replay_TargetRejectsOneRecord_SkipsOnlyThatOne(bool byTool)
     {
         string topic = await FillAsync($"invalid-{byTool}");

@@ -40,7 +40,8 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
             using MemoryLease memory = call.Budget.NewLease();
             ProducerRecord copy = letter.Restore(
                 letter.IsReference ? await ReadAsync(origin, letter.OriginOffset, memory) : record, target);
-            await WriteAsync(copy, CompressionCodec.None);
+            int partitions = services.Image.Topics.TryGet(copy.Topic, out var topic) ? topic.Partitions.Count : 0;
+            await WriteAsync(letter.Place(copy, partitions), CompressionCodec.None);
             return result;
         }
         catch (AdminHttpException error) when (IsPermanent(error, letter))

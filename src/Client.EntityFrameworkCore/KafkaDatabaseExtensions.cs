@@ -14,11 +14,12 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// </code></remarks>
 public static class KafkaDatabaseExtensions
 {
-    // A record can come again for as long as Kafka keeps it, which is seven days by default.
+    // A record can come again for as long as Kafka keeps it, by default seven days. Kafka deletes only whole segments,
+    // and one can span seven more.
     private static readonly TimeSpan DefaultRetention = TimeSpan.FromDays(14);
 
     /// <summary>Registers the relay of a context, and a scoped <see cref="IOutbox{TKey, TValue}"/> for each call of
-    /// <c>AddTopicProducer</c>. The relay has the options of the producer without a key.</summary>
+    /// <c>AddTopicProducer</c>. The relay uses the options of the default producer, not of a keyed service.</summary>
     public static IServiceCollection AddKafkaOutbox<TContext>(
         this IServiceCollection services, OutboxOptions? options = null)
         where TContext : DbContext

@@ -17,7 +17,7 @@ internal sealed class LogTimeSearch(LogState log)
             if (segment.NextOffset > logStart && segment.MaxTimestampMs >= timestampMs
                 && FindIn(segment, timestampMs, logStart) is { } found)
             {
-                // The first record after a hole may not be the first one that matched.
+                // If corruption has destroyed the records just before this one, one of them may be the right result.
                 return log.Damage.Find(DamageKind.Hole, found.Offset - 1, found.Offset) is { } hole
                     ? throw Damaged(hole.FirstOffset)
                     : found;

@@ -8,7 +8,8 @@ internal sealed class MoveThrottle(TimeProvider time, Func<double> bytesPerSecon
 {
     public const int SliceBytes = 1024 * 1024;
 
-    // A waiting move reads the setting again after this time. Unused credit is kept as long, since timers are late.
+    // A waiting move reads the setting again after this time. Unused credit is capped at the bytes of this time.
+    // Without any credit, each late timer would lower the rate.
     private const double CheckSeconds = 0.2;
     private const double MinWaitSeconds = 0.001;
 
@@ -40,8 +41,8 @@ internal sealed class MoveThrottle(TimeProvider time, Func<double> bytesPerSecon
         }
     }
 
-    /// <summary>Waits as long as a slice takes at the full rate, so that a small move is not faster than that.
-    /// </summary>
+    /// <summary>Waits for the time that these bytes take at the configured rate. A turn does not wait for its own
+    /// bytes, so a log that fits into one slice would otherwise move at once, however low the rate.</summary>
     public async Task WaitOutAsync(SlicePacer pacer, int bytes)
     {
         long start = time.GetTimestamp();

@@ -6,7 +6,9 @@ namespace KRaftSharp.Cli.Records;
 /// </summary>
 internal delegate Task RecordSource(Action<string> warn, Func<ProducerRecord, ValueTask> take);
 
-/// <summary>Reads a file to its end without sending it, so that a corrected file repeats no records.</summary>
+/// <summary>Checks all records of a file against the topic, before <c>produce</c> sends the first.</summary>
+/// <remarks>If the send failed at line 561, the user would correct that line and run the command again, which writes
+/// the first 560 records twice.</remarks>
 internal sealed class FileCheck(
     ToolContext context, InputRecords records, ProducedTopic topic, CancellationToken cancellation)
 {
@@ -20,7 +22,8 @@ internal sealed class FileCheck(
         await read(context.Warn, CheckAsync);
         if (_hasRecords && _limits is null)
         {
-            // A malformed file must not create a topic, but only a topic that exists has limits to check.
+            // The topic is missing, so the first pass has checked only the syntax. Now the topic is created, and a
+            // second pass checks its limits.
             await topic.PrepareAsync(producer, cancellation);
             await read(static _ => { }, CheckAsync);
         }

@@ -3,6 +3,10 @@ using KRaftSharp.Client.Consumer;
 namespace KRaftSharp.Client.Sharing;
 
 /// <summary>Sends acknowledgements and renewals on a timer while the application works between two polls.</summary>
+/// <remarks>A broker locks a delivered record for 30 seconds by default. If a job takes a minute and nothing renews the
+/// lock, another member gets the record too. The timer fetches no new records.</remarks>
+/// <param name="exchange">Sends the consumer's ShareFetch and ShareAcknowledge requests.</param>
+/// <param name="inbox">The queue of their responses.</param>
 /// <param name="gate">Guards the exchange and this object. The callers of the synchronous methods hold it.
 /// </param>
 internal sealed class ShareUpkeep(ShareExchange exchange, Inbox inbox, ClientRuntime runtime, Lock gate) : IDisposable
@@ -12,8 +16,8 @@ internal sealed class ShareUpkeep(ShareExchange exchange, Inbox inbox, ClientRun
     private volatile bool _isSuspended;
     private bool _isDisposed;
 
-    /// <summary>Lets a poll or commit wait for a response or a time. The timer rests meanwhile, because that call
-    /// runs the exchange itself.</summary>
+    /// <summary>Lets a poll or commit wait for a response or a deadline. The timer does nothing meanwhile, because that
+    /// call sends the requests itself.</summary>
     public async ValueTask WaitUntilAsync(long untilMs, CancellationToken cancellation)
     {
         _isSuspended = true;

@@ -30,7 +30,7 @@ public static class Planner
         bool hasOneRack = usable.TrueForAll(broker => broker.Rack == usable[0].Rack);
         IEnumerable<IEnumerable<int>> placed = hasOneRack && existing.Count == 0
             ? orders.Select(order => order.Take(factor))
-            : new TopicSpread(usable, existing).Place([.. orders], factor);
+            : new ReplicaSpread(usable, existing).Place([.. orders], factor);
         return ([.. placed.Select(replicas => replicas.Select(at => usable[at].Id).ToArray())], null);
     }
 

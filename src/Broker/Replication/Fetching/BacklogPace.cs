@@ -2,8 +2,10 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Pauses a fetcher of a backlog while the ISR is behind. All such fetchers together still fetch for an
-/// eighth of the time, so that a move never stops.</summary>
+/// <summary>Slows a fetcher that copies old records, so that this broker's in-sync replicas keep up.</summary>
+/// <remarks>A reassignment of 100 GB can fill the broker's link. Its in-sync followers then lag, which delays producers
+/// with acks=all. While <see cref="FetchPriority"/> sees such a lag, the copying fetchers pause between their requests.
+/// Together they still fetch for an eighth of the time, so that the reassignment never stops.</remarks>
 internal sealed class BacklogPace(FetchPriority priority) : IFetchPace
 {
     private const int TimeShares = 8;

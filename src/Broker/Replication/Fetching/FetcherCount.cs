@@ -8,7 +8,8 @@ internal readonly record struct FetcherCount(int Quiet, int Busy)
     // With each further fetcher, fewer appends share a response, which costs both nodes CPU time.
     public const int MaxPerLeader = 8;
 
-    // Each fetcher can hold a response, and so can its twin for the backlog. Together they get a quarter of the heap.
+    // Beside each fetcher, a second one can run for replicas that catch up, and both can hold a response. All responses
+    // together may take a quarter of the heap, so each counted fetcher needs a heap of eight responses.
     private const int HeapPerResponse = 8;
 
     /// <summary>Returns the numbers for a node on which num.replica.fetchers is not set.</summary>

@@ -7,7 +7,7 @@ namespace KRaftSharp.Broker.Replication.Fetching;
 /// <summary>The amount of records in a fetch response.</summary>
 /// <param name="Partitions">The number of partitions with records.</param>
 /// <param name="LargestBytes">The most bytes of one partition.</param>
-/// <param name="BatchBytes">The size of a typical batch: the first one of that partition.</param>
+/// <param name="BatchBytes">The size of a typical batch: the first one of the partition with the most bytes.</param>
 internal readonly record struct ResponseSize(int Partitions, long Bytes, int LargestBytes, int BatchBytes)
 {
     public static ResponseSize Of(FetchResponse response)

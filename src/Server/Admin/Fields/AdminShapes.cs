@@ -6,8 +6,11 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Fields;
 
-/// <summary>The shapes of the bodies of /v1 and /v3. Their fields come from the serializer's generated metadata.
-/// </summary>
+/// <summary>Tells <see cref="FieldCheck"/> which fields each request body of /v1 and /v3 has.</summary>
+/// <remarks>The serializer's metadata has the names, but not what a missing field means: an offset reset without
+/// "topics" resets all topics. So the table below adds rules for some bodies. Decisive names such a field, and Content
+/// the fields that hold a user's data. Tolerated lists unknown fields that are harmless, and Review finds known fields
+/// that contradict each other or have no effect.</remarks>
 internal static class AdminShapes
 {
     private static readonly ConcurrentDictionary<JsonTypeInfo, BodyShape> Shapes = new();
@@ -69,7 +72,8 @@ internal static class AdminShapes
             return body.Idle("schema_id", body["type"] is not null, "beside 'type'");
         }
 
-        // Another type is a field of the user's own document, as in "value":{"type":"click"}.
+        // In "value":{"type":"click"}, the caller has sent a document without wrapping it in "data", and would store
+        // a tombstone. Only the type names of Confluent's API show that null is meant.
         string missing = $"The field '{body.Path}data' is missing";
         return body["type"]?.Text is null or "BINARY" or "STRING" or "JSON" or "AVRO" or "JSONSCHEMA" or "PROTOBUF"
             ? [$"{missing}, so null is stored"]

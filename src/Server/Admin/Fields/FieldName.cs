@@ -73,13 +73,15 @@ internal sealed class FieldName
     /// <summary>True if the names differ at most in case and punctuation.</summary>
     public bool HasLettersOf(FieldName known) => _letters == known._letters;
 
-    /// <summary>True if the names differ by one typing mistake, or by two if they are long.</summary>
+    /// <summary>True if the names differ by one typing mistake, or by two if they are long or have the same letters,
+    /// as after a swap.</summary>
     public bool IsSpeltLike(FieldName known)
     {
         bool mayBeSwapped = _alphabet == known._alphabet && _letters.Length == known._letters.Length;
         int max = known._letters.Length > 6 || mayBeSwapped ? 2 : 1;
 
-        // An edit changes at most two bits of the alphabet. This test spares most names the costly distance.
+        // _alphabet has a bit for each letter in a name, and one edit changes at most two of them. That quick test
+        // rules out most names before the edit distance is computed.
         return Math.Abs(_letters.Length - known._letters.Length) <= max
             && BitOperations.PopCount(_alphabet ^ known._alphabet) <= 2 * max
             && SimilarNames.Distance(_letters, known._letters) <= max;

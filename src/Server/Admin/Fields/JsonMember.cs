@@ -7,11 +7,11 @@ namespace KRaftSharp.Server.Admin.Fields;
 /// <remarks>Unlike a JsonDocument, it takes no memory for the tokens inside a value, such as a record's data.</remarks>
 internal readonly record struct JsonMember(string Name, JsonTokenType Kind, ReadOnlyMemory<byte> Json)
 {
-    // It accepts all that the routes' parsers accept, so that no valid body escapes the check.
+    // FieldCheck skips a body that it cannot parse, so these options accept all that any route's parser accepts.
     private static readonly JsonReaderOptions Options =
         new() { MaxDepth = int.MaxValue, CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
-    /// <summary>The value as it would be written in a URL.</summary>
+    /// <summary>The value as plain text: a string loses its quotes and escapes.</summary>
     public string Text
     {
         get

@@ -4,7 +4,7 @@ namespace KRaftSharp.Quorum.Placement;
 /// <remarks>A rotation alone is uneven with racks or existing partitions: a topic that grows from two partitions to
 /// four can leave one of four brokers empty. So this class counts leaders and replicas, and the rotation only breaks
 /// ties. Brokers are named by their position in the list.</remarks>
-internal sealed class TopicSpread
+internal sealed class ReplicaSpread
 {
     private readonly List<PlacementBroker> _brokers;
     private readonly int[] _racks;
@@ -15,7 +15,7 @@ internal sealed class TopicSpread
     private readonly List<List<int>>[] _followed;
 
     /// <param name="existing">The broker ids of each partition that the topic has, the preferred leader first.</param>
-    public TopicSpread(List<PlacementBroker> brokers, IReadOnlyList<int[]> existing)
+    public ReplicaSpread(List<PlacementBroker> brokers, IReadOnlyList<int[]> existing)
     {
         var leaders = existing.SelectMany(ids => ids.Take(1)).CountBy(id => id).ToDictionary();
         var replicas = existing.SelectMany(ids => ids).CountBy(id => id).ToDictionary();
@@ -26,7 +26,8 @@ internal sealed class TopicSpread
         _followed = [.. brokers.Select(_ => new List<List<int>>())];
     }
 
-    /// <summary>Returns the replicas of one new partition for each order of the <see cref="Rotation"/>.</summary>
+    /// <summary>Returns the replicas of the new partitions, each with its leader first.</summary>
+    /// <param name="orders">For each partition, the order in which equally good brokers are taken.</param>
     public List<List<int>> Place(int[][] orders, int factor)
     {
         List<List<int>> partitions = ChooseLeaders(orders);
@@ -42,7 +43,7 @@ internal sealed class TopicSpread
             }
         }
 
-        // The last partitions may have had only full brokers to choose from.
+        // The last partitions may have had to take the brokers with the most replicas, so followers are now moved.
         List<int> open = [.. Enumerable.Range(0, _brokers.Count)];
         while (open.Count > 1)
         {

@@ -101,6 +101,8 @@ choose_tests() {
     quick) selection+=(-trait- Category=Slow) ;;
     rest) selection+=(-trait Category=Slow) ;;
   esac
+  # These have no seeds, so the default tier has run them in full.
+  if [ "$1 $tier" = "Interop rest" ]; then selection+=(-trait- Category=Smoke); fi
   if [ "$1" = Interop ] && has_part Interop.Waiting; then selection+=(-trait- Category=Waiting); fi
 }
 

@@ -2,7 +2,6 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
-using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Topics;
 

@@ -99,7 +99,10 @@ internal sealed partial class GuideShell(LocalNodes cluster)
     private static string PipedRow(string row)
     {
         string[] cells = row.Split('│', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        return WithAnyNumbers(string.Join('\t', cells));
+
+        // topics describe has six columns in a pipe, and more on a terminal.
+        string rest = WithAnyNumbers(string.Concat(cells.Skip(6).Select(cell => '\t' + cell)));
+        return WithAnyNumbers(string.Join('\t', cells.Take(6))) + $"({rest}|\\n)";
     }
 
     /// <summary>Matches the title, the header and the borders of a table, which only a terminal shows.</summary>

@@ -29,12 +29,13 @@ internal sealed class ClientGroupSource(KafkaAdmin admin, Func<KafkaConsumer> ne
         return null;
     }
 
-    public async Task<Dictionary<TopicPartition, long>> OffsetsAsync(
+    public async Task<Dictionary<TopicPartition, GroupOffset>> OffsetsAsync(
         GroupDescription group, CancellationToken cancellation) => group.Type == GroupType.Share
         ? (await admin.ShareGroups.ListOffsetsAsync(group.Id, partitions: null, cancellation))
-            .ToDictionary(one => one.Key, one => one.Value.Value.StartOffset)
+            .ToDictionary(one => one.Key, one => new GroupOffset(
+                one.Value.Value.StartOffset, one.Value.Value.Lag is >= 0 and var lag ? lag : null))
         : (await admin.Groups.ListOffsetsAsync(group.Id, partitions: null, requireStable: false, cancellation))
-            .ToDictionary(one => one.Key, one => one.Value.Offset);
+            .ToDictionary(one => one.Key, one => new GroupOffset(one.Value.Offset));
 
     public async Task<Dictionary<TopicPartition, (long Start, long End)?>> RangesAsync(
         IReadOnlyCollection<string> topics, CancellationToken cancellation)

@@ -7,16 +7,18 @@ namespace KRaftSharp.Server.Waiting;
 /// <summary>A group's place in one partition.</summary>
 /// <param name="Committed">Null before its first commit.</param>
 /// <param name="Range">The first and the end offset; null without a leader.</param>
-internal sealed record PartitionStanding(TopicPartition Partition, long? Committed, (long Start, long End)? Range)
+/// <param name="ShareLag">See <see cref="GroupOffset.ShareLag"/>.</param>
+internal sealed record PartitionStanding(
+    TopicPartition Partition, long? Committed, (long Start, long End)? Range, long? ShareLag = null)
 {
     /// <summary>The offset at which its unread records begin.</summary>
     public long Next => Math.Max(Committed ?? 0, Range?.Start ?? 0);
 
     public GroupLag Behind => Committed is { } offset
-        ? GroupLag.After(offset, Range?.End)
+        ? GroupLag.After(offset, Range?.End, ShareLag)
         : GroupLag.WithoutCommit(Range?.Start, Range?.End);
 
-    /// <summary>The part of the lag that is still in the log. A wait expects a commit for it.</summary>
+    /// <summary>The offsets from <see cref="Next"/> to the end. A wait expects a commit for them.</summary>
     public long Lag => GroupLag.After(Next, Range?.End).Full ?? 0;
 }
 
@@ -28,6 +30,10 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
 
     public IReadOnlyList<GroupMember> Members => Group?.Members ?? [];
 
+    /// <summary>The other topics in which the group has offsets: its members have left them, or the wait names others.
+    /// Lists of groups count their lag too.</summary>
+    public IReadOnlyList<string> OtherTopics { get; init; } = [];
+
     /// <summary>False during a rebalance, in which the group does not show what it reads.</summary>
     public bool IsSettled => Group?.State is "Stable" or "Empty";
 
@@ -38,15 +44,19 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
         GroupDescription? group = await source.DescribeAsync(id, cancellation);
 
         // The offsets come first, so that they cannot be newer than the ends.
-        Dictionary<TopicPartition, long> offsets = group is null ? [] : await source.OffsetsAsync(group, cancellation);
+        Dictionary<TopicPartition, GroupOffset> offsets =
+            group is null ? [] : await source.OffsetsAsync(group, cancellation);
         IEnumerable<string> read = group is { Members.Count: > 0, Type: not GroupType.Streams }
             ? group.Members.SelectMany(one => one.Subscription.Concat(one.Assignment.Select(part => part.Topic)))
             : offsets.Keys.Select(partition => partition.Topic);
         var ranges = await source.RangesAsync(topics.Count > 0 ? topics : [.. read.Distinct()], cancellation);
-        return new(id, group, [.. ranges
+        PartitionStanding[] partitions = [.. ranges
             .OrderBy(one => one.Key.Topic, StringComparer.Ordinal).ThenBy(one => one.Key.Partition)
-            .Select(one => new PartitionStanding(
-                one.Key, offsets.GetValueOrDefault(one.Key, -1) is >= 0 and var offset ? offset : null, one.Value))]);
+            .Select(one => offsets.GetValueOrDefault(one.Key) is { Offset: >= 0 } at
+                ? new PartitionStanding(one.Key, at.Offset, one.Value, at.ShareLag)
+                : new PartitionStanding(one.Key, Committed: null, one.Value))];
+        IEnumerable<string> others = offsets.Keys.Select(one => one.Topic).Except(ranges.Keys.Select(one => one.Topic));
+        return new(id, group, partitions) { OtherTopics = [.. others.Order(StringComparer.Ordinal)] };
     }
 
     public bool IsAssigned(int members) =>
@@ -73,14 +83,15 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
         [
             $"group {Id} is {Group.State}, with {Amounts.Of(Members.Count, "member")} and "
                 + (Partitions.Count > 0 ? LagText() : "no known topic"),
-            .. Some([.. Partitions.Where(one => !one.Behind.IsCaughtUp()).Select(LineOf)]),
+            .. Some([.. Partitions.Where(one => one.Range is null || !one.Behind.IsCaughtUp()).Select(LineOf)]),
             .. Some([.. Members.Select(LineOf)]),
             .. Behind.Note() is { } note ? (string[])[$"  {note}"] : [],
         ];
 
     private GroupLag Behind => GroupLag.Sum(Partitions.Select(one => one.Behind));
 
-    private string LagText() => Behind.Full is { } lag ? $"a lag of {lag}" : "an unknown lag";
+    private string LagText() => (Behind.Full is { } lag ? $"a lag of {lag}" : "an unknown lag")
+        + (OtherTopics.Count > 0 ? $", not counting its lag in {string.Join(", ", OtherTopics)}" : "");
 
     private static IEnumerable<string> Some(string[] lines) => lines.Length > MaxLines
         ? [.. lines[..MaxLines], $"  and {lines.Length - MaxLines} more"]

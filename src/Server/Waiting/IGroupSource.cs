@@ -3,6 +3,11 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Server.Waiting;
 
+/// <summary>The offset of a group in one partition, which is negative before its first commit.</summary>
+/// <param name="ShareLag">The lag that the brokers report for a share group, or null. It leaves out the records after
+/// the offset that are already acknowledged.</param>
+internal sealed record GroupOffset(long Offset, long? ShareLag = null);
+
 /// <summary>The facts from which a group's standing follows. A client and a node's HTTP routes each have a way to
 /// them.</summary>
 internal interface IGroupSource
@@ -11,7 +16,7 @@ internal interface IGroupSource
     Task<GroupDescription?> DescribeAsync(string group, CancellationToken cancellation);
 
     /// <summary>Returns the committed offsets, or the start offsets of a share group.</summary>
-    Task<Dictionary<TopicPartition, long>> OffsetsAsync(GroupDescription group, CancellationToken cancellation);
+    Task<Dictionary<TopicPartition, GroupOffset>> OffsetsAsync(GroupDescription group, CancellationToken cancellation);
 
     /// <summary>Returns all partitions of those topics that exist. The offsets are null without a leader.</summary>
     Task<Dictionary<TopicPartition, (long Start, long End)?>> RangesAsync(

@@ -36,11 +36,13 @@ internal sealed class GroupWaitRoutes(AdminServices services) : IGroupSource
     public Task<GroupDescription?> DescribeAsync(string group, CancellationToken cancellation) => AskAsync(async () =>
         await services.Groups.FindAsync(group) is { } listed ? Of(await services.Groups.DescribeAsync(listed)) : null);
 
-    public Task<Dictionary<TopicPartition, long>> OffsetsAsync(
+    public Task<Dictionary<TopicPartition, GroupOffset>> OffsetsAsync(
         GroupDescription group, CancellationToken cancellation) =>
         AskAsync(async () => group.Type == GroupType.Share
-            ? (await services.Shares.DescribeAsync(group.Id)).ToDictionary(one => Of(one.Key), one => one.Value.Start)
-            : (await services.Groups.CommittedAsync(group.Id)).ToDictionary(one => Of(one.Key), one => one.Value));
+            ? (await services.Shares.DescribeAsync(group.Id))
+                .ToDictionary(one => Of(one.Key), one => new GroupOffset(one.Value.Start, one.Value.Lag))
+            : (await services.Groups.CommittedAsync(group.Id))
+                .ToDictionary(one => Of(one.Key), one => new GroupOffset(one.Value)));
 
     public Task<Dictionary<TopicPartition, (long Start, long End)?>> RangesAsync(
         IReadOnlyCollection<string> topics, CancellationToken cancellation) => AskAsync(async () =>

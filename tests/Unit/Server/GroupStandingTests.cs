@@ -1,0 +1,54 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Server.Waiting;
+
+namespace KRaftSharp.Tests.Unit.Server;
+
+public sealed class GroupStandingTests
+{
+    [Fact]
+    public async Task Lines_ShareGroupThatAcknowledgedOutOfOrder_HaveTheLagOfTheBrokers()
+    {
+        Source source = new(GroupType.Share, new GroupOffset(2, ShareLag: 1), "orders");
+
+        GroupStanding standing = await GroupStanding.ReadAsync(source, "g", [], default);
+
+        Assert.EndsWith("a lag of 1", standing.Lines().First());
+        Assert.False(await standing.IsCaughtUpAsync(source, default));
+    }
+
+    [Theory]
+    [InlineData(null, "a lag of 8, not counting its lag in left")]
+    [InlineData("left", "a lag of 8, not counting its lag in orders")]
+    [InlineData("left,orders", "a lag of 16")]
+    public async Task Lines_OffsetsInATopicOutsideTheWait_NameIt(string? topics, string expected)
+    {
+        Source source = new(GroupType.Consumer, new GroupOffset(2), "orders", "left");
+
+        GroupStanding standing = await GroupStanding.ReadAsync(source, "g", topics?.Split(',') ?? [], default);
+
+        Assert.EndsWith(expected, standing.Lines().First());
+    }
+
+    /// <summary>A group whose one member reads "orders". Each topic has one partition with ten records.</summary>
+    private sealed class Source(GroupType type, GroupOffset offset, params string[] committed) : IGroupSource
+    {
+        public Task<GroupDescription?> DescribeAsync(string group, CancellationToken cancellation) =>
+            Task.FromResult<GroupDescription?>(new(group, type)
+            {
+                State = "Stable",
+                Members = [new GroupMember("m", "client", "host") { Assignment = [new("orders", 0)] }],
+            });
+
+        public Task<Dictionary<TopicPartition, GroupOffset>> OffsetsAsync(
+            GroupDescription group, CancellationToken cancellation) =>
+            Task.FromResult(committed.ToDictionary(topic => new TopicPartition(topic, 0), _ => offset));
+
+        public Task<Dictionary<TopicPartition, (long Start, long End)?>> RangesAsync(
+            IReadOnlyCollection<string> topics, CancellationToken cancellation) => Task.FromResult(
+                topics.ToDictionary(topic => new TopicPartition(topic, 0), _ => ((long Start, long End)?)(0, 10)));
+
+        public Task<bool> HasRecordAsync(
+            TopicPartition partition, long start, long end, CancellationToken cancellation) => Task.FromResult(true);
+    }
+}

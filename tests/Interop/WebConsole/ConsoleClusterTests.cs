@@ -6,6 +6,7 @@ using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
 using Microsoft.Playwright;
 using static KRaftSharp.Tests.Interop.WebConsole.ConsoleFixture;
+using Own = KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Tests.Interop.WebConsole;
 
@@ -332,12 +333,29 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.FillAsync("User name", "bob", "Password", " p=1 ");
         await page.ClickAsync("Log in");
         await page.Expect("tbody a").ToHaveTextAsync(["shared"]);
+        await CheckButtonsOfReaderAsync(page, secure);
         await page.ClickAsync("Log out");
         await page.FillAsync("Admin token", "look");
         await page.ClickAsync("Use token");
         await page.GoAsync("topics");
         await Assertions.Expect(page.Button("Create topic")).ToBeDisabledAsync();
         await secure.Nodes[0].StopAsync();
+    }
+
+    /// <summary>The forms that ask for a topic are disabled until the user has their right for some topic.</summary>
+    private static async Task CheckButtonsOfReaderAsync(ConsolePage page, KafkaTestCluster secure)
+    {
+        await Assertions.Expect(page.Button("Create topic")).ToBeDisabledAsync();
+        await page.GoAsync("topics/shared");
+        await page.Page.Locator(".records a").ClickAsync();
+        await Assertions.Expect(page.Button("Produce again")).ToBeDisabledAsync();
+
+        await secure.Security.CreateAclsAsync(
+            new Own.AclBinding(Own.AclResourceType.Topic, "bobs", "User:bob", Own.AclOperation.All));
+        await page.Page.ReloadAsync();
+        await Assertions.Expect(page.Button("Produce again")).ToBeEnabledAsync();
+        await page.GoAsync("topics");
+        await Assertions.Expect(page.Button("Create topic")).ToBeEnabledAsync();
     }
 
     /// <summary>Creates a user with a generated password, and produces with the config that the page shows.</summary>

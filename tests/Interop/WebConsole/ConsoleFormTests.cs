@@ -37,7 +37,9 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
             "Create topic", "Name", "console-units", "Keep records for", "30d", "Size limit per partition", "10 GB");
         await page.Expect("dialog .words").ToHaveTextAsync(["= 30 days", "= 10 GB"]);
         await page.AuditAsync("create topic");
+        await page.ShowsAsync("""{"topic_name":"console-units","configs":""", "dialog");
         await page.SubmitAsync("30 days or 10 GB", "main");
+        await page.ShowsAsync("Partitions1Replicas3", ".strip");
         await page.GoAsync("topics?filter=console-units");
         await page.ShowsAsync("30 days or 10 GB", "tbody");
 

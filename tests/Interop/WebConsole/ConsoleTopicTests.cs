@@ -89,7 +89,9 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
 
         await page.BeginAsync("Export", "Format", "csv");
         IDownload file = await page.Page.RunAndWaitForDownloadAsync(() => page.SubmitAsync("Exported"));
-        Assert.EndsWith(",9,\"paid\"\r\n", await File.ReadAllTextAsync(await file.PathAsync()));
+        string csv = await File.ReadAllTextAsync(await file.PathAsync());
+        Assert.Contains(",value_format,\"value.data.n\",\"value.type\"\r\n", csv);
+        Assert.EndsWith(",9,\"paid\"\r\n", csv);
     }
 
     [Fact]

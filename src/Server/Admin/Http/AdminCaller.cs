@@ -91,6 +91,19 @@ internal sealed class AdminCaller(AdminRole role, string method)
         return [.. all.Where(operation => Allows(operation, type, name)).Select(NameOf)];
     }
 
+    /// <summary>Returns WRITE and CREATE, each if the caller has it for at least one topic name.</summary>
+    public string[] OperationsOnAnyTopic()
+    {
+        AclOperation[] asked = [AclOperation.Write, AclOperation.Create];
+        return [.. asked.Where(IsAllowed).Select(NameOf)];
+
+        // CREATE on the cluster allows topics of any name.
+        bool IsAllowed(AclOperation operation) => User is { } user
+            ? _authorizer!.For(user, _request).AllowsAny(operation, AclResourceType.Topic)
+                || (operation == AclOperation.Create && Allows(operation))
+            : Allows(operation);
+    }
+
     public override string ToString() => User?.Principal ?? role.ToString();
 
     private static string NameOf(AclOperation operation) =>

@@ -5,10 +5,11 @@ namespace KRaftSharp.Server.Admin.Json;
 
 /// <param name="Role">none, reader or admin, or user if the ACLs decide.</param>
 /// <param name="AcceptsPassword">True when a password may be sent on this connection.</param>
+/// <param name="AnyTopicOperations">WRITE and CREATE, each if it is allowed for at least one topic name.</param>
 internal sealed record SessionData(
     string? Principal, string Role, string Method, bool LoginRequired, bool AcceptsPassword, bool AcceptsToken,
     bool Authorizer, IReadOnlyList<string> ClusterOperations, string? ClusterId, int Node, string? ClusterName,
-    string? Version, bool HasTiering);
+    string? Version, bool HasTiering, IReadOnlyList<string> AnyTopicOperations);
 
 /// <param name="Token">An admin token, instead of the other two.</param>
 internal sealed record LoginBody(string? Username = null, string? Password = null, string? Token = null);

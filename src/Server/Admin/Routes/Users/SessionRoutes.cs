@@ -76,7 +76,8 @@ internal sealed class SessionRoutes(AdminServices services)
             caller.Role == AdminRole.None ? null : services.ClusterId, services.Node.Config.NodeId,
             caller.Role == AdminRole.None ? null : services.Node.Config.GetString(OwnConfigs.ClusterName),
             caller.Role == AdminRole.None ? null : Version,
-            caller.Role != AdminRole.None && services.Node.Config.GetBool(TieringKeys.Enable)),
+            caller.Role != AdminRole.None && services.Node.Config.GetBool(TieringKeys.Enable),
+            caller.OperationsOnAnyTopic()),
         SecurityJson.Default.SessionData);
 
     private ValueTask<AdminResponse> Check(AdminCall call)

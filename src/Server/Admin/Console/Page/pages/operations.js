@@ -3,7 +3,7 @@ import { h } from '../lib/dom.js';
 import { get } from '../lib/api.js';
 import { byteRate, exact, partitionName, plural, rate } from '../lib/format.js';
 import { overview } from '../lib/live.js';
-import { changeButton, clusterButton, clusterConfigButton } from '../ui/dialogs.js';
+import { clusterButton, clusterConfigButton, requiring, writeButton } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { empty, hint, note, section, table, toolbar, topicLine } from '../ui/widgets.js';
 import { cancelReassignment, elect, throttle } from '../actions/cluster.js';
@@ -25,7 +25,7 @@ export const deadLettersPage = view => [
     ['Topic', topic => h('div', topicLine(topic.name, page.items), topicState(topic)), 'line', 'name'],
     ['Records', recordCount, 'num', 'records'],
     ['Rate', topic => rate(topic.records_in), 'num.wide', 'rate'],
-    ['', topic => topic.records > 0 && changeButton('Replay', () => openReplay(topic.name))],
+    ['', topic => topic.records > 0 && requiring('READ', topic, writeButton('Replay', () => openReplay(topic.name)))],
   ], page, 'No topic with "dlq" in its name has records. Other topics offer the replay above their dead letters.'),
   { every: 3000, watch: LIST_QUERY }),
 ];

@@ -3,7 +3,7 @@ import { fill, h } from '../lib/dom.js';
 import { search, url } from '../lib/api.js';
 import { hex, hexDump, plural, storedBytes, timestamp, toBase64 } from '../lib/format.js';
 import { isJson, readable } from '../lib/json.js';
-import { changeButton, openDialog } from '../ui/dialogs.js';
+import { openDialog, writeButton } from '../ui/dialogs.js';
 import { button, code, copyButton, empty, facts, jsonCode, link, note, pill, section, soft } from '../ui/widgets.js';
 import { jsonLine } from '../actions/export.js';
 import { produce } from '../actions/produce.js';
@@ -38,10 +38,10 @@ function details(view, topic, record, close) {
   const headerValue = value => !value ? soft('null')
     : value.format === 'base64' ? [pill('hex'), ' ', hex(storedBytes(value))] : h('code', value.text);
   return h('div',
-    h('div.row', !view.isReadOnly && changeButton('Produce again', () => {
+    h('div.row', !view.isReadOnly && writeButton('Produce again', () => {
       close();
       produce(topic, record);
-    }, 'small'), reason && changeButton('Replay', () => openReplay(topic, record), 'small'),
+    }, 'small'), reason && writeButton('Replay', () => openReplay(topic, record), 'small'),
     copyButton('Copy record', () => jsonLine(topic, record, true)), copyButton('Copy link', () => location.href)),
     reason && note('warn', reason), payload('Key', record.key), payload('Value', record.value),
     section('Headers', headers.length ? facts(...headers.map(({ name, value }) => [name, headerValue(value)]))

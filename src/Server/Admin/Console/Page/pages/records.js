@@ -4,7 +4,7 @@ import { Feed } from '../lib/feed.js';
 import { byteRate, bytes, duration, firstOf, fromBase64, hex, plural, timestamp } from '../lib/format.js';
 import { readable } from '../lib/json.js';
 import { recall, remember } from '../lib/remembered.js';
-import { changeButton, openAction } from '../ui/dialogs.js';
+import { openAction, writeButton } from '../ui/dialogs.js';
 import { field, fieldSet, lines, list } from '../ui/forms.js';
 import { showSaved } from '../ui/saved.js';
 import { button, empty, hint, meter, note, options, pill, soft, table, toolbar } from '../ui/widgets.js';
@@ -124,7 +124,7 @@ export function recordsTab(view, topic) {
     fill(tail, live ? 'Pause' : 'Live tail');
     fill(status, h('span.soft', { role: 'status', 'aria-busy': String(isSearching) }, statusText(feed, live)),
       h('span', isSearching && [meter(progress?.scanned_bytes / progress?.total_bytes), button('Stop', stop, 'small')]),
-      saved, h('div.row', hasLetters && changeButton('Replay dead letters', () => openReplay(topic), 'small'),
+      saved, h('div.row', hasLetters && writeButton('Replay dead letters', () => openReplay(topic), 'small'),
         button('Columns', () => chooseColumns(topic, feed.records, columns(), setColumns), 'small'), steps()));
     showSaved(saved, view.path, topic,
       Object.fromEntries(['q', 'by', ...FILTERS.map(({ name }) => name)].map(name => [name, view.query[name]])));

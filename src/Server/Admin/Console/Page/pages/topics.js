@@ -2,7 +2,7 @@
 import { h } from '../lib/dom.js';
 import { get, url } from '../lib/api.js';
 import { byteRate, bytes, count, exact, plural, rate } from '../lib/format.js';
-import { actionButton } from '../ui/dialogs.js';
+import { actionButton, anyTopicRights, requiring } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, noRows, pager, sortedTable } from '../ui/lists.js';
 import { colour, heading, hint, link, pill, table, toolbar, topicLine, topicLink } from '../ui/widgets.js';
 import { createTopic } from '../actions/topics.js';
@@ -37,7 +37,8 @@ export function topicsPage(view) {
     return { ...page, isMap: true };
   }
   return [
-    heading('Topics', null, actionButton('Create topic', createTopic(), 'primary')),
+    heading('Topics', null,
+      requiring('CREATE', anyTopicRights(), actionButton('Create topic', createTopic(), 'primary'))),
     hint('A topic is a named stream of records, split into partitions. Its lag is that of its slowest group.'),
     hint('Each word of the filter must occur in the name, and * stands for any text.'),
     toolbar(view.filter('Filter topics'),

@@ -45,6 +45,13 @@ export function requiring(operation, resource, control) {
 
 export const clusterRights = () => ({ authorized_operations: session.cluster_operations });
 
+/** The rights for a form in which the user names the topic. It is of use to anyone who has them for some topic. */
+export const anyTopicRights = () => ({ authorized_operations: session.any_topic_operations });
+
+/** The button of a form that writes records to a topic of the user's choice. */
+export const writeButton = (text, onclick, style = '') =>
+  requiring('WRITE', anyTopicRights(), changeButton(text, onclick, style));
+
 /** The button of an action that needs ALTER on the cluster. */
 export const clusterButton = (text, action, style = '') =>
   requiring('ALTER', clusterRights(), actionButton(text, action, style));

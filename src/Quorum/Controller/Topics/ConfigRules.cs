@@ -32,6 +32,7 @@ internal static class ConfigRules
         {
             ConfigResourceType.Topic when !TopicConfigs.All.TryGet(stored.Key, out ConfigKey? key)
                 || key.Check(stored.Value) is not null => null,
+            ConfigResourceType.ClientMetrics when !ClientMetricsConfigs.All.TryGet(stored.Key, out _) => null,
             ConfigResourceType.Group => GroupConfigs.IsComparedWith(stored.Key, changed)
                 ? state.Configs.GroupValue(state.Image.Configs, resource.Name, stored.Key)
                 : null,

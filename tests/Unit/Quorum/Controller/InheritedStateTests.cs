@@ -27,6 +27,22 @@ public sealed class InheritedStateTests
         Assert.Equal(ErrorCode.InvalidConfig, Alter(topic, key, value));
     }
 
+    // KAFKA-19851
+    [Theory]
+    [InlineData(ConfigResourceType.Broker, "0", "log.retention.ms")]
+    [InlineData(ConfigResourceType.Group, "g", "consumer.session.timeout.ms")]
+    [InlineData(ConfigResourceType.ClientMetrics, "m", "interval.ms")]
+    public void Config_StoredKeyIsUnknown_BlocksNoOtherChange(ConfigResourceType type, string name, string key)
+    {
+        _bench.Quorum.Lose();
+        _bench.Quorum.AppendByOther(
+            new ConfigRecord { ResourceType = (sbyte)type, ResourceName = name, Name = "gone", Value = "1" });
+        _bench.Quorum.Lead();
+
+        Assert.Equal(ErrorCode.None, Alter(new(type, name), key, "50000"));
+        Assert.Equal("1", _bench.Image.Configs.For(new(type, name))["gone"]);
+    }
+
     [Fact]
     public void Health_MajorityHadLostItsDisks_SaysSoUntilTheMarkIsDeleted()
     {

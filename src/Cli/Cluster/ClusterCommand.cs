@@ -169,7 +169,7 @@ internal static class ClusterCommand
         {
             int id = context.Required(node);
             await confirmation.ReviewAsync(
-                context, context.Value(isController) ? [] : await EffectsOfRemovalAsync(context, id, cancellation),
+                context, await EffectsOfRemovalAsync(context, id, context.Value(isController), cancellation),
                 isDryRun: false, cancellation);
             await (context.Value(isController)
                 ? admin.Cluster.UnregisterControllerAsync(id, cancellation)
@@ -180,11 +180,16 @@ internal static class ClusterCommand
     }
 
     private static async Task<IEnumerable<Effect>> EffectsOfRemovalAsync(
-        ToolContext context, int id, CancellationToken cancellation)
+        ToolContext context, int id, bool isController, CancellationToken cancellation)
     {
         await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
         try
         {
+            if (isController)
+            {
+                return ControllerEffects.OfRemoval(id, await side.Quorum.DescribeAsync(cancellation));
+            }
+
             ClusterDescription cluster = await side.Cluster.DescribeAsync(includeFenced: false, cancellation);
             IReadOnlyList<TopicView> topics = await side.Topics.ListAsync(includeInternal: true, cancellation);
             return BrokerEffects.OfRemoval(
@@ -193,7 +198,8 @@ internal static class ClusterCommand
         }
         catch (KafkaException)
         {
-            return [Effect.Notice($"It is unknown whether broker {id} is running.")];
+            string question = isController ? $"controller {id} is a voter" : $"broker {id} is running";
+            return [Effect.Notice($"It is unknown whether {question}.")];
         }
     }
 }

@@ -115,6 +115,17 @@ public sealed class DailyWorkTests(ToolCluster cluster)
         Assert.Matches("(?s)Broker 2 is running.*nothing was changed", run.Error);
     }
 
+    [Theory]
+    [InlineData(1, "(?s)Controller 1 is a voter.*nothing was changed")]
+    [InlineData(9, "CONTROLLER_ID_NOT_REGISTERED")]
+    public async Task Unregister_Controller_AsksOnlyForAVoter(int id, string expected)
+    {
+        ToolRun run = await ToolCluster.RunLineAsync(
+            $"cluster unregister {id} --controller --timeout-ms 1m", cluster.Bootstrap, "n\n", onTerminal: true);
+
+        Assert.Matches(expected, run.Error);
+    }
+
     [Fact]
     public async Task Events_WithAResult_SayHowFarBackTheyReach()
     {

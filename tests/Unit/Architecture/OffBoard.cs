@@ -14,7 +14,7 @@ internal static class OffBoard
             "BrokerLogMessages.FrameMalformed", "BrokerLogMessages.HandlerFailed", "BrokerLogMessages.ClosedForMemory",
             "BrokerLogMessages.SendFailed", "AuditLogMessages.NotLoaded", "AuditLogMessages.Decided",
             "ControllerLogMessages.TooLarge", "AdminLogMessages.Failed", "RegistryLogMessages.Failed",
-            "RegistryLogMessages.RuleSetDropped",
+            "RegistryLogMessages.RuleSetDropped", "ControllerLogMessages.UnregisteredMember",
         ],
         ["It records an event that is over"] =
         [

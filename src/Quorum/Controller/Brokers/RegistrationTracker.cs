@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>Updates sessions and writes log messages after a broker registers or unregisters.</summary>
+/// <summary>Updates sessions and writes log messages after a node registers or unregisters.</summary>
 internal sealed class RegistrationTracker(
     ControllerState state, BrokerSessions sessions, ILogger logger, ConditionBoard conditions)
 {
@@ -41,6 +41,13 @@ internal sealed class RegistrationTracker(
         else if (request is UnregisterBrokerRequest removal && state.Image.Cluster.Broker(removal.BrokerId) is null)
         {
             sessions.Remove(removal.BrokerId);
+        }
+        else if (request is UnregisterControllerRequest { ControllerId: var id }
+            && response is UnregisterControllerResponse { ErrorCode: ErrorCode.None }
+            && state.PresenceOf(id) == Presence.Present)
+        {
+            // Kafka refuses this for a voter (KAFKA-20865). Earlier releases accepted it, so it only warns.
+            ControllerLogMessages.UnregisteredMember(logger, id);
         }
     }
 }

@@ -28,7 +28,8 @@ public sealed class DirectoryTests
         Assert.Equal(ErrorCode.None, bench.CreateTopic("v", partitions: 1, factor: 3).ErrorCode);
     }
 
-    /// <summary>Kafka 4.4 gives these responses, also for a replica that is on the broker already.</summary>
+    /// <summary>Kafka 4.4 gives these responses, also for a replica that is on the broker already
+    /// (KAFKA-20832).</summary>
     [Fact]
     public void ManualAssignment_BrokerWithAllDirectoriesCordoned_IsRejected()
     {

@@ -1,6 +1,14 @@
+using KRaftSharp.Broker.ControllerClient;
+using KRaftSharp.Broker.Membership;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Transport;
+using KRaftSharp.Tests.Unit.Broker;
+using KRaftSharp.Tests.Unit.Broker.Config;
+using KRaftSharp.Tests.Unit.Client;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Quorum.Controller;
 
@@ -191,6 +199,102 @@ public sealed class KafkaReportTests
 
         Assert.True(_bench.Image.Topics.TryGet("u", out TopicImage? topic));
         Assert.Equal([3, 3, 3, 3], topic.Partitions.Values.CountBy(one => one.Leader).Select(one => one.Value));
+    }
+
+    // KAFKA-19975
+    [Fact]
+    public void Reassign_ReplicaThatStaysIsDown_Ends()
+    {
+        Fence(2);
+        Reassign(1, 2, 3);
+        _bench.AlterIsr("t", 0, 0, 1, 3);
+        Assert.Equal([1, 2, 3], Partition.Replicas);
+    }
+
+    // KAFKA-20506
+    [Fact]
+    public void DeleteConfig_BrokerIsDown_SucceedsAndCanBeRepeated()
+    {
+        Assert.Equal((ErrorCode.None, 1), Alter(0, "*"));
+        Fence(3);
+        Assert.Equal((ErrorCode.None, 0), Alter(1, null));
+        Assert.Equal((ErrorCode.None, 0), Alter(1, null));
+
+        (ErrorCode Error, int Stored) Alter(sbyte operation, string? value)
+        {
+            IncrementalAlterConfigsRequest request = new();
+            request.Resources.Add(new()
+            {
+                ResourceType = 4,
+                ResourceName = "3",
+                Configs = [new() { Name = "cordoned.log.dirs", ConfigOperation = operation, Value = value }],
+            });
+            ErrorCode error = _bench.Call<IncrementalAlterConfigsResponse>(request).Responses[0].ErrorCode;
+            return (error, _bench.Image.Configs.For(new(ConfigResourceType.Broker, "3")).Count);
+        }
+    }
+
+    // KAFKA-20708
+    [Fact]
+    public void Rebalance_PreferredReplicaHasReturned_WaitsUntilItIsInSync()
+    {
+        Fence(0);
+        Assert.Equal(1, LeaderAfterRebalance());
+        _bench.AlterIsr("t", 1, 0, 1, 2);
+        Assert.Equal(0, LeaderAfterRebalance());
+
+        int LeaderAfterRebalance()
+        {
+            for (int second = 0; second <= 300; second++)
+            {
+                Array.ForEach([0, 1, 2], id => _bench.Heartbeat(id));
+                _bench.Time.Advance(1000);
+            }
+
+            return Partition.Leader;
+        }
+    }
+
+    // KAFKA-20247, KAFKA-18874
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void RegisterController_TimedOutBeforeOrAfterSending_IsRepeated(bool wasSent)
+    {
+        FakeTransport transport = new();
+        bool hasLeader = wasSent;
+        using ControllerChannel channel = new(
+            () => hasLeader ? new PeerEndpoint(7, "", 0) : null, transport, _bench.Time, "test");
+        ControllerRegistrar registrar = new(
+            TestConfigs.Parse(), new Uuid(1, 1), channel, ConditionLog.NewBoard(_bench.Time, NullLogger.Instance),
+            error => Assert.Fail(error.Message));
+        registrar.OnMetadataUpdate(new(_bench.Image), _bench.Image);
+        _bench.Time.Advance(10_000);
+        Assert.Equal(wasSent ? 1 : 0, transport.Respond(7, RpcStatus.TimedOut));
+        _bench.Time.Advance(500);
+        Assert.Empty(transport.Sent);
+
+        hasLeader = true;
+        registrar.OnMetadataUpdate(new(_bench.Image), _bench.Image);
+        Assert.Single(transport.Sent);
+    }
+
+    // KAFKA-20865
+    [Fact]
+    public void UnregisterController_VoterAndRetiredOne_WarnsOfTheVoter()
+    {
+        using RecordingLoggers log = new();
+        ManualCluster cluster = new(log, []);
+        ControllerRegistrationRequest retired = new() { ControllerId = 9, Listeners = [new() { Name = "CONTROLLER" }] };
+        cluster.Call<ControllerRegistrationResponse>(retired, node: 0);
+        foreach (int id in (int[])[9, 0])
+        {
+            UnregisterControllerRequest request = new() { ControllerId = id };
+            Assert.Equal(ErrorCode.None, cluster.Call<UnregisterControllerResponse>(request).ErrorCode);
+        }
+
+        Assert.StartsWith("Controller 0 ", Assert.Single(
+            log.Messages, line => line.Contains("unregistered although", StringComparison.Ordinal)));
     }
 
     private void Fence(params int[] ids) => Array.ForEach(ids, id => _bench.Heartbeat(id, wantFence: true));

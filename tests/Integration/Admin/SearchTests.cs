@@ -34,6 +34,7 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
     [InlineData("header=trace%3Dnone&header=name", "No searched record has a header named 'name'.")]
     [InlineData("text=$.id = 1", "'$.id = 1' was searched as text.")]
     [InlineData("text=k1|k2", "'k1|k2' was searched as literal text.")]
+    [InlineData("key=k1,k2", "'k1,k2' was searched as one exact key.")]
     [InlineData("from_offset=9999", "The given range")]
     [InlineData("from_ms=9&to_ms=8", "The time range ends")]
     [InlineData("where=&limit=1", "An empty 'where'")]

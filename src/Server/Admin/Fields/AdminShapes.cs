@@ -18,7 +18,21 @@ internal static class AdminShapes
     private static readonly Lazy<FieldName[]> TopicSettings =
         new(() => [.. TopicConfigs.All.All.Select(key => new FieldName(key.Name))]);
 
-    private static readonly BodyShape Record = new([]) { Content = ["key", "value"], Decisive = "value" };
+    // The types of Confluent's API, except JSON, which is the default.
+    private static readonly string[] OtherTypes = ["BINARY", "STRING", "AVRO", "JSONSCHEMA", "PROTOBUF"];
+
+    private static readonly BodyShape Record = new([])
+    {
+        Content = ["key", "value"],
+        Decisive = "value",
+
+        // Beside a value, "type":"STRING" is misplaced, but "type":"order" is only the caller's label.
+        IsHarmless = (member, body) =>
+            member.Name == "type" && body["value"] is not null && !OtherTypes.Contains(member.Text.ToUpperInvariant()),
+        Review = body => body.Shape.Content.Any(body.Known.ContainsKey)
+            ? []
+            : [$"The fields '{body.Path}key' and '{body.Path}value' are missing, so the record is empty"],
+    };
 
     private static readonly Dictionary<Type, BodyShape> Rules = new()
     {
@@ -75,7 +89,7 @@ internal static class AdminShapes
         // In "value":{"type":"click"}, the caller has sent a document without wrapping it in "data", and would store
         // a tombstone. Only the type names of Confluent's API show that null is meant.
         string missing = $"The field '{body.Path}data' is missing";
-        return body["type"]?.Text is null or "BINARY" or "STRING" or "JSON" or "AVRO" or "JSONSCHEMA" or "PROTOBUF"
+        return body["type"]?.Text is not { } type || type == "JSON" || OtherTypes.Contains(type)
             ? [$"{missing}, so null is stored"]
             : throw new FieldException($"{missing}, and '{body.Path}type' is not BINARY, STRING or JSON");
     }

@@ -14,6 +14,10 @@ internal sealed record BodyShape(IReadOnlyList<BodyField> Fields)
     /// <summary>Fields of responses or of Confluent's API that would otherwise be taken for mistakes.</summary>
     public string[] Tolerated { get; init; } = [];
 
+    /// <summary>Returns true for an unknown field that looks like a mistake, but whose value shows that it is none.
+    /// </summary>
+    public Func<JsonMember, BodyObject, bool>? IsHarmless { get; init; }
+
     /// <summary>A field whose absence means "all" or "delete". Without it, only notes are ignored.</summary>
     public string? Decisive { get; init; }
 

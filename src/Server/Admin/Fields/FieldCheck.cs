@@ -81,6 +81,9 @@ internal sealed class FieldCheck(RequestUrl url)
         return Question(unset.Where(name.IsSpeltLike)) ?? (unset.Length == meant.Length ? Question(unset) : null);
     }
 
+    private static string? AdviseExclusion(FieldName name, BodyObject owner) =>
+        owner.Shape.Fields.Select(field => field.Name).Concat(Selectors).Any(name.Excludes) ? NoLimit : null;
+
     private static string? AdviseLevel(FieldName name, BodyObject owner)
     {
         for (BodyObject? outer = owner.Parent; outer is not null; outer = outer.Parent)
@@ -206,7 +209,13 @@ internal sealed class FieldCheck(RequestUrl url)
             return Question(owner.Absent.Where(name.IsSpeltLike));
         }
 
-        string? advice = AdviseSpelling(name, owner) ?? AdviseUrl(name, member.Text, owner);
+        if (owner.Shape.IsHarmless?.Invoke(member, owner) == true)
+        {
+            return null;
+        }
+
+        string? advice = AdviseSpelling(name, owner) ?? AdviseUrl(name, member.Text, owner)
+            ?? AdviseTarget(member, owner) ?? AdviseExclusion(name, owner);
         if (advice is not null || name.IsNote)
         {
             return advice;
@@ -215,6 +224,12 @@ internal sealed class FieldCheck(RequestUrl url)
         return AdviseLevel(name, owner) ?? AdviseUnwrapping(member, owner)
             ?? (url.Agrees(member) ? null : AdviseOmission(name, member, owner));
     }
+
+    // A record that is copied from another topic may still name that one, so records are exempt.
+    private string? AdviseTarget(JsonMember member, BodyObject owner) =>
+        owner is { Parent: null, Shape.Content: [] } && url.NamesOtherTarget(member)
+            ? "It names something else than the URL, which decides what is changed"
+            : null;
 
     private string? AdviseUrl(FieldName name, string value, BodyObject? owner)
     {

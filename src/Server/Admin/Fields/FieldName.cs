@@ -95,6 +95,10 @@ internal sealed class FieldName
     public bool MayMean(FieldName known) => IsSpeltLike(known) || (_core.Length > 0
         && (_core.All(known._core.Contains) || Synonyms.GetValueOrDefault(known.Text, []).Contains(_core[0])));
 
+    /// <summary>True for a name that takes items out of a known list, such as exclude_partitions.</summary>
+    public bool Excludes(FieldName known) => _core is ["exclude" or "excluded" or "except" or "skip", _, ..]
+        && _core.AsSpan(1).SequenceEqual(known._core);
+
     /// <summary>Splits at punctuation and at the humps of camel case, and drops the s of a plural.</summary>
     private static string[] WordsOf(string text)
     {

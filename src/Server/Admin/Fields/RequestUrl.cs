@@ -17,6 +17,10 @@ internal sealed record RequestUrl(
     /// <summary>True if the request changes nothing, whatever its body says.</summary>
     public bool IsDryRun { get; init; }
 
+    /// <summary>The name of the last of the <see cref="Arguments"/>, such as topic_name. It is the object that the
+    /// request changes.</summary>
+    public string? Target { get; init; }
+
     public string DryRunAdvice { get; init; } = "Write ?dry_run=true in the URL";
 
     public static bool AsksForDryRun(FieldName name, string value) =>
@@ -30,6 +34,11 @@ internal sealed record RequestUrl(
     /// <summary>True if a field only repeats a part of the URL, or switches something off that is not on.</summary>
     public bool Agrees(JsonMember member) => member.Kind == JsonTokenType.False
         || Arguments.Contains(member.Text) || Query(member.Name) == member.Text;
+
+    /// <summary>True if a field such as topic_name or topic names another object than the URL does.</summary>
+    public bool NamesOtherTarget(JsonMember member) => Target is not (null or "cluster_id")
+        && (member.Name == Target || Target.Split('_').SkipLast(1).Contains(member.Name))
+        && member.Kind is JsonTokenType.String or JsonTokenType.Number && member.Text != Arguments[^1];
 
     private static bool IsOff(string value) => value is "false" or "False" or "0";
 }

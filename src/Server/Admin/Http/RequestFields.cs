@@ -45,6 +45,7 @@ internal static class RequestFields
         [.. call.Http.Request.RouteValues.Keys.Select(call.Route)])
     {
         IsDryRun = call.IsDryRun,
+        Target = call.Http.Request.RouteValues.Keys.LastOrDefault(),
     };
 
     /// <summary>Runs a check, in a turn of the caller if the input is large.</summary>

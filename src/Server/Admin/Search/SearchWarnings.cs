@@ -55,7 +55,16 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
 
     private IEnumerable<string?> OfKeyAndHeaders(string none) => filter.Headers
         .Select((header, i) => Has(Evidence.Header(i)) ? null : $"{none} has a header named '{header.Name.Text}'.")
-        .Prepend(filter.Key is null || Has(Evidence.Key) ? null : $"{none} has a key.");
+        .Prepend(OfKey(none));
+
+    private string? OfKey(string none) => filter.Key?.Text switch
+    {
+        null => null,
+        _ when !Has(Evidence.Key) => $"{none} has a key.",
+        var key when !_hasHits && !isContinued && LikeRegex().IsMatch(key.Replace(',', '|')) =>
+            $"'{key}' was searched as one exact key. Alternatives and wildcards need a regular expression (--regex).",
+        _ => null,
+    };
 
     private IEnumerable<string?> OfFields(string none)
     {

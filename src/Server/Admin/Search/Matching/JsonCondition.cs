@@ -48,6 +48,11 @@ internal sealed partial class JsonCondition
         _operator = Array.Find(Operators, one => tail.StartsWith(one, StringComparison.Ordinal))
             ?? throw new FormatException($"expected one of {string.Join(' ', Operators)} before '{tail}'");
         rest = tail.AsSpan(_operator.Length).TrimStart();
+        if (rest is ['=' or '<' or '>' or '~', ..])
+        {
+            throw new FormatException($"{_operator}{rest[0]} is no operator; use one of {string.Join(' ', Operators)}");
+        }
+
         if (rest is ['"' or '\'', ..])
         {
             (_type, _literal) = (JsonTokenType.String, ReadQuoted(ref rest));

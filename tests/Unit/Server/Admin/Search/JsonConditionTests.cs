@@ -32,6 +32,7 @@ public sealed class JsonConditionTests
 
     [Theory]
     [InlineData("$.a =", "a value is missing")]
+    [InlineData("$.a <> 1", "<> is no operator")]
     [InlineData("$..a", "a field name is missing")]
     [InlineData("$.a[1", "closing ]")]
     [InlineData("$.a = 'x", "closing quote")]

@@ -104,10 +104,17 @@ internal sealed class InputRecords(
             }
         }
 
-        ReadOnlyMemory<byte> bytes = all.ToArray();
-        int mark = bytes.Span.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0;
-        return format == RecordEncoding.String ? bytes : bytes[mark..].TrimEnd("\r\n"u8);
+        ReadOnlyMemory<byte> bytes = WithoutByteOrderMark(all.ToArray());
+        return format == RecordEncoding.String ? bytes : bytes.TrimEnd("\r\n"u8);
     }
+
+    /// <summary>Turns text with a byte order mark, as PowerShell saves it, into plain UTF-8. Other input stays as it
+    /// is, also a binary file that only begins like such text.</summary>
+    private static byte[] WithoutByteOrderMark(byte[] bytes) =>
+        bytes is [0xEF, 0xBB, 0xBF, ..] or [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..]
+        && TextFile.Decode(bytes) is var text && !text.AsSpan().ContainsAny('\0', '\uFFFD')
+            ? Encoding.UTF8.GetBytes(text)
+            : bytes;
 
     /// <summary>Returns the length of the text of the largest record that the producer accepts.</summary>
     private int MaxTextBytes()

@@ -40,6 +40,20 @@ public sealed class ImportTests(ToolCluster cluster) : IDisposable
     }
 
     [Theory]
+    [InlineData("efbbbfc3a90a", "c3a90a")]
+    [InlineData("fffee9000a00", "c3a90a")]
+    [InlineData("fffe00d84100", "fffe00d84100")]
+    public async Task Produce_WholeFileWithAByteOrderMark_BecomesUtf8IfItIsText(string saved, string sent)
+    {
+        await RunAsync($"topics create import-{saved}");
+        await File.WriteAllBytesAsync(_file, Convert.FromHexString(saved));
+
+        await RunAsync($"produce import-{saved} --whole --file {_file}");
+
+        Assert.Equal(sent, await ReadAsync($"import-{saved}", "%x"), ignoreCase: true);
+    }
+
+    [Theory]
     [InlineData(5, "", "5", false)]
     [InlineData(3, "", "3", false)]
     [InlineData(1, "", "1", true)]

@@ -166,7 +166,7 @@ public sealed class ScriptTests : IDisposable
             """));
 
     [Theory]
-    [InlineData("--quick", "Property -trait- Category=Slow\nUnit -trait- Category=Slow\n")]
+    [InlineData("--quick", "Unit -trait- Category=Slow\nProperty -trait- Category=Slow\n")]
     [InlineData("--filter OneTests.run", "Property -method *OneTests.run*\n")]
     [InlineData("--filter 'OneTests.Run(text: \"a b\")'", "Property -method *OneTests.Run*\n")]
     [InlineData("--filter LinkedTests", "Integration -method *LinkedTests*\n")]

@@ -91,6 +91,7 @@ public sealed partial class UnknownFieldTests(AdminFixture admin) : IClassFixtur
     [InlineData("PUT ~/topics/t/configs/retention.ms", "{'name':'retention.bytes','value':'-1'}", "than the URL")]
     [InlineData(Reset, "{'to':'latest','topics':['t'],'group':'other'}", "than the URL")]
     [InlineData(Reset, "{'to':'latest','topics':['t'],'exclude_partitions':[0]}", "not limit")]
+    [InlineData("PUT /v1/users/bob", "{'user':'eve','password':'secret'}", "than the URL")]
     [InlineData("DELETE ~/acls?principle=User:a", "", "?principal=")]
     [InlineData(Register, "{'schema':'{}',/* a comment */'schema_type':'JSON'}", "'schemaType'")]
     [InlineData(Register, "{'schema':'[]','normalize':true}", "?normalize=")]

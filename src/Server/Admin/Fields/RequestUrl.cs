@@ -21,6 +21,8 @@ internal sealed record RequestUrl(
     /// request changes.</summary>
     public string? Target { get; init; }
 
+    public string Path { get; init; } = "";
+
     public string DryRunAdvice { get; init; } = "Write ?dry_run=true in the URL";
 
     public static bool AsksForDryRun(FieldName name, string value) =>
@@ -35,9 +37,11 @@ internal sealed record RequestUrl(
     public bool Agrees(JsonMember member) => member.Kind == JsonTokenType.False
         || Arguments.Contains(member.Text) || Query(member.Name) == member.Text;
 
-    /// <summary>True if a field such as topic_name or topic names another object than the URL does.</summary>
+    /// <summary>True if a field such as topic_name or topic names another object than the URL does. The field can also
+    /// be named after the collection in the path, as user is in /users/bob.</summary>
     public bool NamesOtherTarget(JsonMember member) => Target is not (null or "cluster_id")
-        && (member.Name == Target || Target.Split('_').SkipLast(1).Contains(member.Name))
+        && (member.Name == Target || Target.Split('_').SkipLast(1).Contains(member.Name)
+            || Path.Contains($"/{member.Name}s/{Arguments[^1]}", StringComparison.Ordinal))
         && member.Kind is JsonTokenType.String or JsonTokenType.Number && member.Text != Arguments[^1];
 
     private static bool IsOff(string value) => value is "false" or "False" or "0";

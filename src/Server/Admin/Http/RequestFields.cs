@@ -45,6 +45,7 @@ internal static class RequestFields
         [.. call.Http.Request.RouteValues.Keys.Select(call.Route)])
     {
         IsDryRun = call.IsDryRun,
+        Path = call.Http.Request.Path.Value!,
         Target = call.Http.Request.RouteValues.Keys.LastOrDefault(),
     };
 

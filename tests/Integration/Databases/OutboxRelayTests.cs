@@ -112,7 +112,7 @@ public abstract class OutboxRelayTests(PostgresFixture? postgres) : Shop(postgre
     public async Task Database_IsCreatedAfterTheStart_IsReportedAndThenUsed()
     {
         Options = Options with { LeaseDuration = TimeSpan.FromMilliseconds(500) };
-        await QueryAsync(db => db.Database.EnsureDeletedAsync());
+        await DeleteDatabaseAsync();
         IHost host = await StartAsync();
         await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "the outbox of ShopDb cannot use its lease");
 

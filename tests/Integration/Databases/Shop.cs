@@ -122,6 +122,15 @@ public abstract class Shop(PostgresFixture? postgres) : IAsyncLifetime
         return await query(db);
     }
 
+    protected async Task DeleteDatabaseAsync()
+    {
+        await QueryAsync(db => db.Database.EnsureDeletedAsync());
+
+        // A pooled SQLite connection remembers the empty schema. If another connection locks the file at its next
+        // use, it reports "no such table" and does not wait. The relay retries then, but a test's query would fail.
+        _connection += postgres is null ? ";Pooling=False" : "";
+    }
+
     protected async Task<string> ItemsAsync() => string.Join(
         ' ', await QueryAsync(db => db.Items.OrderBy(item => item.Id).Select(item => item.Name).ToListAsync()));
 

@@ -5,7 +5,7 @@ dotnet test Shop.Tests --no-build >test.log
 grep -qE 'Failed: +0, Passed: +[1-9]' test.log
 passed "the web service builds from the packages, and its tests pass"
 
-[ "$(grep -c EntityFrameworkCore Shop/obj/project.assets.json)" = 0 ]
+[ "$(grep -c EntityFrameworkCore Shop/obj/project.assets.json || true)" = 0 ]
 passed "the client and the workers do not depend on EF Core"
 
 dotnet test Outbox.Tests --no-build >test.log

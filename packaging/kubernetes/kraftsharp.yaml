@@ -103,7 +103,7 @@ spec:
               strimzi.io/cluster: "kraftsharp"
       containers:
         - name: kafka
-          image: kraftsharp:0.6.0
+          image: kraftsharp:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

@@ -8,7 +8,7 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-from=170ccc84 # release 0.5
+from=fb8e7707 # release 0.6
 rest=() commit=''
 while [ $# -gt 0 ]; do
   case $1 in

@@ -29,7 +29,7 @@ command -v clang >/dev/null 2>&1 || linker=gcc
 rid_option=(--use-current-runtime)
 [ -n "$rid" ] && rid_option=(-r "$rid")
 
-# Use separate intermediate and lock files, because the native build restores other packages.
+# Use separate intermediate files, because the native build restores other packages.
 rm -rf "$artifacts/native.new"
 mkdir -p "$artifacts/native.new"
 source_list >"$artifacts/native.new/.sources"
@@ -38,7 +38,7 @@ echo "$version $rid" >"$artifacts/native.new/.version"
 cd "$root"
 # The binary ships without debug data, and the normal build has checked comments and nullability.
 DOTNET_TieredPGO=0 retrying "publish" dotnet publish src/Cli/KRaftSharp.Cli.csproj -c Release "${rid_option[@]}" \
-  --artifacts-path "$artifacts/aot" -p:NuGetLockFilePath=obj/native.lock.json -p:RunAnalyzers=false "-p:Version=$version" \
+  --artifacts-path "$artifacts/aot" -p:RunAnalyzers=false "-p:Version=$version" \
   -p:DebugType=none -p:GenerateDocumentationFile=false -p:Nullable=annotations \
   -p:Native=true -p:StripSymbols=true "-p:CppCompilerAndLinker=$linker" -o "$artifacts/native.new" ||
   fail "the native build failed"

@@ -139,12 +139,14 @@ is_current() {
     BannedSymbols.txt \( -name bin -o -name obj \) -prune -o -type f -newer "$stamp" -print -quit)" ]
 }
 
-# replace_directory NEW CURRENT: running processes keep the files they have open.
+# replace_directory NEW CURRENT: running processes keep the files they have open. Windows does not rename a folder
+# with open files. Each step is checked, because callers run this where set -e is off.
 replace_directory() {
-  rm -rf "$2.old"
-  if [ -d "$2" ]; then mv "$2" "$2.old"; fi
-  mv "$1" "$2"
-  rm -rf "$2.old"
+  local remedy="stop the programs that run from it (scripts/cluster.sh down), and try again"
+  rm -rf "$2.old" || fail "cannot remove $2.old: $remedy"
+  if [ -d "$2" ]; then mv "$2" "$2.old" || fail "cannot replace $2: $remedy"; fi
+  mv "$1" "$2" || fail "cannot move $1 to $2"
+  rm -rf "$2.old" || true
 }
 
 # A Release build of everything, with the analyzers and with warnings as errors. In CI, the tool must resolve
@@ -156,8 +158,8 @@ build_solution() (
   source_list >"$sources"
   locked=false
   [ "${CI:-}" != true ] || locked=true
-  KRAFTSHARP_STRICT=true retrying "build" dotnet build KRaftSharp.sln -c Release "-p:RestoreLockedMode=$locked" -v m -tl:off ||
-    fail "the build failed"
+  KRAFTSHARP_STRICT=true retrying "build" dotnet build KRaftSharp.sln -c Release "-p:UseLockFile=$locked" \
+    "-p:RestoreLockedMode=$locked" -v m -tl:off || fail "the build failed"
   compile_tool "$sources"
 )
 

@@ -50,7 +50,7 @@ public sealed class ScriptTests : IDisposable
 
     [Fact]
     public async Task Pack_AfterEachChange_GivesANewVersion() => Assert.Matches(
-        @"^0\.6\.1\n0\.6\.1\.\d+\n0\.6\.2\n$", await RunAsync(FakeSdk + """
+        @"^0\.7\.1\n0\.7\.1\.\d+\n0\.7\.2\n$", await RunAsync(FakeSdk + """
             git init -q; commit; scripts/pack.sh >&2
             echo two >src/code; scripts/pack.sh >&2
             commit; scripts/pack.sh >&2
@@ -70,14 +70,31 @@ public sealed class ScriptTests : IDisposable
             grep -c "^pack .* -o $1/out " ../bin/calls
             """));
 
-    [Fact]
-    public async Task Restore_AsSubmoduleInCiForOneRuntime_SucceedsAndChangesNoFile() => Assert.Equal(
-        "", await RunAsync("""
+    // The SDK of a Linux distribution has packages with other hashes than those in the lock file.
+    [Theory]
+    [InlineData("", "^restored\n$")]
+    [InlineData("-r linux-x64", "^restored\n$")]
+    [InlineData("-p:UseLockFile=true -p:RestoreLockedMode=true", "^NU1403\n$")]
+    public async Task Restore_PackagesDifferFromTheLockFile_FailsOnlyOurOwnCheck(string options, string expected) =>
+        Assert.Matches(expected, await RunAsync($$"""
             cp "$origin"/src/Directory.* src
-            (cd "$origin" && tar -c src/*/*.csproj src/Cli/packages.lock.json) | tar -x
-            mkdir ../modules; git init -q --separate-git-dir ../modules/repo; commit
-            CI=true dotnet restore src/Cli -r linux-x64 -p:NuGetAudit=false --disable-build-servers >&2
+            (cd "$origin" && tar -c src/*/*.csproj) | tar -x
+            sed 's/"contentHash": "..../"contentHash": "AAAA/' "$origin"/src/Cli/packages.lock.json \
+              >src/Cli/packages.lock.json
+            git init -q; commit
+            CI=true dotnet restore src/Cli {{options}} -p:RunAnalyzers=false -p:NuGetAudit=false \
+              --disable-build-servers >../log && echo restored || grep -om1 'NU[0-9]*' ../log
             git status --porcelain
+            """));
+
+    // Windows does not rename a folder from which a program runs.
+    [Fact]
+    public async Task Tool_OldBuildCannotBeReplaced_FailsAndDoesNotRunIt() => Assert.Matches(
+        "(?s)^one\n.*cannot replace [^\n]*cluster.sh down[^\n]*\nexit 1\n$", await RunAsync(FakeSdk + """
+            scripts/kraftsharp 2>/dev/null
+            printf '#!/bin/sh\ncase $1 in */tool) exit 1 ;; esac\nexec /bin/mv "$@"\n' >../bin/mv; chmod +x ../bin/mv
+            echo two >src/code; touch src/new
+            scripts/kraftsharp 2>&1 || echo "exit $?"
             """));
 
     [Theory]
@@ -97,13 +114,12 @@ public sealed class ScriptTests : IDisposable
             }
             echo '<Project Sdk="Microsoft.NET.Sdk" />' >src/Cli/A.csproj
             git init -q; commit; {{checkout}}
-            dotnet msbuild src/Cli $options -getProperty:RunAnalyzers,TreatWarningsAsErrors,NuGetLockFilePath
+            dotnet msbuild src/Cli $options -getProperty:RunAnalyzers,TreatWarningsAsErrors
             """);
 
         JsonNode properties = JsonNode.Parse(output)!["Properties"]!;
         Assert.Equal(areOn, $"{properties["RunAnalyzers"]}" != "false");
         Assert.NotEqual("true", $"{properties["TreatWarningsAsErrors"]}");
-        Assert.Equal(areOn, $"{properties["NuGetLockFilePath"]}" == "");
     }
 
     [Theory]

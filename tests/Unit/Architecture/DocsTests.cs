@@ -87,6 +87,18 @@ public sealed partial class DocsTests
         });
     }
 
+    [Theory]
+    [InlineData("src")]
+    [InlineData("tests")]
+    [InlineData("packaging")]
+    public void Index_LinksEveryDirectory(string folder)
+    {
+        MarkdownPage index = Pages.Single(page => page.Name == $"{folder}/README.md");
+
+        Assert.Empty(Files.Select(file => file.Split('/')).Where(path => path.Length > 2 && path[0] == folder)
+            .Select(path => path[1]).Except(index.Links.Select(link => link.Split('/')[0])));
+    }
+
     [Fact]
     public void Speed_HasEveryFigureOfTheReadme()
     {

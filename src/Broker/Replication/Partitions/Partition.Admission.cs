@@ -6,7 +6,7 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 // All reasons to refuse a write before the log sees it. They are checked on the strand, because the ISR can shrink, for
-// example, while an append is queued. See "The path of a record" in docs/internals/design.md.
+// example, while an append is queued. See "The path of a record" in src/Broker/Replication/README.md.
 public sealed partial class Partition
 {
     /// <summary>Queues an append; <see cref="WriteQueued"/> writes it.</summary>

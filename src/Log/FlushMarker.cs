@@ -4,8 +4,15 @@ namespace KRaftSharp.Log;
 
 /// <summary>A file which proves that no power loss has cost this log an acknowledged record: the replica was in sync
 /// with all its records flushed, and has had flush.messages=1 ever since.</summary>
-/// <remarks>The config alone proves nothing, because it may be newer than the records, and the folder newer than the
-/// power loss. A missing file is always safe. Used on the owner's strand.</remarks>
+/// <remarks>
+/// <para>After a power loss of all machines, each replica may lack its last records, so the controller waits for all
+/// replicas and elects the best log. With flush.messages=1, a replica that was in sync has every acknowledged record,
+/// and two of three replicas can be enough. The broker reports this marker so that the controller can rely on
+/// that.</para>
+/// <para>The setting alone proves nothing: it may have been set after the records were written, and the log's folder
+/// may have been created after the power loss. A missing file is always safe, because the controller then only waits
+/// longer. Used on the owner's strand. See docs/internals/recovery.md.</para>
+/// </remarks>
 public sealed class FlushMarker
 {
     internal const string FileName = "kraftsharp-flushed";

@@ -5,9 +5,14 @@ using KRaftSharp.Log.Storage;
 namespace KRaftSharp.Log;
 
 /// <summary>All that is known of the damage in one log. Any thread.</summary>
-/// <remarks>Whoever finds damage notes it here. Each range is reported once, and a file keeps it for the next start.
-/// Only a hole makes reads fail by itself. Other damage fails the reads that meet it, so a false alarm hides no
-/// record.</remarks>
+/// <remarks>
+/// <para>A replica must remember which offsets it has lost, or a later start would take the gap for the work of
+/// compaction. For example, a read finds a bad checksum in the batch with the offsets 500 to 509. The reader notes that
+/// <see cref="DamagedRange"/> here. The range is reported once, and a file keeps it for the next start, until a repair,
+/// retention or a truncation ends it.</para>
+/// <para>Only a hole makes reads fail by itself. With other damage, a read fails only if it meets the invalid bytes, so
+/// a false alarm hides no record. See docs/internals/log.md.</para>
+/// </remarks>
 internal sealed class LogDamage(LogOpenOptions openOptions)
 {
     public const string FileName = "kraftsharp-damage";

@@ -6,7 +6,10 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Log;
 
 /// <summary>Finds the flushed records that a log lacks when it is loaded.</summary>
-/// <remarks>Compaction, mirrors and restores leave gaps, so a gap counts only with a second sign of a loss.</remarks>
+/// <remarks>Say a segment ends at offset 900, and the next segment begins at 1000. That may be a loss, but compaction,
+/// mirrors and restores leave such gaps too. So the gap counts only with a second sign: the file has invalid bytes at
+/// its end, its index has entries for the missing offsets, or the <see cref="SegmentManifest"/> lists a larger size.
+/// The findings go to <see cref="LogDamage"/>, from where a repair takes them. See docs/internals/log.md.</remarks>
 internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
 {
     // The default limit of a request. A log does not know its own limit before the metadata is read.

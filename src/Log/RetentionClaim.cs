@@ -3,8 +3,15 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log;
 
-/// <summary>Keeps the flush of the manifest out of retention. A first run of the rules only claims the segments that
-/// are due. Another thread lists them as leaving, and a second run deletes them. On the owner's strand.</summary>
+/// <summary>Lets retention delete segments without making appends wait for a flush. On the owner's strand.</summary>
+/// <remarks>
+/// <para>Before a segment is deleted, the <see cref="SegmentManifest"/> must list it as leaving, or a start after a
+/// crash would take the segment for lost. That needs a flush, and retention runs on the strand that also
+/// appends.</para>
+/// <para>So retention runs twice. The first run deletes nothing, and only claims the segments that are due. Another
+/// thread then writes the manifest. The second run deletes the claimed segments that are still due. See
+/// docs/internals/log.md.</para>
+/// </remarks>
 /// <param name="post">Posts to the owner's strand.</param>
 internal sealed class RetentionClaim(LogState log, LogFlusher flusher, Action<Action> post)
 {

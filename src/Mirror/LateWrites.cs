@@ -13,6 +13,9 @@ using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataRespon
 namespace KRaftSharp.Mirror;
 
 /// <summary>Asks the source of a mirror for records from after the switch, which show a forgotten producer.</summary>
+/// <remarks>The source gives no error to a producer that was not moved. If a partition was switched at offset 100
+/// (<see cref="SwitchEnds"/>), and now ends at 130 in the source, this cluster lacks 30 offsets. The mirror's commands
+/// then warn, and name the topic.</remarks>
 internal sealed class LateWrites(KafkaNode node, MirrorDefinition mirror)
 {
     // A source that is gone is normal by now, so it gets only a part of the command's time.

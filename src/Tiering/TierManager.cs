@@ -14,7 +14,15 @@ namespace KRaftSharp.Tiering;
 
 /// <summary>Runs a broker's tiered storage in rounds: it tells each log what is in the store, and starts the jobs that
 /// copy and delete (KIP-405).</summary>
-/// <remarks>Each job runs by itself, so one that waits for the store delays no other, and no request.</remarks>
+/// <remarks>
+/// <para>Say a leader has closed the segment with the offsets 0 to 999. In the next round, by default within 30
+/// seconds, <see cref="SegmentCopier"/> uploads it and records the copy in the catalog. When the local retention has
+/// passed, <see cref="CopyWatch"/> on each replica looks for the copy in the store, and only then may the log drop its
+/// own segment. When the total retention has passed, <see cref="RemoteExpiry"/> on the leader deletes the copy.</para>
+/// <para>From the second of these steps on, the store has the only copy. So each change of the store passes the
+/// <see cref="StoreGate"/>, which asks whether this cluster owns it. Each job runs by itself, so a job that waits for
+/// the store delays no other job, and no request. See docs/internals/tiering.md.</para>
+/// </remarks>
 internal sealed class TierManager : IDisposable
 {
     private readonly TierServices _services;

@@ -29,8 +29,11 @@ public sealed record CleanerTarget(PartitionLog Log, Action<Action> Post)
         return done.Task;
     }
 
-    /// <summary>Waits for a replica that is away within bounds, so that it cannot fill the disk. One that is catching
-    /// up always counts, or it could have to begin again and again.</summary>
+    /// <summary>Returns how far the cleaner may remove tombstones and markers, for the sake of the
+    /// <see cref="IReplicaSet"/>.</summary>
+    /// <remarks>While a replica is outside the ISR, they stay for <see cref="CleanerTarget.MaxWaitMs"/> beyond their
+    /// delete horizon. That wait ends when the disk gets low, so that a dead broker cannot fill it. A follower that is
+    /// still copying always counts, because it would otherwise have to start empty again and again.</remarks>
     internal RemovalLimit RemovalsAt(long nowMs)
     {
         DirectorySpace? space = Log.State.OpenOptions.Space;

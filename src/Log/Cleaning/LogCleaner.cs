@@ -6,8 +6,23 @@ using KRaftSharp.Protocol.Scheduling;
 namespace KRaftSharp.Log.Cleaning;
 
 /// <summary>Compacts a node's logs with cleanup.policy=compact, the dirtiest first.</summary>
-/// <remarks>Each of log.cleaner.threads is a loop that works in slices (see <see cref="SlicePacer"/>) and sleeps for
-/// log.cleaner.backoff.ms when idle. Only one loop cleans a log at a time. Thread-safe.</remarks>
+/// <remarks>
+/// <para>A compacted log needs only the last record of each key. Its clean part was compacted before, and its dirty
+/// part was written since. One <see cref="LogCleaning"/> makes two passes. The first reads the dirty part, and notes
+/// the last offset of each key. The second rewrites the segments from the log start on, without the records that a
+/// later offset replaces. So of a=1, b=2, a=3 at the offsets 0 to 2, the offsets 1 and 2 stay. No offset ever
+/// changes.</para>
+/// <para>The cleaner leaves alone the active segment, and all records that are not flushed or are beyond the last
+/// stable offset. A tombstone, a record without a value, stays for delete.retention.ms after its first cleaning, so
+/// that a slow reader still learns of the deletion. It stays longer while a replica needs it
+/// (<see cref="IReplicaSet"/>).</para>
+/// <para>Transactions add three rules. The records of an aborted transaction go at once. A marker stays while any batch
+/// of its transaction remains, and then expires like a tombstone. A producer's last batch stays even if it is empty,
+/// because it has the producer's sequence number. <see cref="BatchFilter"/> applies these rules.</para>
+/// <para>Each of log.cleaner.threads is a loop that works in slices (see <see cref="SlicePacer"/>) and sleeps for
+/// log.cleaner.backoff.ms when idle. Only one loop cleans a log at a time. Thread-safe. See
+/// docs/internals/log.md.</para>
+/// </remarks>
 public sealed class LogCleaner
 {
     private const long MaxPauseMs = 3_600_000;

@@ -4,8 +4,16 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Directories;
 
-/// <summary>Turns the part that is cut from a log into a stray log.</summary>
-/// <remarks>After a crash at any step, each batch is in the log or in the stray log.</remarks>
+/// <summary>Keeps the records that a truncation removes from a log, as a stray log: a folder beside the log that no
+/// partition uses.</summary>
+/// <remarks>
+/// <para>A follower truncates the records that its leader lacks, and Kafka deletes them. But say the follower has the
+/// offsets up to 120, and an unclean election has chosen a leader that has only those up to 100. The follower may then
+/// hold the last copy of 20 acknowledged records, which an operator may want to rescue.</para>
+/// <para>The code calls such a truncation a cut (<see cref="LogCut"/>). After a crash at any step, each batch is in the
+/// log or in the stray log. <see cref="CommittedCuts"/> reports the stray log if it has committed records, and
+/// <see cref="CutRetention"/> deletes it in the end. See docs/internals/log.md.</para>
+/// </remarks>
 internal static class CutKeeper
 {
     /// <param name="path">The directory to create, beside that of the log.</param>

@@ -7,8 +7,13 @@ using KRaftSharp.Protocol.Primitives;
 namespace KRaftSharp.Log.Epochs;
 
 /// <summary>The start offset of each leader epoch (KIP-101). Written by the log's owner, read by any thread.</summary>
-/// <remarks>A flush writes the file before it advances the recovery point. Epochs lost in a crash therefore belong to
-/// batches that recovery scans.</remarks>
+/// <remarks>
+/// <para>The epochs show where two replicas differ after a change of the leader. Say a follower has records of epoch 3
+/// up to offset 120, but in the new leader's log epoch 4 begins at 100. The follower's records from 100 on are then not
+/// the leader's, and it truncates them.</para>
+/// <para>A flush writes the file before it advances the recovery point. Epochs lost in a crash therefore belong to
+/// batches that recovery scans.</para>
+/// </remarks>
 public sealed class LeaderEpochCache
 {
     internal const int Fields = 2;

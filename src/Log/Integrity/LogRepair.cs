@@ -6,10 +6,16 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log.Integrity;
 
-/// <summary>The attempts to repair one log. Each plans, copies beside the old files, and then swaps them. One caller
-/// at a time.</summary>
-/// <remarks>Only damaged segments are written again, unless the log is compacted. Each replica compacts by itself, so
-/// a mix of two could have a value without the tombstone that has deleted it.</remarks>
+/// <summary>Repairs the damaged segments of one log with the batches of other replicas. One caller at a time.</summary>
+/// <remarks>
+/// <para>Say the offsets 500 to 509 of a segment are corrupt. <see cref="LogRepair.PlanAsync"/> looks for a source that
+/// has them, and <see cref="LogRepair.Prepare"/> checks the free space. <see cref="LogRepair.CopyAsync"/> writes the
+/// segment again under a temporary name, from its own intact batches and those of the source.
+/// <see cref="LogRepair.SwapAsync"/> renames the file and loads the log again. Until that rename the old file stays, so
+/// a failed attempt makes nothing worse.</para>
+/// <para>Only damaged segments are written again, unless the log is compacted. Each replica compacts by itself, so a
+/// mix of two replicas could have a value without the tombstone that has deleted it. See docs/internals/log.md.</para>
+/// </remarks>
 public sealed class LogRepair(PartitionLog log, LogManager logs)
 {
     private readonly List<SegmentRewrite> _rewrites = [];

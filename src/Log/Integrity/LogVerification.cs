@@ -5,7 +5,10 @@ using KRaftSharp.Log.Storage;
 namespace KRaftSharp.Log.Integrity;
 
 /// <summary>Checks the segments that a log has now, in small steps, while the log is in use.</summary>
-/// <remarks>It skips a segment that is deleted or compacted meanwhile: the cleaner checks what it reads.</remarks>
+/// <remarks>This is the scrubbing of one log. Records that no consumer reads can become corrupt unnoticed, until the
+/// other replicas are gone too. So each step reads a slice of a segment and checks it
+/// (<see cref="SegmentVerification"/>), and the caller sets the pace. A segment that is deleted or compacted meanwhile
+/// is skipped, because the cleaner checks what it reads. See docs/internals/log.md.</remarks>
 /// <param name="fromOffset">The <see cref="Offset"/> of an earlier check to continue, or 0.</param>
 /// <param name="report">Receives each finding once, including the damage that was already known.</param>
 public sealed class LogVerification(CleanerTarget target, long fromOffset, Action<Finding> report)

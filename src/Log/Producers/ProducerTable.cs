@@ -4,6 +4,16 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Log.Producers;
 
 /// <summary>The idempotent and transactional producers of one log (KIP-98, KIP-360), on its owner's strand.</summary>
+/// <remarks>
+/// <para>A producer that gets no acknowledgement sends its batch again, although the leader may have stored it. So each
+/// batch carries the producer's id and epoch, and a sequence number. The table keeps the last five batches of each
+/// producer. If the last batch had the sequences 10 to 14, a batch that begins at 15 is appended. A second 10 to 14 is
+/// a retry, and gets the offsets of the first without being appended. A batch that begins at 20 is rejected, because
+/// records before it are missing.</para>
+/// <para>A batch with an older epoch is from a producer that was replaced, and is rejected too. The table also knows
+/// the open transactions, which hold the last stable offset back. After a start, it is rebuilt from a snapshot and the
+/// batches that follow. See docs/internals/log.md.</para>
+/// </remarks>
 internal sealed class ProducerTable(Func<long> expirationMs)
 {
     private readonly Dictionary<long, ProducerEntry> _entries = [];

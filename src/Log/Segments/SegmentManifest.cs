@@ -4,9 +4,15 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Segments;
 
-/// <summary>The file that says which segments a log consists of. Without it, a lost segment looks like the work of
-/// compaction or retention, and one that a copy has brought back looks like a part of the log.</summary>
-/// <remarks>A missing file is always safe. A segment is listed as leaving before it changes.</remarks>
+/// <summary>The file that lists the segments of a log, so that a start notices a segment that is missing or does not
+/// belong there.</summary>
+/// <remarks>
+/// <para>Say a log has segments at the offsets 0, 1000 and 2000, and the second file is deleted while the node is down.
+/// Compaction leaves gaps too, so the remaining files do not show the loss. Likewise, an old segment that a copy of the
+/// directory has brought back looks like a part of the log.</para>
+/// <para>Retention and the cleaner must therefore list a segment as leaving, and flush this file, before they change
+/// the segment. A missing manifest is always safe: the start then only notices less. See docs/internals/log.md.</para>
+/// </remarks>
 /// <param name="cleanedTo">Returns the end of the compacted range.</param>
 /// <param name="removedTo">Returns <see cref="ListedSegments.RemovedTo"/>. Only a writer needs it.</param>
 internal sealed class SegmentManifest(

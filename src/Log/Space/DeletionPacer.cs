@@ -3,7 +3,10 @@ using KRaftSharp.Log.Storage;
 namespace KRaftSharp.Log.Space;
 
 /// <summary>Frees the blocks of one directory's deleted files in steps, with pauses. Thread-safe.</summary>
-/// <remarks>While a disk frees a large file at once, the flushes of all other files wait.</remarks>
+/// <remarks>While a disk frees a large file at once, the flushes of all other files wait. So the file loses its name at
+/// once, but the pacer keeps it open, and shortens it by 8 MiB at a time. A segment of 1 GiB thus goes in 128 steps,
+/// and other flushes pass between them. When the disk is short of space, files are freed at once. See
+/// docs/internals/log.md.</remarks>
 public sealed class DeletionPacer : IDisposable
 {
     internal const long StepBytes = 8 << 20;

@@ -3,8 +3,15 @@ using KRaftSharp.Log.Storage;
 namespace KRaftSharp.Log.Space;
 
 /// <summary>Decides which writes the disk of one directory still has room for. Thread-safe.</summary>
-/// <remarks>A question makes no system call. The space is measured by <see cref="Refresh"/>, and whenever the node has
-/// written a part of what was left, so that no producer is fast enough to pass the reserve unseen.</remarks>
+/// <remarks>
+/// <para>A disk that is really full takes no committed offsets and no metadata either. So the node keeps a reserve, by
+/// default 5 % of the disk and at most 1 GiB. With a reserve of 1 GiB, producers stop at 1 GiB of free space, and
+/// in-sync followers and the cleaner at 512 MiB. The brokers' own topics stop last (<see cref="SpaceUse"/>). If another
+/// program fills the disk, the <see cref="Ballast"/> is given up.</para>
+/// <para><see cref="DirectorySpace.HasRoom"/> makes no system call. The space is measured by
+/// <see cref="DirectorySpace.Refresh"/>, and whenever the node has written a sixteenth of what was left, so that no
+/// producer is fast enough to pass the reserve unseen. See docs/internals/log.md.</para>
+/// </remarks>
 /// <param name="reserveBytes">The configured reserve, or -1 for <see cref="DefaultReserve"/>.</param>
 public sealed class DirectorySpace(IStorage storage, string path, long reserveBytes)
 {

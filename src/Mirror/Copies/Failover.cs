@@ -7,9 +7,16 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Copies;
 
-/// <summary>Opens topics without their source: ends the copying, aborts the open transactions, and stores "writable"
-/// when all in-sync replicas have the markers. A later run finishes an interrupted one.</summary>
-/// <remarks>A mirror's topics open one by one, as they get ready. Those of a restore open together.</remarks>
+/// <summary>Opens copied topics to producers without asking their source, which may be lost. A restore ends in the same
+/// way.</summary>
+/// <remarks>
+/// <para>The copy can end inside a transaction. No coordinator of this cluster knows that transaction, so it would
+/// block read_committed consumers for good. A failover therefore has three steps. It stores the phase in which the
+/// leaders copy nothing more. The leaders then append an abort marker for each open transaction. A topic becomes
+/// writable when all its in-sync replicas have these markers.</para>
+/// <para>A mirror's topics open one by one, as they get ready. The topics of a restore open together. A later run
+/// finishes an interrupted failover. See docs/internals/mirror.md.</para>
+/// </remarks>
 internal sealed class Failover(CopyOwner owner, MirrorServices services, LeaderReports leaders)
 {
     private readonly SortedSet<string> _opened = new(StringComparer.Ordinal);

@@ -7,9 +7,17 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Copies;
 
-/// <summary>The planned switch: opens topics, all or none, when they have everything that the source has.</summary>
-/// <remarks>The last comparison happens under a hold, in which the leaders append nothing. So a late producer of the
-/// source cannot leave an open transaction in a writable topic. A refusal releases the hold.</remarks>
+/// <summary>The planned switch to the target cluster: opens a mirror's topics to producers, all or none, when they have
+/// everything that the source has.</summary>
+/// <remarks>
+/// <para>To compare and then open would not be enough. If both logs end at offset 100, and a late producer of the
+/// source then begins a transaction, the leader could copy offset 100 just before the topic opens. Nobody would ever
+/// end that transaction here.</para>
+/// <para>So a promotion waits until the copies have caught up, and then stores a hold, under which the leaders append
+/// nothing. It compares the logs once more, and either opens all topics or releases the hold. If its node dies
+/// meanwhile, <c>HoldWatch</c> releases the hold. <see cref="Failover"/> is the switch without a source. See
+/// docs/internals/mirror.md.</para>
+/// </remarks>
 /// <param name="sync">Copies new topics and partitions, configs, group offsets and ACLs once.</param>
 internal sealed class Promotion(
     MirrorDefinition mirror, Func<string, bool> selects, Func<Task> sync, MirrorServices services,

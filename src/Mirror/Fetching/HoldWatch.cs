@@ -4,7 +4,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Fetching;
 
-/// <summary>Releases the topics that a promotion has held for too long, because its node has died.</summary>
+/// <summary>Releases the topics that a <c>Promotion</c> has held for more than 15 seconds.</summary>
+/// <remarks>Under a hold the leaders copy nothing. If the promotion's node has died, nobody else would end the hold,
+/// and the mirror would stand still.</remarks>
 internal sealed class HoldWatch(CopyOwner mirror, MirrorServices services)
 {
     private const int MaxHoldMs = 15_000;

@@ -8,9 +8,16 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Mirror.Fetching;
 
-/// <summary>Decides from the source's responses if a partition can continue. A check returns the cause for which it
-/// cannot now, and sets <see cref="MirroredPartition.StopReason"/> only on proof that it never can.
-/// </summary>
+/// <summary>Decides from the source's responses whether the copy of a partition can continue.</summary>
+/// <remarks>
+/// <para>The question is whether the source still has the log that was copied. Say the copy ends at offset 110, in the
+/// source's leader epoch 7. If that epoch now ends at 105 in the source, the source has lost five records, and will use
+/// their offsets for others. A follower would truncate. A mirror stops instead, because it may have the only
+/// copy.</para>
+/// <para>A broker with old metadata can make the log look different for a moment. So a check returns the reason why the
+/// copy cannot continue now, and sets <see cref="MirroredPartition.StopReason"/> only on proof that it never can. See
+/// docs/internals/mirror.md.</para>
+/// </remarks>
 internal static class SourceChecks
 {
     private const int PassingDisputes = 3;

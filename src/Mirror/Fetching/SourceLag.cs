@@ -1,7 +1,10 @@
 namespace KRaftSharp.Mirror.Fetching;
 
-/// <summary>The knowledge of a leader about the end of its source, and the age of that knowledge. One fetcher at a time
+/// <summary>How far one partition of a mirror is behind its source, in offsets and in time. One fetcher at a time
 /// writes it; other threads read it as a hint.</summary>
+/// <remarks>Under constant writes, the copy never has the source's newest end. So the lag in time is measured against a
+/// goal. If the source ended at offset 500 at 10:00:00, and the copy reaches 500 two seconds later, the copy is
+/// complete up to 10:00:00. The end in the next response becomes the next goal.</remarks>
 internal sealed class SourceLag(long startMs)
 {
     private SourceContact? _contact;
@@ -34,7 +37,7 @@ internal sealed class SourceLag(long startMs)
         Reach(endOffset);
     }
 
-    /// <remarks>Under constant writes the log never has the newest end, but it reaches the earlier ones.</remarks>
+    /// <summary>Notes the log's new end, which may have reached the goal.</summary>
     public void Reach(long endOffset)
     {
         if (endOffset >= _goal.End)

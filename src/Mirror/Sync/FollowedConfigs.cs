@@ -4,8 +4,11 @@ using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Tells the configs that a mirror has set from those of an operator, which it never undoes. A note for each
-/// topic and group has the hashes of the mirror's values.</summary>
+/// <summary>Tells the configs that a mirror has copied from the configs that an operator has set in this cluster, which
+/// the mirror never undoes.</summary>
+/// <remarks>Say a copy has a retention of 7 days, and the source now has 3. If the mirror has set the 7 days, it must
+/// follow the source. If an operator has set them, they must stay. The config does not show who set it, so the mirror
+/// stores a note for each topic and group, with the hashes of the values that it has set.</remarks>
 /// <param name="notes">The notes of the kind <see cref="MirrorNotes.Set"/>. <see cref="Follow"/> changes them.</param>
 /// <param name="current">Returns the configs that are set here.</param>
 internal sealed class FollowedConfigs(

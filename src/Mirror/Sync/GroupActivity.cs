@@ -3,35 +3,46 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>One group's activity in earlier rounds. It only saves reads, so a new broker can begin without it.
-/// </summary>
+/// <summary>What earlier rounds have seen of one group, from which <see cref="GroupSchedule"/> decides whether the next
+/// round must read it.</summary>
+/// <remarks>A group is idle if it has no members in the source, has not committed lately, and its offsets and configs
+/// are copied. This state only saves reads. A broker that takes the mirror over begins without it, and treats all
+/// groups as active.</remarks>
 internal sealed class GroupActivity(string id)
 {
-    // A consumer that assigns its own partitions is no member, so only its commits show it. These reads span the usual
-    // five seconds between two commits, and after a commit about ten minutes.
+    // A consumer that assigns its own partitions is no member of its group, so only its commits show that it runs. A
+    // newly seen group is therefore read in four rounds, which span the usual five seconds between two commits. After a
+    // commit it is read in 300 rounds, or about ten minutes.
     private const int FirstReads = 4;
     private const int ReadsAfterCommit = 300;
 
     private int _readsLeft = FirstReads;
+
+    // A hash of the offsets at the last read. If the next read gives another hash, the group has committed.
     private int? _digest;
     private bool _hadOffsets;
 
     public string Id => id;
 
-    /// <summary>Null if only this cluster knows the group.</summary>
+    /// <summary>The group's entry in the source's list of groups, or null if only this cluster knows the
+    /// group.</summary>
     public GroupListing? There { get; private set; }
 
+    /// <summary>The group's entry in this cluster's list, or null if it does not exist here.</summary>
     public GroupListing? Here { get; private set; }
 
     /// <summary>The round in which the group has appeared, or its offsets have changed last.</summary>
     public long ChangedIn { get; set; }
 
-    /// <summary>True if the last read has left nothing to copy.</summary>
+    /// <summary>True if the group's offsets are copied: the last read has left none to copy, and no new read is
+    /// due.</summary>
     public bool HasOffsets { get; set; }
 
+    /// <summary>True if the group's configs are copied, and no new read is due.</summary>
     public bool HasConfigs { get; set; }
 
-    /// <summary>The group's entry in the warning about those that are left alone, or null.</summary>
+    /// <summary>The text that names this group in the warning about groups which have moved to this cluster, or null.
+    /// Such a group has members or commits here, so the mirror leaves its offsets alone.</summary>
     public string? Moved { get; set; }
 
     public bool HasMembers => There is { State: not ("Empty" or "Dead" or "") };
@@ -45,7 +56,8 @@ internal sealed class GroupActivity(string id)
         (There, Here) = (there, here);
     }
 
-    /// <summary>Has the group read again, and takes other offsets for no commit.</summary>
+    /// <summary>Makes the group due, because the set of copied topics has changed. The next read then covers other
+    /// partitions, so a difference in its offsets must not count as a commit.</summary>
     public void NoteOtherTopics() => (HasOffsets, _digest) = (false, null);
 
     public void NoteOffsets(Dictionary<TopicPartition, OffsetAndMetadata> offsets, long round)

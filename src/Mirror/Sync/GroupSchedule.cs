@@ -3,8 +3,12 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Chooses the groups that a round reads: the active ones, and a part of the idle ones, of which an old
-/// cluster has thousands. For one round at a time.</summary>
+/// <summary>Chooses the groups whose offsets and configs a round of <see cref="MirrorSync"/> reads from the source. For
+/// one round at a time.</summary>
+/// <remarks>An old cluster can have 5,000 groups, of which 20 run. To read them all every two seconds would load the
+/// source for nothing. So a round reads all active groups, the 50 idle groups that have changed last, and the share of
+/// the other groups that <see cref="Rotation"/> makes due. Each group's offsets are thus read at least about once a
+/// minute. A <see cref="GroupActivity"/> says whether a group is idle. See docs/internals/mirror.md.</remarks>
 internal sealed class GroupSchedule
 {
     // So many of the idle groups, those that have changed last, are read in each round.

@@ -7,7 +7,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>The items of a plan that a mirror knows without its source.</summary>
+/// <summary>Finds what a mirror's copies lack from the stored state alone, as items of a plan. A failover needs
+/// that, because it cannot ask the source.</summary>
 internal static class MirrorGaps
 {
     public const string CheckChoice =

@@ -5,8 +5,10 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>The texts that are stored with a mirror, so that every node shows them and a new node can continue.
-/// </summary>
+/// <summary>The texts that are stored with a mirror in the metadata log, so that every node can show them, and so that
+/// another broker can continue the rounds.</summary>
+/// <remarks>A note's key is one of the kinds below, mostly followed by a name. For example, the note blocked/orders has
+/// the reason why the mirror cannot create the topic orders.</remarks>
 internal sealed class MirrorNotes(MirrorsImage image, string mirror)
 {
     /// <summary>By topic: the reason why a topic of this cluster keeps the mirror from copying it.</summary>

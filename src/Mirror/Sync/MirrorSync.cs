@@ -13,8 +13,12 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Copies all that belongs to the records of one mirror, in rounds. What it keeps between them only saves
-/// requests, so another broker can take over at any moment. Thread-safe.</summary>
+/// <summary>Copies what a mirror needs beside the records: new topics and partitions, configs, group offsets and ACLs.
+/// Thread-safe.</summary>
+/// <remarks>Kafka has no request for what has changed. So the sync works in rounds, each of which compares the source
+/// with this cluster and writes the differences. <see cref="GroupSchedule"/> and <see cref="Rotation"/> keep a round
+/// short in a large cluster. What the sync keeps between rounds only saves requests, so another broker can take over at
+/// any moment. See docs/internals/mirror.md.</remarks>
 /// <param name="readLogin">May open files.</param>
 internal sealed partial class MirrorSync(
     KafkaNode node, MirrorDefinition mirror, Func<SourceOptions> readLogin, TimeProvider time, ILogger logger)

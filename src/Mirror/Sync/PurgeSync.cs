@@ -5,8 +5,12 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Notes, once, the skipped offsets that are no loss: see <see cref="StreamsTopics"/>. It judges by the group
-/// offsets that the round has copied.</summary>
+/// <summary>Marks the offsets that a mirror has missed as no loss, if Kafka Streams had already processed
+/// them.</summary>
+/// <remarks>Kafka Streams deletes the records of its repartition topics as soon as it has processed them
+/// (<see cref="StreamsTopics"/>), so a mirror often finds them gone. If the mirror has skipped to offset 500, and the
+/// copied offset of the application's group is 500 or more, nobody needs the missing records. A round then stores that
+/// in a note of the mirror.</remarks>
 internal static class PurgeSync
 {
     public static async Task RunAsync(SyncRound round)

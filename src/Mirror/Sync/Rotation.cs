@@ -4,8 +4,11 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Spreads the reads of many things that seldom change over the rounds. A few are read in each round.
-/// </summary>
+/// <summary>Spreads the reads of many things that seldom change, such as the configs of topics, over the rounds of a
+/// mirror.</summary>
+/// <remarks>The hash of a name chooses its rounds, so no state is needed. Up to 20 topics are all read in each round.
+/// Of 160 topics, each is read in every eighth round, and of 5,000 in every 32nd, which is about once a
+/// minute.</remarks>
 /// <param name="Round">The number of the round, or null for one that reads everything.</param>
 internal readonly record struct Rotation(long? Round)
 {

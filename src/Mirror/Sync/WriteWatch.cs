@@ -7,9 +7,15 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Watches the ends of a source during a promotion. Equal ends at one moment prove nothing, because the copy
-/// catches up between any two records of a slow producer. For one caller at a time.</summary>
-/// <remarks>The calls throw <see cref="MirrorException"/>, with POLICY_VIOLATION if a producer has written.</remarks>
+/// <summary>Checks during a promotion that the producers of the source have stopped. For one caller at a
+/// time.</summary>
+/// <remarks>
+/// <para>Equal log ends at one moment prove nothing. If a forgotten producer writes once a second, the copy catches up
+/// between any two records, and the records after the switch would stay behind. So the watch notes the end offsets of
+/// the source, and requires that they stand still for five seconds.</para>
+/// <para>The calls throw <see cref="MirrorException"/>, with POLICY_VIOLATION if a producer has written. See
+/// docs/internals/mirror.md.</para>
+/// </remarks>
 internal sealed class WriteWatch(TimeProvider time)
 {
     public const int QuietMs = 5000;

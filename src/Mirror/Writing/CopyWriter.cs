@@ -16,8 +16,15 @@ namespace KRaftSharp.Mirror.Writing;
 
 /// <summary>The only writer to closed topics: appends batches with their own offsets at a partition's leader, for
 /// mirrors and restores. Followers replicate them like any others. Thread-safe.</summary>
-/// <remarks>Each step reads the topic's phase on the partition's strand. So a leader that has reported its log in a
-/// later phase appends nothing after that.</remarks>
+/// <remarks>
+/// <para>A copy must keep the offsets of its original, and a producer cannot choose offsets. So the leader of the copy
+/// appends as a follower does, and the topic is closed, which means that it rejects all other writes. A batch with the
+/// offsets 100 to 109 keeps them. Only its leader epoch and its producer id change, because they have a meaning only in
+/// the source (<see cref="ForeignBatches"/>).</para>
+/// <para>Each step reads the topic's phase on the partition's strand. So once a leader has reported its log in a later
+/// phase, as for a <c>Promotion</c>, it copies nothing more until that phase has ended. See
+/// docs/internals/mirror.md.</para>
+/// </remarks>
 internal sealed class CopyWriter(ReplicaManager replicas, ILogger logger)
 {
     // Leaves room for the arithmetic on offsets, which no checksum covers.

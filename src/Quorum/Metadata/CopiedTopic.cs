@@ -4,6 +4,10 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Quorum.Metadata;
 
 /// <summary>The stored state of a topic that a mirror or a restore has created.</summary>
+/// <remarks>A copy keeps the offsets of its original, so no producer may take an offset in it. Until its
+/// <see cref="CopyPhase"/> is Writable, the topic is closed: only its <see cref="CopyOwner"/> appends, and producers
+/// get POLICY_VIOLATION. The state is in the metadata log, because any broker can become the leader of the copy. See
+/// docs/internals/mirror.md.</remarks>
 /// <param name="SourceTopicId">Zero if the source has no topic ids.</param>
 /// <param name="CreatedMs">Milliseconds since the Unix epoch.</param>
 public sealed record CopiedTopic(Uuid TopicId, CopyOwner Owner, Uuid SourceTopicId, long CreatedMs)

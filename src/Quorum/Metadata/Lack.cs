@@ -1,6 +1,11 @@
 namespace KRaftSharp.Quorum.Metadata;
 
-/// <summary>An entry in the record of what a topic lacks, and why. Each copy of the topic inherits it.</summary>
+/// <summary>A note that a topic is known to be incomplete, and why.</summary>
+/// <remarks>A gap in the offsets is normal after compaction, so the log alone cannot show that records were lost. For
+/// example, an operator gives up the corrupt offsets 100 to 199 of partition 0. The topic then gets an entry of the
+/// kind <see cref="LackKind.GivenUp"/> for that range, which the health and the plan of each copy show. Each copy of
+/// the topic inherits the entry, so that a backup of an incomplete topic does not look complete. <see cref="LackList"/>
+/// stores the entries. See docs/internals/mirror.md.</remarks>
 /// <param name="Partition">-1 for the whole topic.</param>
 /// <param name="End">The offset after the range.</param>
 /// <param name="TimeMs">The time up to which the topic is complete, in Unix milliseconds; 0 if it is unknown.</param>

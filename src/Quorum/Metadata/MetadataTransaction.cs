@@ -6,6 +6,10 @@ namespace KRaftSharp.Quorum.Metadata;
 
 /// <summary>Buffers the records of a metadata transaction (KIP-866). Applies them at its end or drops them on
 /// abort.</summary>
+/// <remarks>Raft commits batch by batch, so a controller that fails can leave half of a change that spans several
+/// batches. Such a change stands between a begin record and an end record. If the end is missing, the next active
+/// controller appends an abort record, and no node ever applies the first half. This is unrelated to the transactions
+/// of producers.</remarks>
 internal sealed class MetadataTransaction
 {
     private readonly List<IMetadataRecord> _waiting = [];

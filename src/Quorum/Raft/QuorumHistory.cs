@@ -3,7 +3,7 @@ namespace KRaftSharp.Quorum.Raft;
 /// <summary>The identity of one founding of a quorum: the first batch of its metadata log. Nodes with new disks can
 /// found a cluster id again, and the new log then has the same epochs and offsets as the old one.</summary>
 /// <remarks>Every release and Apache Kafka copy that batch unchanged, so an existing cluster needs no migration.
-/// </remarks>
+/// <c>HistoryGate</c> keeps two histories apart. See docs/internals/histories.md.</remarks>
 /// <param name="FoundedMs">The time of the first batch. Without a checksum, that of a later one.</param>
 /// <param name="Checksum">Null if retention had deleted the first batch before any node noted it.</param>
 public readonly record struct QuorumHistory(long FoundedMs, uint? Checksum)

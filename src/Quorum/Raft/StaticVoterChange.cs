@@ -1,6 +1,10 @@
 namespace KRaftSharp.Quorum.Raft;
 
 /// <summary>Judges a change of <c>controller.quorum.voters</c>, which no quorum has agreed on.</summary>
+/// <remarks>Say an operator changes the voters from 1, 2, 3 to only 3. Nodes 1 and 2 may have committed a record
+/// without node 3, which would now elect itself and lose the record. So a start compares the new list with the stored
+/// list. It refuses the change if a leader could be elected without a voter of each former majority. See
+/// docs/internals/histories.md.</remarks>
 internal static class StaticVoterChange
 {
     private const string Key = "controller.quorum.voters";

@@ -7,8 +7,14 @@ using KRaftSharp.Quorum.Topics;
 namespace KRaftSharp.Tiering.Catalog;
 
 /// <summary>A broker's catalog of remote segments, on Kafka's topic <c>__remote_log_metadata</c> (KIP-405).</summary>
-/// <remarks>It starts with the first metadata image, which must be newer than the node's last stop. The broker does not
-/// wait for it.</remarks>
+/// <remarks>
+/// <para>An object in the store proves nothing: its upload may have stopped halfway, or come from a leader that was
+/// already replaced. So the brokers share one list of the copies, the catalog. A leader records that a copy has
+/// started, uploads it, and records that it is finished. Only a finished copy is read, or lets a replica delete its own
+/// segment.</para>
+/// <para>The catalog starts with the first metadata image, which must be newer than the node's last stop. The broker
+/// does not wait for it. See docs/internals/tiering.md.</para>
+/// </remarks>
 internal sealed class RemoteCatalog : IRemoteCatalog, IMetadataSubscriber
 {
     private const long MaxCreationPauseMs = 10_000;

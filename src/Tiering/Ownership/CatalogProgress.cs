@@ -3,8 +3,10 @@ using KRaftSharp.Log.Remote;
 namespace KRaftSharp.Tiering.Ownership;
 
 /// <summary>Compares the progress that a store shows with that of the broker's catalog.</summary>
-/// <remarks>The progress is the number of records in the catalog. Each upload and each deletion raises it, and a
-/// cluster that does not own its store makes none.</remarks>
+/// <remarks>Uploads do not change the metadata, so <see cref="StoreTenure"/> needs a second sign of a cluster that was
+/// started from older disks. The progress is the number of records in the catalog. Each upload and each deletion raises
+/// it, and a cluster that does not own its store adds none. If the store shows 120 and the whole catalog has 100
+/// records, this cluster does not know all that the owner has done.</remarks>
 /// <param name="read">Returns the number of records that the broker has read.</param>
 /// <param name="catchUp">Completes when it has read all that were written before the call.</param>
 internal sealed class CatalogProgress(Func<long> read, Func<Task> catchUp)

@@ -4,9 +4,10 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Tiering.Ownership;
 
-/// <summary>A broker's place in its metadata.</summary>
-/// <param name="Epoch">The offset of its registration.</param>
-/// <param name="Incarnations">Those of all registered brokers.</param>
+/// <summary>The facts from a broker's metadata that go into a token of <see cref="StoreTenure"/>, and by which it
+/// judges a token.</summary>
+/// <param name="Epoch">The offset of the broker's registration.</param>
+/// <param name="Incarnations">The random ids of the processes of all registered brokers.</param>
 internal sealed record Membership(string Incarnation, long Epoch, long MetadataEnd, IReadOnlyList<string> Incarnations)
 {
     /// <summary>Returns null if the image lacks the registration of this process.</summary>

@@ -19,7 +19,7 @@ internal enum Standing
     Foreign,
 }
 
-/// <summary>Decides whose token a store has.</summary>
+/// <summary>Decides whose token a store has. <see cref="StoreTenure"/> explains the tokens.</summary>
 internal static class OwnerRule
 {
     /// <summary>The intervals for which an earlier token must stay unchanged. A living owner needs at most two for a
@@ -30,8 +30,10 @@ internal static class OwnerRule
     /// catalog. They can also differ in an owner, so a broker that remembers has time to go first.</summary>
     public const int CompareIntervals = 2 * QuietIntervals;
 
-    /// <remarks>All metadata of this cluster that reaches past a registration has it. So a token from such metadata
-    /// that lacks the broker is of another history.</remarks>
+    /// <remarks>A broker's epoch is the offset of its registration. Say it has registered at offset 500, and the token
+    /// was made from metadata that ends at 800. This cluster's metadata at 800 has the registration, so a token without
+    /// the broker is from another cluster. If the token's metadata ends at 400, the token can be this cluster's own,
+    /// from before the broker's start.</remarks>
     public static Standing Judge(OwnerToken? token, Membership broker, Recollection past)
     {
         if (broker.IsNamedBy(token))

@@ -9,11 +9,22 @@ namespace KRaftSharp.Tiering.Ownership;
 
 /// <summary>Keeps the proof that a broker's cluster is the one living owner of its store, and not a copy of it.
 /// Thread-safe.</summary>
-/// <remarks>A cluster that starts cannot know whether it is the original. So it continues an earlier token only after
-/// nobody has renewed that for some time, and only if it knows all that the owner has done.</remarks>
+/// <remarks>
+/// <para>Say a test cluster is started from snapshots of production's disks. It has the same ids and the same store,
+/// and its retention would delete production's only copy of old records. But a copy of the disks cannot have the same
+/// incarnations: the random ids with which the processes of brokers register.</para>
+/// <para>So in each round, one broker writes a token into the store (<see cref="OwnerToken"/>), with the incarnations
+/// of all brokers in its metadata. A broker may change the store while the newest token names its own process.
+/// <see cref="OwnerRule"/> judges any other token.</para>
+/// <para>After a restart of all brokers, no token names them, and the cluster cannot know whether it is the original.
+/// So it continues the earlier token only after nobody has renewed that token for some time, and only if it knows of
+/// all that the owner has uploaded. See docs/internals/tiering.md.</para>
+/// </remarks>
 internal sealed class StoreTenure(TenureServices services)
 {
-    // A broker of this cluster names a newcomer at once. Only a late write or two can come before that.
+    // When a broker registers, the other brokers of its cluster name it in their next token. Only one or two tokens
+    // that were already being written can lack it. After more renewals without its name, the broker reports that
+    // somebody else uses the store.
     private const int MaxUnnamedRenewals = 4;
 
     private const string OtherWrites =
@@ -50,6 +61,8 @@ internal sealed class StoreTenure(TenureServices services)
     private string? _lastName;
     private OwnerToken? _lastToken;
     private string _evidence = OtherWrites;
+
+    // The time for which the newest token has stayed unchanged, counted in the intervals of successful rounds.
     private long _quietMs;
     private int _unnamedRenewals;
 

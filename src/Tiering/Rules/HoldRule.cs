@@ -4,6 +4,11 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Tiering.Rules;
 
 /// <summary>Decides whether a topic's configs are a user's wish to delete, or the result of lost metadata.</summary>
+/// <remarks>Say a user has raised a topic's retention from a day to a year, and the quorum is then recovered from a
+/// copy of the metadata from before that change. Retention would now delete almost a year of records that only the
+/// store has. The log's description in the store still has the newer configs, and shows that it was made from metadata
+/// which this cluster lacks. <c>LogDescriber</c> then puts a hold on the partition, which pauses remote retention until
+/// an operator ends it. See docs/internals/tiering.md.</remarks>
 internal static class HoldRule
 {
     private const string EnableKey = "remote.storage.enable";

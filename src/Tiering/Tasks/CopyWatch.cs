@@ -15,7 +15,11 @@ internal sealed record MissingCopy(RemoteSegment Segment, string Cause, long Rou
 
 /// <summary>Compares the copies that one replica counts on with the store: each just before its local segment is
 /// dropped, and all of them from time to time. Thread-safe.</summary>
-/// <remarks>A leader counts on all copies of its log, and a follower on those of its local segments.</remarks>
+/// <remarks>The catalog says only that an upload once finished. If a lifecycle rule of the bucket has removed the
+/// objects since, local retention would delete the last copy of the records. So a replica drops a segment only if the
+/// last round has found its copy in the store, and <see cref="CopyRepair"/> uploads a missing copy again. A leader
+/// counts on all copies of its log, and a follower on the copies of its local segments. See
+/// docs/internals/tiering.md.</remarks>
 internal sealed class CopyWatch(
     Partition partition, TierServices services, CopyProbe probe, DeletionProofs proofs, CancellationToken cancellation)
 {

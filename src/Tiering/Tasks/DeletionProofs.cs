@@ -5,10 +5,14 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>The proofs that somebody has deleted a topic. Thread-safe.</summary>
-/// <remarks>Its absence from the metadata is none, because the metadata can be an older copy. The proof is its
-/// RemoveTopicRecord. A snapshot drops that record, so a node that has read it leaves a mark in the store. The tool
-/// writes such marks for strays. A mark counts only while nothing contradicts it: a cluster from snapshots can have the
-/// topic again.</remarks>
+/// <remarks>
+/// <para>That a topic is missing from the metadata is no proof, because the cluster may have been recovered from an
+/// older copy of the metadata. The store would then have the topic's only records. The proof is the topic's
+/// RemoveTopicRecord. A snapshot drops that record, so a node that has read it leaves a mark in the store. The CLI
+/// writes such marks when an operator deletes orphaned objects.</para>
+/// <para>A mark counts only while nothing contradicts it. A cluster that was restored from disk snapshots can have the
+/// topic again, and its replicas then remove the mark. See docs/internals/tiering.md.</para>
+/// </remarks>
 internal sealed class DeletionProofs(TierServices services, StoreGate gate)
 {
     private const int MaxRemembered = 100_000;

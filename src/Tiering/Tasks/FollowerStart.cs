@@ -12,7 +12,14 @@ using KRaftSharp.Tiering.Status;
 namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>One attempt to continue a follower's log after a remote segment (KIP-405, KIP-1023).</summary>
-/// <remarks>A segment is used only if the leader has its last epoch up to its end. Then it is not of a lost branch.
+/// <remarks>
+/// <para>Say the offsets 0 to 999 are only in the store, and a follower has a new disk. It should begin at 1000, and
+/// not copy the history. But its log needs the leader epochs and the state of the producers up to that offset. The
+/// follower reads both from the remote segment that ends at 999, as a <see cref="LogPrefix"/>, and then fetches from
+/// the leader.</para>
+/// <para>After an unclean election, the store can also have records that the leader has replaced, a lost branch. So a
+/// segment is used only if its last epoch reaches at least as far in the leader's log. See
+/// docs/internals/tiering.md.</para>
 /// </remarks>
 internal sealed class FollowerStart(FetchedPartition fetched, TierServices services, CancellationToken cancellation)
 {

@@ -9,8 +9,10 @@ using KRaftSharp.Tiering.Rules;
 namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Keeps the description and the hold of a partition that this node leads. One call at a time.</summary>
-/// <remarks>Older metadata can bring back a short retention, or end the tiering, which moves the log start. Neither
-/// proves a deletion. The hold remembers this until a user ends it, also when the configs are repaired.</remarks>
+/// <remarks>The description is an object in the store with the log's offsets, epochs and configs, which a restore needs
+/// when the cluster is lost. A hold is an object that pauses remote retention (<see cref="HoldRule"/>). Older metadata
+/// can bring back a short retention, or end the tiering, which moves the log start. Neither proves that a user wants to
+/// delete records. So the hold stays until a user ends it, even if the configs are repaired.</remarks>
 internal sealed class LogDescriber(
     Partition partition, TierServices services, StoreGate gate, DeletionProofs proofs, CancellationToken cancellation)
 {

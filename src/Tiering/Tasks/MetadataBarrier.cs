@@ -12,6 +12,10 @@ namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Proves that this node's metadata is current, before the absence of a topic or a config deletes records.
 /// </summary>
+/// <remarks>A broker that is behind, or that follows a deposed controller, can lack a topic that exists, and would take
+/// the topic's objects for garbage. So the barrier first waits until a controller without a majority must have
+/// resigned. It then asks the active controller for the end of its log, and waits until this node has replayed the
+/// metadata up to there. See docs/internals/tiering.md.</remarks>
 /// <param name="fetchTimeoutMs">controller.quorum.fetch.timeout.ms.</param>
 internal sealed class MetadataBarrier(
     ControllerChannel controller, MetadataLoader loader, TimeProvider time, long fetchTimeoutMs)

@@ -10,8 +10,14 @@ using KRaftSharp.Tiering.Rules;
 namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Compares the store with the catalog, and deletes what late writes of failed copies have left.</summary>
-/// <remarks>It leaves the partitions that the metadata lacks to <see cref="DeletedTopics"/>, and the objects that the
-/// store lacks to <see cref="CopyWatch"/>.</remarks>
+/// <remarks>
+/// <para>An upload that has timed out can still reach the store after its segment was given up, and its objects would
+/// stay for good. So the sweep lists the store, by default every six hours, and looks for objects that the catalog
+/// lacks. These can also be the only copy of records that the catalog has forgotten. So the sweep deletes only what
+/// <see cref="OrphanRule"/> allows, and reports the other segments.</para>
+/// <para>It leaves the partitions that the metadata lacks to <see cref="DeletedTopics"/>, and the objects that the
+/// store lacks to <see cref="CopyWatch"/>. See docs/internals/tiering.md.</para>
+/// </remarks>
 internal sealed class OrphanSweep(
     TierServices services, StoreGate gate, SegmentRemover remover, DeletedTopics deleted, CopyProbe probe)
 {

@@ -8,10 +8,16 @@ namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Proves that the store's prefix belongs to this cluster, by an object with the cluster id. Thread-safe.
 /// </summary>
-/// <remarks>Kafka writes no such object, and two clusters can have the same id, such as the default of a container
-/// image. So a second object has the id of the catalog's topic. If the first is missing or the second differs, a prefix
-/// with segments must have a topic of this cluster. One without segments can change its catalog only on a node that
-/// has seen the earlier one.</remarks>
+/// <remarks>
+/// <para>Two clusters that are given the same URL by mistake must not manage each other's segments. So the first
+/// cluster writes its id under the prefix, and a cluster with another id refuses the store. Two clusters can have the
+/// same id, such as the default of a container image. So a second object has the id of the catalog's topic, which is
+/// random.</para>
+/// <para>Kafka writes neither object. If the cluster id is missing or the catalog's id differs, a prefix with segments
+/// must have a topic of this cluster. In a prefix without segments, only a node that has seen the earlier catalog may
+/// replace its id. A copy of the disks has both ids, and is left to <c>StoreTenure</c>. See
+/// docs/internals/tiering.md.</para>
+/// </remarks>
 internal sealed class PrefixClaim(TierServices services)
 {
     private readonly string _key = services.Own.ClusterIdKey;

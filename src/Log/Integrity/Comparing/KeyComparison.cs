@@ -5,9 +5,14 @@ namespace KRaftSharp.Log.Integrity.Comparing;
 
 /// <summary>Compares the last record of each key in a compacted copy and in its source, which compact independently.
 /// Not thread-safe.</summary>
-/// <remarks>An <see cref="OffsetComparison"/> reads both side by side. A key is open from a record that one side lacks
-/// until one that both have, and only open keys take memory. A review of the copy alone closes further ones. A key that
-/// is written again after the range does not count, because a cleaner may have removed its record on one side.
+/// <remarks>
+/// <para>The two logs need not have the same records. Say the source has a=1 at offset 10 and a=2 at offset 50, and the
+/// copy has already compacted offset 10 away. An <see cref="OffsetComparison"/> reads both logs side by side. At offset
+/// 10 the key becomes open, because only one side has the record. At offset 50 it closes, because both sides have the
+/// same later record. Only open keys take memory.</para>
+/// <para>A review reads the copy alone, and closes further keys, such as those that both sides have deleted. A key that
+/// is written again after the range does not count, because a cleaner may have removed its record on one side. The keys
+/// that stay open are the differences. See docs/internals/mirror.md.</para>
 /// </remarks>
 /// <param name="salt">Is new for each comparison, so that two keys with one hash do not mislead the next one.</param>
 /// <param name="maxKeys">The number of open keys at which a review is due, at least 4. Each takes 44 bytes.</param>

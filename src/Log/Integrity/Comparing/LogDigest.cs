@@ -5,9 +5,15 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Integrity.Comparing;
 
-/// <summary>Computes the digests of a snapshot in slices, on any thread. Right replicas get the same ones.</summary>
-/// <remarks>A digest is a sum, so it does not depend on the borders of segments. With one part, it takes what the last
-/// scan has read from <see cref="LogSegment.Scanned"/>. With more, it reads everything, and so proves it intact.
+/// <summary>Computes the digests of a <see cref="LogSnapshot"/>, in slices and on any thread. Replicas with the same
+/// records get the same digests, so they can be compared without sending the records.</summary>
+/// <remarks>
+/// <para>A digest is a sum of hashes: of each batch, or of each live record of a compacted log. So it does not depend
+/// on the borders of segments, and a replica that has rolled at offset 500 agrees with one that has rolled at
+/// 700.</para>
+/// <para>If the <see cref="DigestRange"/> has one part, the digest reuses what the last scan has read
+/// (<see cref="LogSegment.Scanned"/>). With more parts, which show where two replicas differ, it reads the whole range,
+/// and so also proves it intact. See docs/internals/log.md.</para>
 /// </remarks>
 /// <param name="maxKeySlots">Limits the memory. More keys than three quarters of it take further passes.</param>
 public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt, int maxKeySlots = 1 << 21)

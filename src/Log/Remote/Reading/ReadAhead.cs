@@ -1,6 +1,11 @@
 namespace KRaftSharp.Log.Remote.Reading;
 
-/// <summary>Loads the blocks that a reader will need next, side by side and across segments.</summary>
+/// <summary>Loads the blocks that a reader of remote segments will need next, in parallel and across
+/// segments.</summary>
+/// <remarks>Each request to a store has a long latency, so a reader that loaded one block after the other would mostly
+/// wait. When the reader reaches a block, the following blocks of its window begin to load. The window widens each time
+/// that such a block arrives late. A <see cref="ReadRun"/> is the window of one reader, and <see cref="AheadShares"/>
+/// divides the memory among the runs. See docs/internals/tiering.md.</remarks>
 /// <param name="following">Returns the segments that the reader visits after one.</param>
 internal sealed class ReadAhead(
     RemoteServices services, Func<RemoteSegment, IEnumerable<RemoteSegment>> following, bool isBackward)

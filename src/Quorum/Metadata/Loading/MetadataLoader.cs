@@ -8,6 +8,15 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Quorum.Metadata.Loading;
 
 /// <summary>Builds images from committed records, publishes them and writes snapshots. Each node has one.</summary>
+/// <remarks>
+/// <para>This is how a broker learns what the controller has decided. For example, Raft commits a record at offset 500
+/// that makes broker 2 the leader of a partition. The loader replays it into a <see cref="MetadataDelta"/>, makes the
+/// next <see cref="MetadataImage"/>, and gives both to each subscriber. The replica manager finds the partition in the
+/// delta, and changes its role.</para>
+/// <para>Subscribers see only committed records, in order, and never a part of a metadata transaction. They get their
+/// first image when the node has read up to the high watermark that it knows. Replay and publication run on one strand.
+/// See src/Quorum/Metadata/README.md.</para>
+/// </remarks>
 public sealed class MetadataLoader(
     MetadataLoaderOptions options, IQuorum quorum, Strand strand, TimeProvider time, ILogger logger)
     : IQuorumListener
@@ -15,10 +24,15 @@ public sealed class MetadataLoader(
     private const int SnapshotChunkRecords = 1024;
 
     private readonly List<IMetadataSubscriber> _subscribers = [];
+
+    // The subscribers that have had no image yet. Their first delta must contain the whole image.
     private readonly List<IMetadataSubscriber> _waiting = [];
     private readonly MetadataTransaction _transaction = new();
     private readonly SnapshotTrigger _trigger = new(options);
     private readonly OffsetWaiters _offsetWaiters = new(strand, time);
+
+    // The image with all replayed records. It is ahead of the published image, _current, while the node catches up
+    // after its start, and while a metadata transaction is open.
     private MetadataImage _loaded = MetadataImage.Empty;
     private volatile MetadataImage _current = MetadataImage.Empty;
     private volatile Task _applied = Task.CompletedTask;

@@ -6,9 +6,22 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>Votes and pre-votes (KIP-595, KIP-996), as a voter and as a candidate, with the election backoff.</summary>
+/// <remarks>
+/// <para>An epoch must have at most one leader, and that leader must have every committed record. So a voter gives one
+/// vote in an epoch, and only to a candidate whose log is at least as recent as its own. Logs compare by the epoch of
+/// their last record, and then by their end offset.</para>
+/// <para>Say node 1 leads epoch 4 and dies, and has committed offset 99 with node 2. The log of node 3 ends at 98. Node
+/// 2 rejects node 3, which therefore gets no majority. Node 3 votes for node 2, which leads epoch 5 with the
+/// record.</para>
+/// <para>Each election begins with a pre-vote, which changes no epoch and no vote. Without it, a node behind a network
+/// partition would raise its epoch at each timeout, and depose a healthy leader when it returns.</para>
+/// <para>Unlike in Kafka, a voter that may have lost its disk has <see cref="Amnesia"/>, and its vote counts only under
+/// the conditions of <see cref="ElectionTally"/>. See src/Quorum/Raft/README.md and docs/internals/amnesia.md.</para>
+/// </remarks>
 internal sealed class Elections(
     RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing, RoleState state)
 {
+    // This replica starts no election before this time, because it has lost one or has yielded to another candidate.
     private long _quietUntilMs = long.MinValue;
     private int _failedElections;
     private (LeaderAndEpoch Leader, long UntilMs) _givenUp = (default, long.MinValue);
@@ -69,7 +82,9 @@ internal sealed class Elections(
 
         if (request.Epoch > state.Epoch)
         {
-            // A voter without pre-vote asks again and again, also with a short log. It must not delay a better one.
+            // A voter before Kafka 4.0 has no pre-vote, so it asks with a higher epoch again and again, even if its log
+            // is too short to win. If each request restarted this replica's election timeout, the replica with the
+            // better log might never become a candidate. So the earlier deadline stays.
             long deadlineMs = state.DeadlineMs;
             state.BecomeUnattached(nowMs, request.Epoch, "received a vote request with a higher epoch");
             state.DeadlineMs = Math.Min(state.DeadlineMs, deadlineMs);
@@ -85,6 +100,9 @@ internal sealed class Elections(
             state.Vote(nowMs, request.Candidate);
         }
 
+        // A voter with amnesia may have lost a record that the candidate lacks too, so its consent is no ordinary vote.
+        // It goes into a field of our own, and a candidate of Apache Kafka sees a rejection. The exception is a
+        // possible founder of a new cluster, in which every voter starts with an empty disk.
         bool counts = !state.HasAmnesia || state.MayBeFounder;
         outbox.Respond(token, new RaftResponse.Vote(ErrorCode.None, state.Leader, granted && counts)
         {
@@ -154,7 +172,8 @@ internal sealed class Elections(
         peers.SetForgetful(
             peer, response is { Granted: false, AgreesWithAmnesia: not null } or { Error: ErrorCode.InvalidVoterKey });
 
-        // A voter that has lost its disk relies on the deadline (CatchUp), so a paused candidate must keep it too.
+        // A vote that arrives after the election's deadline does not count, even if this process was only paused. The
+        // voter may have lost its disk since, and CatchUp lets it vote again once all such deadlines have passed.
         if (IsPreVote || nowMs < state.DeadlineMs)
         {
             state.Tally?.Record(peer, response.Ballot);

@@ -6,6 +6,16 @@ using KRaftSharp.Quorum.Raft.Roles;
 namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>Serves fetches in one leader epoch: tracks progress, moves the high watermark, parks requests.</summary>
+/// <remarks>
+/// <para>Followers pull, and a fetch is also their acknowledgement: a follower that fetches at offset 101 has flushed
+/// all records below 101. If three voters have flushed up to 105, 101 and 98, a majority has the records below 101, and
+/// <see cref="LeaderProgress"/> makes that the high watermark.</para>
+/// <para>The offset counts only if the follower's log matches the leader's. If the follower's last record is of epoch 4
+/// at offset 102, and epoch 4 ends at 100 in this log, the response names that end, and the follower truncates. A
+/// follower that is behind the log start is sent to a snapshot.</para>
+/// <para>A fetch that finds neither new records nor a new high watermark is parked until there is news or its wait
+/// ends. See src/Quorum/Raft/README.md.</para>
+/// </remarks>
 internal sealed class FetchServer(
     RaftOptions options, RaftLogState log, RaftOutbox outbox, LeaderProgress progress, LeaderAndEpoch leader)
 {

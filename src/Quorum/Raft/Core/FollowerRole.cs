@@ -8,6 +8,12 @@ namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>Finds the leader, fetches its records and snapshots, and keeps this replica's voter entry current.
 /// </summary>
+/// <remarks>
+/// <para>A replica that knows no leader sends fetches to all voters and bootstrap servers. A node that does not lead
+/// rejects the fetch, but names the leader that it knows. This is how a broker finds a new active controller.</para>
+/// <para>A follower has one fetch in flight. A voter sends the next fetch only when it has flushed the records of the
+/// last response, because the leader counts the fetch's offset for its commits. See src/Quorum/Raft/README.md.</para>
+/// </remarks>
 internal sealed class FollowerRole(
     RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RoleState state, Elections elections)
 {
@@ -24,7 +30,9 @@ internal sealed class FollowerRole(
         || (log.View.LatestSnapshot is not { EndOffset: > 0 } && !log.View.Voters.HasRemovals
             && log.View.EndOffsetForEpoch(state.Epoch - 1).EndOffset == 0);
 
-    // With amnesia, a replica may have gone back to a deposed leader. Even that one has the first record.
+    /// <summary>The offset below which this replica gives up no decision, whatever a leader says.</summary>
+    /// <remarks>A replica with amnesia may have gone back to a deposed leader, which lacks later commits without any
+    /// fault. So it insists only on the first record, which every leader of its history has.</remarks>
     private long DefendedEnd =>
         Math.Max(state.HasAmnesia ? Math.Min(log.View.KnownCommitted, 1) : log.View.KnownCommitted, log.HighWatermark);
 
@@ -253,7 +261,9 @@ internal sealed class FollowerRole(
         }
     }
 
-    // Any version of a voter rejects a fetch with its epoch and its leader, so this needs no request of our own.
+    // Asks the other voters who leads, so that CatchUp can tell whether this replica follows the latest leader. The
+    // question is an ordinary fetch: any voter that does not lead, also one of Apache Kafka, rejects it with its epoch
+    // and its leader.
     private void PollCatchUp(long nowMs, FollowerState follower)
     {
         if (follower.CatchUp is not { } catchUp)

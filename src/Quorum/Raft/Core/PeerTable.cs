@@ -5,6 +5,14 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>The peers of a replica (voters, leader, bootstrap servers): endpoints and requests in flight.</summary>
+/// <remarks>
+/// <para>A replica has at most one request of each kind in flight to each peer. A <see cref="PeerSlot"/> holds that
+/// request's id and the backoff. A change of the role resets all slots, so the new role never takes a late response for
+/// an answer to its own request.</para>
+/// <para>A dynamic voter can have two addresses: the listed address in the metadata log, and the address that it
+/// advertises after a move. Either can be wrong, so a request to such a voter is a trial, and after a failed trial the
+/// next request takes the other address. See docs/internals/histories.md.</para>
+/// </remarks>
 internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbox outbox)
 {
     private readonly HashSet<int> _responded = [];

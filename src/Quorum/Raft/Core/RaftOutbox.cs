@@ -4,6 +4,9 @@ using KRaftSharp.Quorum.Raft.Messages;
 namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>The effects of one step. A message is released only when the epoch and the vote are durable.</summary>
+/// <remarks>Say a voter granted its vote in epoch 5, and crashed before the vote was on disk. After the restart it
+/// could vote for a second candidate, and epoch 5 could get two leaders. So requests and responses wait here, also over
+/// several steps, until the driver reports that the current epoch and vote are stored.</remarks>
 internal sealed class RaftOutbox(ElectionState durable)
 {
     private readonly List<RaftEffect> _effects = [];

@@ -11,8 +11,14 @@ namespace KRaftSharp.Quorum.Raft.Core;
 /// Owns no clock, socket, file, task or lock.
 /// </summary>
 /// <remarks>
-/// A step passes its input to the part that handles it, then lets the current role do the work that is due. The log
-/// changes only by effects that the driver carries out between two steps.
+/// <para>Raft's bugs show only in rare orders of messages, crashes and timeouts. So the rules do no input or output,
+/// and a test can run them through any order. <c>ReplicaLoop</c> tells the replica what has happened, and carries out
+/// what it asks for.</para>
+/// <para>For example, a request for a vote arrives as an input. The step returns the effect that stores the vote, but
+/// no response yet. When the vote is on disk, the driver gives that as the next input, and this second step returns the
+/// response.</para>
+/// <para>A step passes its input to the part that handles it, then lets the current role do the work that is due. The
+/// log changes only by effects that the driver carries out between two steps. See src/Quorum/Raft/README.md.</para>
 /// </remarks>
 internal sealed class RaftReplica
 {

@@ -6,6 +6,14 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Quorum.Raft.Core;
 
 /// <summary>The role, epoch and vote of a replica, and all transitions between roles.</summary>
+/// <remarks>
+/// <para>A voter that wins an election goes from Unattached or Follower through Prospective and Candidate to Leader,
+/// and ends as Resigned. A replica in any role that learns of a higher epoch becomes a Follower if it also learns that
+/// epoch's leader, and otherwise Unattached. src/Quorum/Raft/README.md has the table of all transitions.</para>
+/// <para><see cref="Elections"/>, <see cref="LeaderRole"/> and <see cref="FollowerRole"/> decide when a transition is
+/// due. Each transition passes <c>Enter</c>, which checks that the epoch never falls and that an epoch has at most one
+/// leader. It also drops the state and the requests in flight of the former role.</para>
+/// </remarks>
 internal sealed class RoleState(
     RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RaftTiming timing,
     ElectionState election)
@@ -23,6 +31,7 @@ internal sealed class RoleState(
     /// <summary>The end of the election timeout. Leaders and followers have their own deadlines.</summary>
     public long DeadlineMs { get; set; } = long.MaxValue;
 
+    /// <summary>The votes so far. Null unless the role is Prospective or Candidate.</summary>
     public ElectionTally? Tally { get; private set; }
 
     public Leadership? Leadership { get; private set; }
@@ -41,7 +50,10 @@ internal sealed class RoleState(
 
     public bool HasAmnesia => Election.Amnesia != Amnesia.None;
 
-    /// <summary>True while nothing has shown this replica that the cluster is older than its disk.</summary>
+    /// <summary>True if this replica may be one of the first voters of a new cluster: it started without a stored
+    /// state, its log is empty, and nothing has shown that the cluster is older than its disk.</summary>
+    /// <remarks>A new disk in an old cluster looks the same at first. <see cref="RoleState.OnSignOfHistory"/> ends this
+    /// state when another node shows that there are records. See docs/internals/amnesia.md.</remarks>
     public bool MayBeFounder => Election.Amnesia == Amnesia.NoState && log.EndOffset == 0;
 
     public bool IsOnlyVoter => log.Voters.Count == 1 && log.IsVoter;
@@ -249,7 +261,9 @@ internal sealed class RoleState(
         return true;
     }
 
-    // A candidate with an empty log has won its pre-vote only if no reachable voter knows of any record.
+    // Founds a new cluster: a voter with an empty disk that takes part in its first real election has forgotten
+    // nothing, so its amnesia ends. That is safe, because a candidate with an empty log wins its pre-vote only if no
+    // reachable voter knows of any record.
     private void Found()
     {
         if (MayBeFounder)

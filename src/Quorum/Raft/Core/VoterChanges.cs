@@ -9,6 +9,14 @@ namespace KRaftSharp.Quorum.Raft.Core;
 /// Changes the voters in one leader epoch (KIP-853): one change at a time, each by one voter, in effect as soon as it
 /// is in the log. Error texts are Kafka's, except that of <see cref="VoterMajority"/>.
 /// </summary>
+/// <remarks>
+/// <para>If the voters changed from 1, 2, 3 to 3, 4, 5 in one step, nodes 1 and 2 could elect a leader by the old set,
+/// and nodes 4 and 5 another by the new set. When two sets differ by one voter, each majority of one overlaps each
+/// majority of the other. So a change begins only after the previous change and a record of this leader's epoch are
+/// committed.</para>
+/// <para>To add a voter, the leader asks for its versions, checks that it has caught up, waits until a majority of the
+/// new set has fetched, and appends the set. It normally responds at the commit. See docs/internals/quorum.md.</para>
+/// </remarks>
 internal sealed class VoterChanges(
     RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, LeaderProgress progress,
     LeaderAndEpoch leader)

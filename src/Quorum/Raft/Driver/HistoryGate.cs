@@ -6,8 +6,16 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Quorum.Raft.Driver;
 
-/// <summary>Keeps the messages of another <see cref="QuorumHistory"/> from the replica, which would take equal epochs
-/// and offsets for equal records. Also passes on where the nodes of its own history listen.</summary>
+/// <summary>Keeps the messages of another <see cref="QuorumHistory"/> away from the replica. It also tells the replica
+/// at which addresses the nodes of its own history listen.</summary>
+/// <remarks>
+/// <para>Say two of three voters get empty disks while the third is down. They bootstrap the cluster again, and their
+/// log soon has an epoch 1 and an offset 10, as the third voter's log has. Raft takes records with the same epoch and
+/// offset for the same record, so it would join two unrelated logs.</para>
+/// <para>So each request and response carries an <see cref="Introduction"/> with the sender's history, and the gate
+/// refuses a message from another history before the replica sees its epoch, vote or records. See
+/// docs/internals/histories.md.</para>
+/// </remarks>
 /// <param name="tell">Gives the replica an input.</param>
 internal sealed class HistoryGate(DriverContext context, MetadataLog log, Action<RaftInput> tell)
 {

@@ -16,6 +16,14 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Quorum.Raft.Driver;
 
 /// <summary>Feeds the replica its inputs and carries out its effects. Everything runs on the driver's strand.</summary>
+/// <remarks>
+/// <para><see cref="RaftReplica"/> only decides. This class does the work: it stores votes, sends messages, and appends
+/// to or truncates the log. The result of an effect is often the next input. For example, a follower's append queues
+/// the news that the log has changed, and starts a flush whose end is a further input.</para>
+/// <para>The replica is never entered twice: an input that arises during a step waits in a queue until the effects of
+/// that step are done. When the queue is empty, the loop publishes a <see cref="QuorumView"/> for other threads, and
+/// delivers new commits to the listeners. See src/Quorum/Raft/README.md.</para>
+/// </remarks>
 internal sealed class ReplicaLoop
 {
     private const string Metadata = "the metadata log";

@@ -1,8 +1,13 @@
 namespace KRaftSharp.Quorum.Raft.Roles;
 
 /// <summary>Decides when a follower with <see cref="Amnesia"/> may vote and acknowledge again.</summary>
-/// <remarks>The leader's whole log replaces the lost records, but only if that leader is the latest. The follower may
-/// have helped to elect a later one, so it asks the other voters. A later epoch in any response ends this attempt.
+/// <remarks>
+/// <para>A copy of the leader's whole log replaces the records that the follower has lost, but only if that leader is
+/// the latest. Say node 2 helped to elect node 3 in epoch 5, and then lost its disk. It now finds node 1, which was cut
+/// off and still leads epoch 4. If node 2 acknowledged its records, nodes 1 and 2 would commit records that epoch 5
+/// lacks.</para>
+/// <para>So the follower fetches without its id, which the leader does not count, and asks the other voters for their
+/// epoch. A later epoch in any response ends this attempt. See docs/internals/amnesia.md.</para>
 /// </remarks>
 /// <param name="candidaciesEndMs">When all elections have timed out in which the follower voted before its start.
 /// </param>

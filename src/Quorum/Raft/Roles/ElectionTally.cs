@@ -1,6 +1,15 @@
 namespace KRaftSharp.Quorum.Raft.Roles;
 
 /// <summary>Counts the votes of one election or pre-vote. A voter's own vote counts from the start.</summary>
+/// <remarks>
+/// <para>Raft's majority is safe only if no voter forgets. Say nodes 1 and 2 have committed a record that node 3 lacks.
+/// Node 1 dies, and node 2 returns with an empty disk. Nodes 2 and 3 are now a majority, and if they elected node 3,
+/// the record would be lost. So the vote of a voter with <see cref="Amnesia"/> is a conditional
+/// <see cref="Ballot"/>.</para>
+/// <para>A candidate wins in one of three ways: with a majority of voters without amnesia; with the consent of all
+/// voters, which shows that no disk has a better log; or, in a new cluster, with a majority of empty logs while all
+/// other voters are unreachable or agree. See docs/internals/amnesia.md.</para>
+/// </remarks>
 internal sealed class ElectionTally
 {
     private readonly VoterSet _voters;

@@ -19,8 +19,8 @@ internal sealed class FollowerState(int leaderId, long fetchDeadlineMs)
     /// <summary>True once the leader has accepted the end of this log.</summary>
     public bool HasMatched { get; set; }
 
-    /// <summary>True if the leader died, resigned or restarted. Pre-votes are then granted again (decision
-    /// 11).</summary>
+    /// <summary>True if the leader has died, resigned or restarted. The follower then grants pre-votes again, so that
+    /// an election need not wait for the fetch timeout.</summary>
     public bool LeaderGone { get; set; }
 
     /// <summary>True if the leader's address has refused a connection since the last response.</summary>

@@ -7,6 +7,10 @@ namespace KRaftSharp.Quorum.Raft.Driver.Repair;
 
 /// <summary>Examines the metadata folder before it is opened: what is damaged, whether records are lost, and who has
 /// other copies. <see cref="StartupRepair"/> acts on the result.</summary>
+/// <remarks>A crash can tear the last write, and a start may cut that write, because the node has never acknowledged
+/// it. Corruption looks the same, but the quorum may have counted on those records. If the <see cref="FlushPointFile"/>
+/// says 100, invalid bytes at offset 105 are a torn write, and invalid bytes at offset 90 are lost records. A voter
+/// with lost records gets <see cref="Amnesia"/>. See docs/internals/metadata-damage.md.</remarks>
 internal sealed class MetadataCheck
 {
     private readonly RaftOptions _options;

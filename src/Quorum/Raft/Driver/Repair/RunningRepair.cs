@@ -7,7 +7,10 @@ using KRaftSharp.Quorum.Raft.Driver.Files;
 namespace KRaftSharp.Quorum.Raft.Driver.Repair;
 
 /// <summary>Replaces damaged files of a running node by a snapshot of the metadata in its memory.</summary>
-/// <remarks>Runs on the driver's strand.</remarks>
+/// <remarks>A node that has applied the records up to offset 900 still has their effect in its image. If the batch at
+/// offset 500 turns out to be corrupt, the node writes a snapshot at 900 and drops the log before it. Followers that
+/// ask for offset 500 then get the snapshot. A node that has not applied the corrupt records must stop. Runs on the
+/// driver's strand. See docs/internals/metadata-damage.md.</remarks>
 /// <param name="requestSnapshot">Asks for a snapshot that reaches an offset. Returns false if the node has not applied
 /// the records before it.</param>
 /// <param name="resign">Gives up the leadership, if this node has it.</param>

@@ -8,11 +8,20 @@ namespace KRaftSharp.Cli;
 /// <param name="onFound">Receives the id and the address of that cluster, before any other request is sent.</param>
 internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action<string> warn) : IClientObserver
 {
+    // Shorter delays pass unnoticed, and a line for each would only be noise.
+    private const int LongThrottleMs = 1000;
+    private const int LongQuotaWaitSeconds = 30;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<BrokerAddress, string> _strangers = [];
     private readonly TaskCompletionSource<string> _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _id;
     private int _longCalls;
+    private int _quotaWaits;
+    private int _throttles;
+
+    /// <summary>False if the user has limited the command's waits with <c>--timeout-ms</c>.</summary>
+    public bool WaitsForQuota { get; init; } = true;
 
     public AddressFindings Addresses { get; } = new(TimeProvider.System);
 
@@ -70,12 +79,30 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
         }
     }
 
+    public bool OnMutationQuota(TimeSpan wait)
+    {
+        if (Interlocked.Increment(ref _quotaWaits) == 1 || wait.TotalSeconds >= LongQuotaWaitSeconds)
+        {
+            warn($"the quota controller_mutation_rate delays this command by {Math.Ceiling(wait.TotalSeconds):0} s"
+                + (WaitsForQuota ? "; it goes on by itself" : ""));
+        }
+
+        return WaitsForQuota;
+    }
+
     public void OnResponse(ClientOptions client, IApiMessage request, IApiMessage response)
     {
         Rights.OnResponse(client, request, response);
         if (response is MetadataResponse cluster)
         {
             Addresses.OnBrokers(cluster);
+        }
+
+        if (response is IThrottledResponse { ThrottleTimeMs: >= LongThrottleMs }
+                and not (CreateTopicsResponse or CreatePartitionsResponse or DeleteTopicsResponse)
+            && Interlocked.Increment(ref _throttles) == 1)
+        {
+            warn("a quota of this user or client id slows this command down; 'kraftsharp quotas list' shows it");
         }
     }
 }

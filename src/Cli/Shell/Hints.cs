@@ -78,6 +78,8 @@ internal static class Hints
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId =>
             "'kraftsharp topics list' shows the existing topics",
         ErrorCode.TopicAlreadyExists => "change it with 'kraftsharp topics alter', or skip it with --if-not-exists",
+        ErrorCode.ThrottlingQuotaExceeded => "controller_mutation_rate limits the partitions that you may create or "
+            + "delete: 'kraftsharp quotas list' shows it. Without --timeout-ms, a command waits for this quota",
         ErrorCode.GroupIdNotFound => "'kraftsharp groups list' shows the existing groups",
         ErrorCode.NonEmptyGroup or ErrorCode.UnknownMemberId or ErrorCode.GroupSubscribedToTopic =>
             "stop the group's members first: 'kraftsharp groups describe GROUP' shows them. "

@@ -34,7 +34,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     public OutageNotice Outage { get; } = new();
 
     /// <summary>The observer of the command's clients.</summary>
-    public ClusterWatch Cluster => field ??= new(NameGuessedCluster, Warn);
+    public ClusterWatch Cluster => field ??= new(NameGuessedCluster, Warn) { WaitsForQuota = !HasTimeout };
 
     /// <summary>The bootstrap servers in use.</summary>
     public string Servers => _properties?["bootstrap.servers"] ?? "";

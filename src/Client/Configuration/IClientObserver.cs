@@ -22,5 +22,9 @@ internal interface IClientObserver
     /// <summary>Reports the last error of an admin call that has been retried for seconds.</summary>
     void OnLongCall(string reason);
 
+    /// <summary>Reports that controller_mutation_rate holds an admin call back. Returns true if the call is to wait
+    /// that long even beyond its timeout.</summary>
+    bool OnMutationQuota(TimeSpan wait);
+
     void OnResponse(ClientOptions client, IApiMessage request, IApiMessage response);
 }

@@ -111,7 +111,12 @@ internal sealed class ControllerDecisions
             DeleteTopicsRequest => 5,
             _ => 3,
         };
-        MutationQuota quota = _mutations.For(context, strictFrom, nowMs);
+
+        // Kafka charges a validation too, so the real request that follows it finds the quota used up.
+        MutationQuota quota =
+            request is CreateTopicsRequest { ValidateOnly: true } or CreatePartitionsRequest { ValidateOnly: true }
+                ? MutationQuota.Unlimited
+                : _mutations.For(context, strictFrom, nowMs);
         ControllerDecision decision = request switch
         {
             CreateTopicsRequest creation => _creation.Create(creation, quota),

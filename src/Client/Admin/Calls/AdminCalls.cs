@@ -17,7 +17,11 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
 
     private const int LongCallMs = 5000;
 
+    /// <summary>Other clients can share a quota, and use it up each time before this one is back.</summary>
+    private const int MaxQuotaWaitsInVain = 10;
+
     private volatile LastChange? _lastChange;
+    private long _throttledUntilMs;
     private volatile bool _hasTimedOut;
 
     public ClusterClient Cluster => cluster;
@@ -75,7 +79,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
             + (_hasTimedOut && outages is not null ? 0 : (long)cluster.Options.ApiTimeout.TotalMilliseconds);
         Dictionary<TKey, Outcome<TValue>> results = [];
         List<TKey> open = [.. keys.Distinct()];
-        for (int attempt = 1; open.Count > 0; attempt++)
+        for (int attempt = 1, quotaWaits = 0; open.Count > 0; attempt++)
         {
             cancellation.ThrowIfCancellationRequested();
             foreach ((TKey key, Outcome<TValue> result) in
@@ -84,6 +88,7 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
                 results[key] = result;
             }
 
+            quotaWaits = open.Exists(key => results[key].IsOk) ? 0 : quotaWaits;
             open = [.. open.Where(key => call.CanRetry(results[key].Error, attempt))];
             open.ForEach(call.Route.Invalidate);
             TimeSpan pause = cluster.Rng.Backoff(
@@ -94,9 +99,22 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
                 break;
             }
 
+            // The broker reads no request during the throttle time, so an earlier retry could only time out.
+            bool isThrottled = open.Exists(key => results[key].Error == ErrorCode.ThrottlingQuotaExceeded);
+            if (isThrottled)
+            {
+                long leftMs = Volatile.Read(ref _throttledUntilMs) - cluster.Runtime.NowMs;
+                pause = TimeSpan.FromMilliseconds(Math.Max(leftMs, pause.TotalMilliseconds));
+                if (++quotaWaits <= MaxQuotaWaitsInVain && cluster.Options.Observer?.OnMutationQuota(pause) == true)
+                {
+                    startMs = cluster.Runtime.NowMs + (long)pause.TotalMilliseconds;
+                    deadlineMs = startMs + (long)cluster.Options.ApiTimeout.TotalMilliseconds;
+                }
+            }
+
             if (cluster.Runtime.NowMs + pause.TotalMilliseconds > deadlineMs)
             {
-                _hasTimedOut = true;
+                _hasTimedOut |= !isThrottled;
                 break;
             }
 
@@ -207,6 +225,11 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
                 ? KafkaReleases.Explain(request.Key, response.Reason)
                 : response.Reason;
             return [.. ItemCall<TKey, TValue, TResponse>.All(keys, response.TransportError, reason)];
+        }
+
+        if (result is IThrottledResponse { ThrottleTimeMs: > 0 } throttled)
+        {
+            Volatile.Write(ref _throttledUntilMs, cluster.Runtime.NowMs + throttled.ThrottleTimeMs);
         }
 
         HashSet<TKey> missing = [.. keys];

@@ -23,6 +23,30 @@ public sealed class MutationQuotaTests
     }
 
     [Fact]
+    public async Task Validation_IsNeitherChargedNorRefused()
+    {
+        ControllerBench bench = await WithRateAsync(1);
+        CreateTopicsRequest creation = new()
+        {
+            TimeoutMs = 1000,
+            ValidateOnly = true,
+            Topics = [new() { Name = "b", NumPartitions = 60, ReplicationFactor = 1 }],
+        };
+        CreatePartitionsRequest growth = new()
+        {
+            TimeoutMs = 1000,
+            ValidateOnly = true,
+            Topics = [new() { Name = "a", Count = 90, Assignments = null }],
+        };
+
+        Assert.Equal([ErrorCode.None], Codes((CreateTopicsResponse)await bench.Send(creation, 7)));
+        Assert.Equal([ErrorCode.None], Codes(await CreateAsync(bench, 7, ("a", 12))));
+        Assert.Equal([ErrorCode.None], Codes((CreateTopicsResponse)await bench.Send(creation, 7)));
+        Assert.Equal(ErrorCode.None, ((CreatePartitionsResponse)await bench.Send(growth, 3)).Results[0].ErrorCode);
+        Assert.Equal(1000, (await CreateAsync(bench, 7, ("c", 1))).ThrottleTimeMs);
+    }
+
+    [Fact]
     public async Task Topics_OfAnOldClient_AreMadeAndItHasToWait()
     {
         ControllerBench bench = await WithRateAsync(1);

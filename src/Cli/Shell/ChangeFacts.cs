@@ -29,7 +29,12 @@ internal sealed class ChangeFacts(ToolContext context, KafkaAdmin admin, Cancell
     }
 
     /// <param name="keys">The broker keys that the command sets.</param>
-    public async Task<NodeFacts> NodeAsync(params string[] keys)
+    public async Task<NodeFacts> NodeAsync(params string[] keys) =>
+        await AskNodeAsync(admin, keys, cancellation) ?? new NodeFacts(OwnPrincipal());
+
+    /// <summary>Returns null for Apache Kafka and older releases.</summary>
+    /// <param name="keys">The broker keys that the command sets.</param>
+    public static async Task<NodeFacts?> AskNodeAsync(KafkaAdmin admin, string[] keys, CancellationToken cancellation)
     {
         // An older release takes this for a question about events, and finds none.
         ActivityQuery query = new(SinceMs: long.MaxValue) { FactsWithKeys = keys };
@@ -44,7 +49,7 @@ internal sealed class ChangeFacts(ToolContext context, KafkaAdmin admin, Cancell
                 Outcome.Of(OwnMessages.ClusterActivity.Response.Read(response.UnknownTags)),
             cancellation));
         return json is not null && JsonSerializer.Deserialize(json, ActivityJson.Default.NodeFacts) is
-        { Caller: not null } facts ? facts : new NodeFacts(OwnPrincipal());
+        { Caller: not null } facts ? facts : null;
     }
 
     /// <summary>Returns null if the ACLs cannot be read.</summary>

@@ -85,6 +85,12 @@ internal static class Usage
             return $"unknown option '{unknown}'; {advice}";
         }
 
+        if (unknown is "kafka-streams-groups" or "kafka-streams-groups.sh")
+        {
+            return $"unknown command '{unknown}'; 'kraftsharp groups' lists, describes, resets and deletes streams "
+                + "groups, as in 'kraftsharp groups list --type streams'";
+        }
+
         bool isOption = unknown.StartsWith('-');
         IEnumerable<string> known = isOption
             ? command.Options.Where(option => !option.Hidden).Select(option => option.Name)

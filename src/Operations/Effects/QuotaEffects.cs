@@ -41,12 +41,13 @@ internal sealed class QuotaEffects(NodeFacts node, string defaultName)
                 : $" Use {string.Join(", ", keys)}."));
     }
 
-    /// <summary>Finds the names that brokers store, as Kafka does, but that match no client.</summary>
+    /// <summary>Finds the names that brokers store, as Kafka does, but that no client is likely to have.</summary>
     public IEnumerable<Effect> OfNames(QuotaEntity entity) =>
         from part in entity.Parts
         let reason = part.Value is null ? null : ReasonFor(part.Key, part.Value)
         where reason is not null
-        select Effect.Notice($"The quota for {part.Key} '{part.Value}' limits nobody: {reason}.");
+        select Effect.Notice($"The quota for {part.Key} '{part.Value}' applies only to exactly this name, so it "
+            + $"probably limits nobody: {reason}.");
 
     private static Effect? OfValue(
         QuotaEntity entity, string key, double? value,

@@ -21,6 +21,20 @@ public sealed class CommandLineTests : IDisposable
         KafkaTools.Names, File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "KafkaCommands", "names.txt")));
 
     [Fact]
+    public async Task Configs_ListenerNameInCapitals_IsStoredWithAWarning()
+    {
+        await using TestServer node = await TestServer.StartAsync();
+        string alter = $"kafka-configs --bootstrap-server 127.0.0.1:{node.ClientPort} --alter --broker 1 --add-config";
+
+        ToolRun wrong = await CommandCluster.RunAsync($"{alter} listener.name.PLAINTEXT.max.connections=99");
+        ToolRun right = await CommandCluster.RunAsync($"{alter} listener.name.plaintext.max.connections=99");
+
+        Assert.Equal((0, right.Output), (wrong.Code, wrong.Output));
+        Assert.Contains("in lower case", wrong.Error);
+        Assert.Equal((0, ""), (right.Code, right.Error));
+    }
+
+    [Fact]
     public async Task ServerStart_ThroughALink_ServesTheFormattedUserUntilServerStop()
     {
         Require.Linux();

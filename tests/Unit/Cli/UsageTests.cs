@@ -13,6 +13,7 @@ public sealed class UsageTests
         "topics", "create", "a", "--partition", "3")]
     [InlineData("kraftsharp topics: unknown command 'creat'; did you mean create", "topics", "creat", "a")]
     [InlineData("kraftsharp: unknown command 'topic'; did you mean topics", "topic", "list")]
+    [InlineData("kraftsharp: unknown command 'kafka-streams-groups'; 'kraftsharp groups'", "kafka-streams-groups")]
     [InlineData("kraftsharp topics list: unknown option '--nope'", "topics", "list", "--nope")]
     [InlineData("kraftsharp topics create: Required argument missing", "topics", "create")]
     [InlineData(

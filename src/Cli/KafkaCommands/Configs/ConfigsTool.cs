@@ -1,5 +1,6 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Controller.Topics;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
@@ -118,6 +119,7 @@ internal sealed class ConfigsTool : KafkaCommand
             await Admin.Configs.AlterAsync(
                 resource,
                 [.. deleted.Select(ConfigChange.Delete), .. added.Select(one => ConfigChange.Set(one.Key, one.Value))]);
+            await WarnOfUnreadKeysAsync(resource, added);
         }
         else
         {
@@ -127,6 +129,29 @@ internal sealed class ConfigsTool : KafkaCommand
         Print(entity.Name == ""
             ? $"Completed updating default config for {entity.Type} in the cluster."
             : $"Completed updating config for {entity.Singular} {entity.Name}.");
+    }
+
+    // A broker stores any key, so "Completed" alone would hide a misspelt one.
+    private async Task WarnOfUnreadKeysAsync(ConfigResource resource, Dictionary<string, string> added)
+    {
+        if (resource.Type != ConfigResourceType.Broker || added.Count == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            NodeFacts node = await ChangeFacts.AskNodeAsync(Admin, [.. added.Keys], Stopping) ?? new();
+            foreach (Effect effect in
+                added.Select(one => ConfigEffects.OfUnreadKey(resource, one.Key, node, one.Value)).OfType<Effect>())
+            {
+                Warn($"WARNING: {effect.Text}");
+            }
+        }
+        catch (KafkaException)
+        {
+            // The change has been made, and a missing warning must not turn it into a failure.
+        }
     }
 
     private async Task DescribeAsync(ConfigEntity entity, ConfigResourceType type)

@@ -48,6 +48,37 @@ public sealed class LogFolder(IStorage storage, string directory)
         return runs;
     }
 
+    /// <summary>Passes on the batches from an offset on, up to the first that is corrupt or missing. Earlier batches
+    /// are skipped by their headers, which is much faster than <see cref="Scan(long)"/>.</summary>
+    /// <returns>The point after the last batch that was passed on.</returns>
+    public LogPoint ReadFrom(LogPoint start, Action<RecordBatchView> read)
+    {
+        LogPoint end = start;
+        foreach (long segment in Segments.Skip(Segments.Count(one => one <= start.EndOffset) - 1))
+        {
+            using IStorageFile file = storage.Open(PathOf(segment), StorageOpenMode.Read);
+            using BatchScanner scanner = new(file, 0, file.Length);
+            while (scanner.MoveNext())
+            {
+                if (scanner.LastOffset < start.EndOffset)
+                {
+                    continue;
+                }
+
+                if (scanner.BaseOffset != end.EndOffset
+                    || !RecordBatchView.TryParse(scanner.ReadBatch(), out RecordBatchView batch) || !batch.IsCrcValid())
+                {
+                    return end;
+                }
+
+                read(batch);
+                end = new LogPoint(scanner.LeaderEpoch, scanner.LastOffset + 1);
+            }
+        }
+
+        return end;
+    }
+
     /// <summary>Returns the next position at which a batch could begin, or the length of the file.</summary>
     internal static long FindMagic(IStorageFile file, long position)
     {

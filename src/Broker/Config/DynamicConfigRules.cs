@@ -51,21 +51,7 @@ internal static class DynamicConfigRules
         NodeConfig running, ImmutableSortedDictionary<string, string> inherited,
         IReadOnlyDictionary<string, string> values)
     {
-        ImmutableSortedDictionary<string, string> valid = inherited.Clear().AddRange(inherited.Where(Applies));
-        List<KeyValuePair<string, string>> open = [.. values.Where(Applies)];
-        if (open.Count == 0 || ErrorOf(valid.SetItems(open)) is null)
-        {
-            return [];
-        }
-
-        // One value can be valid only together with a later one, so each success starts the search again.
-        while (open.FindIndex(entry => ErrorOf(valid.SetItems([entry])) is null) is >= 0 and int at)
-        {
-            valid = valid.SetItems([open[at]]);
-            open.RemoveAt(at);
-        }
-
-        return open.ToDictionary(entry => entry.Key, entry => ErrorOf(valid.SetItems([entry]))!);
+        return FindInvalid(inherited.Clear().AddRange(inherited.Where(Applies)), values.Where(Applies), ErrorOf);
 
         bool Applies(KeyValuePair<string, string> entry) =>
             !ConfigVariables.ContainsVariable(entry.Value) && IgnoredKeys.ReasonForDynamic(running, entry.Key) is null;
@@ -82,6 +68,28 @@ internal static class DynamicConfigRules
                 return error.Message;
             }
         }
+    }
+
+    /// <summary>Adds as many values as possible to valid ones. Returns the others, each with its error.</summary>
+    /// <param name="errorOf">Checks a set of values. Returns the first error, or null.</param>
+    public static Dictionary<string, string> FindInvalid(
+        ImmutableSortedDictionary<string, string> valid, IEnumerable<KeyValuePair<string, string>> values,
+        Func<ImmutableSortedDictionary<string, string>, string?> errorOf)
+    {
+        List<KeyValuePair<string, string>> open = [.. values];
+        if (open.Count == 0 || errorOf(valid.SetItems(open)) is null)
+        {
+            return [];
+        }
+
+        // One value can be valid only together with a later one, so each success starts the search again.
+        while (open.FindIndex(entry => errorOf(valid.SetItems([entry])) is null) is >= 0 and int at)
+        {
+            valid = valid.SetItems([open[at]]);
+            open.RemoveAt(at);
+        }
+
+        return open.ToDictionary(entry => entry.Key, entry => errorOf(valid.SetItems([entry]))!);
     }
 
     // Kafka does not check a dynamic list of providers.

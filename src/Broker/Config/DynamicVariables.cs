@@ -13,6 +13,19 @@ internal sealed class DynamicVariables(NodeConfig config, Func<IConfigSources>? 
     public static string[] KeysIn(IReadOnlyDictionary<string, string> written) =>
         [.. written.Keys.Where(key => ConfigVariables.ContainsVariable(written[key]))];
 
+    /// <summary>Returns the configs as a description of this broker shows them: also with the stored values that the
+    /// broker could not apply, because an operator must see those to correct them.</summary>
+    public static ConfigsImage WithAllStored(ConfigsImage configs, int nodeId)
+    {
+        ConfigResource own = ConfigResource.Broker(nodeId);
+        ImmutableSortedDictionary<string, string> written = configs.Written(own);
+        string[] variables = KeysIn(written);
+        return configs.With(own, new ConfigSet(written)
+        {
+            Resolved = written.SetItems(configs.For(own).Where(entry => variables.Contains(entry.Key))),
+        });
+    }
+
     /// <summary>Returns the entry as clients may see it: with variables in place of the text behind them.</summary>
     public static ConfigEntry Masked(ConfigEntry entry, ConfigsImage configs, int nodeId)
     {

@@ -103,8 +103,8 @@ internal static class NodeConfigRules
         config.Require(config.GetLong("log.cleaner.dedupe.buffer.size") / threads > MinDedupeBytes,
             "log.cleaner.dedupe.buffer.size", "more than 1 MiB for each of log.cleaner.threads");
         IReadOnlyList<string> cordoned = config.GetList("cordoned.log.dirs");
-        config.Require(cordoned is ["*"] || cordoned.All(config.LogDirectories.Contains), "cordoned.log.dirs",
-            "either * alone or entries of log.dirs");
+        config.Require(cordoned is ["*"] || cordoned.All(path => LogPaths.Find(config, path) is not null),
+            "cordoned.log.dirs", "either * alone or entries of log.dirs");
     }
 
     private static void CheckConnections(NodeConfig config)

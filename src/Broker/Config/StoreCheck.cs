@@ -1,5 +1,5 @@
 namespace KRaftSharp.Broker.Config;
 
 /// <summary>Validates the TLS stores that a node's dynamic configs would describe. Returns the error or null.</summary>
-/// <param name="changed">The keys in the request.</param>
+/// <param name="changed">The keys that the request sets or removes.</param>
 internal delegate string? StoreCheck(IReadOnlyDictionary<string, string> dynamic, IEnumerable<string> changed);

@@ -82,7 +82,7 @@ public sealed class NodeStorage : IDisposable
     /// <summary>Lets the node start without a directory that held data. Returns false if it is not missing.</summary>
     public bool Forget(string path)
     {
-        List<Uuid> ids = [.. _layout.Absent.Where(entry => entry.Value == StorageDirectory.Normalize(path))
+        List<Uuid> ids = [.. _layout.Absent.Where(entry => entry.Value == LogPaths.Normalize(path))
             .Select(static entry => entry.Key)];
         ids.ForEach(id => ForEachUsable(each => DirectoryManifest.Remove(_storage, each.Path, id)));
         return ids.Count > 0;

@@ -16,12 +16,7 @@ public static class StartBlocks
     public static IReadOnlyList<string> Find(IStorage storage, NodeConfig config)
     {
         StorageLayout layout = new(storage, config);
-        List<string> blocks =
-        [
-            .. layout.Errors(),
-            .. layout.Directories.Select(static each => each.Failure?.Message).OfType<string>(),
-            .. layout.Directories.Where(static each => each.IsUnformatted).Select(layout.UnformattedError),
-        ];
+        List<string> blocks = InDirectories(layout);
         try
         {
             if (layout.Metadata.HasMetadataLog)
@@ -38,7 +33,12 @@ public static class StartBlocks
         return blocks;
     }
 
-    private static IEnumerable<string> InMetadata(NodeConfig config, MetadataImage image)
+    /// <summary>Returns the blocks in the contents of the directories, without reading the metadata log.</summary>
+    /// <exception cref="NodeConfigException">A meta.properties is invalid.</exception>
+    internal static List<string> InDirectories(IStorage storage, NodeConfig config) =>
+        InDirectories(new StorageLayout(storage, config));
+
+    internal static IEnumerable<string> InMetadata(NodeConfig config, MetadataImage image)
     {
         List<string> blocks = [];
         if (image.Cluster.Brokers.Count > 0 && !image.Features.HasMetadataVersion)
@@ -63,4 +63,11 @@ public static class StartBlocks
 
         return image.Features.NeedsZooKeeper ? blocks.Append(ZooKeeperRules.UnfinishedMigration) : blocks;
     }
+
+    private static List<string> InDirectories(StorageLayout layout) =>
+    [
+        .. layout.Errors(),
+        .. layout.Directories.Select(static each => each.Failure?.Message).OfType<string>(),
+        .. layout.Directories.Where(static each => each.IsUnformatted).Select(layout.UnformattedError),
+    ];
 }

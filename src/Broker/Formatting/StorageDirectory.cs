@@ -12,7 +12,7 @@ internal sealed class StorageDirectory
     public StorageDirectory(IStorage storage, string path)
     {
         Path = Absolute(path);
-        FullPath = Normalize(path);
+        FullPath = LogPaths.Normalize(path);
         try
         {
             Names = storage.ListDirectories(path);
@@ -59,7 +59,4 @@ internal sealed class StorageDirectory
         (path.Length == 0 || (System.IO.Path.IsPathRooted(path) && !path.Contains("//", StringComparison.Ordinal))
             ? path
             : System.IO.Path.GetFullPath(path)).TrimEnd('/');
-
-    public static string Normalize(string path) =>
-        System.IO.Path.GetFullPath(path.Length == 0 ? "." : path).Replace('\\', '/').TrimEnd('/');
 }

@@ -17,7 +17,7 @@ internal sealed class StorageLayout
     {
         _storage = storage;
         _config = config;
-        Directories = [.. config.LogDirectories.Append(config.MetadataDirectory).DistinctBy(StorageDirectory.Normalize)
+        Directories = [.. config.LogDirectories.Append(config.MetadataDirectory).DistinctBy(LogPaths.Normalize)
             .Select(path => new StorageDirectory(storage, path))];
         Metadata = At(config.MetadataDirectory)!;
         foreach (StorageDirectory directory in Directories)
@@ -50,7 +50,7 @@ internal sealed class StorageLayout
     private IEnumerable<StorageDirectory> Formatted => Directories.Where(static each => each.Properties is not null);
 
     public StorageDirectory? At(string path) =>
-        Directories.Find(each => each.FullPath == StorageDirectory.Normalize(path));
+        Directories.Find(each => each.FullPath == LogPaths.Normalize(path));
 
     /// <summary>Tests for data that the node cannot do without. A broker's metadata log is only a cache.</summary>
     public bool HoldsData(StorageDirectory directory) =>

@@ -175,7 +175,11 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories,
             Volatile.Write(ref _wasCordoned, true);
         }
 
-        return [.. paths.Select(static path => path == "*" ? path : StorageDirectory.Absolute(path))];
+        return
+        [
+            .. paths.Select(
+                path => path == "*" ? path : StorageDirectory.Absolute(LogPaths.Find(_core.Config, path) ?? path)),
+        ];
     }
 
     /// <summary>Stops the node if a failure is still unreported, because the controller would keep trusting lost

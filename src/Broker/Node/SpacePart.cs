@@ -22,7 +22,7 @@ internal sealed class SpacePart : IDisposable
         {
             List<DirectorySpace> spaces =
             [
-                .. config.LogDirectories.Append(config.MetadataDirectory).DistinctBy(StorageDirectory.Normalize).Select(
+                .. config.LogDirectories.Append(config.MetadataDirectory).DistinctBy(LogPaths.Normalize).Select(
                     path => new DirectorySpace(environment.Storage, StorageDirectory.Absolute(path), reserveBytes)
                     {
                         Deletions = DeletionPacer.For(environment.Storage, environment.Time),

@@ -25,6 +25,8 @@ internal sealed class NodeSecurity : IDisposable
     private readonly List<ListenerTls> _certificateLogins;
     private readonly ConcurrentDictionary<string, bool> _readKeys = [];
     private readonly SaslMechanisms _sasl;
+    private readonly JaasEntries _jaas;
+    private readonly IReadOnlyDictionary<string, string> _dynamic;
     private readonly NodeConfig _config;
     private readonly TimeProvider _time;
     private readonly ConditionBoard _conditions;
@@ -33,14 +35,21 @@ internal sealed class NodeSecurity : IDisposable
     private ITimer? _renewalTimer;
 
     /// <param name="javaOptions">The value of KAFKA_OPTS.</param>
+    /// <param name="remembered">The dynamic configs and the users that the node had when it stopped.</param>
+    /// <param name="isTrial">True if the object only checks a config, beside the one that the process uses.</param>
     /// <exception cref="NodeConfigException">A key, a store or a JAAS entry is invalid.</exception>
     public NodeSecurity(
         NodeConfig config, Func<MetadataImage> image, string? javaOptions, TimeProvider time, ILogger logger,
-        ConditionBoard conditions)
+        ConditionBoard conditions, MetadataImage? remembered = null, bool isTrial = false)
     {
-        (_config, _time, _conditions) = (config, time, conditions);
-        JaasEntries jaas = new(javaOptions);
-        _sasl = new SaslMechanisms(jaas, image, time, logger, conditions);
+        (_config, _time, _conditions, _jaas) = (config, time, conditions, new(javaOptions));
+        remembered ??= MetadataImage.Empty;
+        _dynamic = remembered.Configs.For(ConfigResource.Broker(config.NodeId));
+        _sasl = new SaslMechanisms(_jaas, image, time, logger, conditions)
+        {
+            RememberedUsers = remembered.Scram,
+            IsTrial = isTrial,
+        };
         foreach (ListenerConfig listener in config.Listeners.Select(one => ConfigOf(one.Name)))
         {
             if (listener.UsesTls || listener.UsesSasl)
@@ -56,17 +65,10 @@ internal sealed class NodeSecurity : IDisposable
         Renewal = new StoreRenewal(_tls.Values, config.NodeId, logger, conditions)
         {
             Expiry = new CertificateExpiry(config.GetLong(OwnConfigs.CertificateWarning), time, conditions),
+            StartedAt = remembered.Provenance,
         };
-        ListenerConfig broker = new(config, config.InterBrokerListener)
-        {
-            Mechanism = config.GetString(BrokerMechanism),
-        };
-        if (ToBrokers is PeerSecurity
-            && broker is { UsesSasl: true, Mechanism: not (MechanismNames.Gssapi or MechanismNames.OAuthBearer) })
-        {
-            IReadOnlyDictionary<string, string> login = jaas.Find(broker).Options;
-            BrokerLogin = (login.GetValueOrDefault("username", ""), login.GetValueOrDefault("password", ""));
-        }
+        BrokerLogin =
+            ToBrokers is PeerSecurity ? PasswordOf(LoginAt(config.InterBrokerListener, BrokerMechanism)) : null;
     }
 
     /// <summary>Null for plaintext.</summary>
@@ -78,6 +80,10 @@ internal sealed class NodeSecurity : IDisposable
     /// <summary>This node's PLAIN or SCRAM login at the inter-broker listener, if it has one.</summary>
     public (string User, string Password)? BrokerLogin { get; }
 
+    /// <summary>The other service that this node's login at the controllers needs, in words, or null.</summary>
+    public string? LoginProvider =>
+        ControllerLogin is { UsesSasl: true } login ? SaslMechanisms.ProviderOf(login) : null;
+
     /// <summary>The current stores of the inter-broker listener; null without TLS.</summary>
     public TlsStores? BrokerStores => _tls.GetValueOrDefault(_config.InterBrokerListener)?.Stores;
 
@@ -87,6 +93,8 @@ internal sealed class NodeSecurity : IDisposable
 
     /// <summary>The current certificate of the first TLS listener.</summary>
     public SslStreamCertificateContext? ServerCertificate => _tls.Values.FirstOrDefault()?.Stores.Context;
+
+    private ListenerConfig ControllerLogin => LoginAt(_config.ControllerListenerNames[0], ControllerMechanism);
 
     /// <summary>True if the users of a listener may log in over HTTP. A broker's controller listener is for nodes.
     /// </summary>
@@ -138,6 +146,11 @@ internal sealed class NodeSecurity : IDisposable
                 + "system trusts: set ssl.truststore.location";
         }
 
+        foreach (string warning in _tls.Values.Select(one => one.StartWarning).OfType<string>())
+        {
+            yield return warning;
+        }
+
         foreach (ListenerTls tls in _tls.Values.Where(one => one.Stores.KeyCount > 1))
         {
             yield return $"the keystore of listener {tls.Name} holds {tls.Stores.KeyCount} keys: the node serves with "
@@ -145,23 +158,42 @@ internal sealed class NodeSecurity : IDisposable
                 + tls.Stores.ClientIdentity!.Certificate.Subject;
         }
 
-        if (_config.IsController && _config.Voters.Count != 1 && ToControllers is not null
-            && ScramAlgorithm.Find(_config.GetString(ControllerMechanism)!) is not null)
+        if (_config.IsController && _config.Voters.Count != 1 && ControllerLogin.UsesSasl
+            && ScramAlgorithm.Find(ControllerLogin.Mechanism!) is not null && _sasl.RememberedUsers.Credentials.IsEmpty)
         {
-            yield return $"{ControllerMechanism} is SCRAM, whose users are unknown until the quorum has a leader: "
-                + "several controllers cannot elect one. Use PLAIN over TLS, or client certificates";
+            yield return $"{ControllerMechanism} is SCRAM, whose users a new controller learns only from a leader: "
+                + "several new controllers cannot elect their first one. Format one with --standalone, and add the "
+                + "others as voters";
         }
     }
 
-    /// <summary>Returns the reason why peers would reject the certificate of a listener, or null.</summary>
-    public string? FindRejectedCertificate() => (
+    /// <summary>Returns the reasons why peers would reject the certificates of listeners.</summary>
+    public IEnumerable<string> RejectedCertificates() =>
         from tls in _tls.Values
         let reason = tls.FindRejection()
         where reason is not null
-        select $"Connections to listener {tls.Name} would fail: {reason}").FirstOrDefault();
+        select $"Connections to listener {tls.Name} would fail: {reason}";
 
-    /// <exception cref="NodeConfigException">The keys of an identity provider cannot be loaded.</exception>
-    public Task StartAsync()
+    /// <summary>Returns the reasons why the SCRAM users of an image would reject this node's own logins. Open
+    /// connections outlast a new password, so nothing else shows that before a restart.</summary>
+    public IEnumerable<string> RejectedLogins(MetadataImage image)
+    {
+        ListenerConfig[] logins = _config.IsBroker && image.Cluster.Brokers.Count > 1
+            ? [ControllerLogin, LoginAt(_config.InterBrokerListener, BrokerMechanism)]
+            : [ControllerLogin];
+        foreach (ListenerConfig login in logins)
+        {
+            if (ScramAlgorithm.Find(login.Mechanism!) is { } scram && PasswordOf(login) is var (user, password)
+                && !new ScramUsers(scram, () => image, tokenSecret: null).Accepts(user, password))
+            {
+                yield return $"The node could not log in at listener {login.Name}: the cluster has no {scram.Name} "
+                    + $"user {user} with the password of this node's JAAS entry. Correct the entry, or run "
+                    + $"'kraftsharp users set {user}'";
+            }
+        }
+    }
+
+    public void Start()
     {
         if (_tls.Count > 0 || HttpsTls.IsConfigured(_config))
         {
@@ -170,7 +202,7 @@ internal sealed class NodeSecurity : IDisposable
                 _time.CreateTimer(_ => Renewal.Reload(), null, StoreRenewal.Interval, StoreRenewal.Interval);
         }
 
-        return _sasl.StartAsync();
+        _sasl.Start();
     }
 
     public IEnumerable<string> PlainUsers => _sasl.PlainServers.SelectMany(plain => plain.Users).Distinct();
@@ -199,7 +231,20 @@ internal sealed class NodeSecurity : IDisposable
             [.. trusting.Where(tls => tls.Config.UsesSasl && tls.RequiresCertificates).Select(tls => tls.Config.Name)]);
     }
 
-    public void Dispose() => _renewalTimer?.Dispose();
+    public void Dispose()
+    {
+        _renewalTimer?.Dispose();
+        _sasl.Dispose();
+    }
+
+    private ListenerConfig LoginAt(string listener, string mechanismKey) =>
+        new(_config, listener) { Mechanism = _config.GetString(mechanismKey) };
+
+    private (string User, string Password)? PasswordOf(ListenerConfig login) =>
+        login is { UsesSasl: true, Mechanism: not (MechanismNames.Gssapi or MechanismNames.OAuthBearer) }
+        && _jaas.Find(login).Options is var options
+            ? (options.GetValueOrDefault("username", ""), options.GetValueOrDefault("password", ""))
+            : null;
 
     private IEnumerable<IPasswords> PasswordChecks(TrustedCertificate? certificate) =>
         _sasl.PasswordChecks.Where(check => ServesUsers(_config, check.Listener)
@@ -210,7 +255,7 @@ internal sealed class NodeSecurity : IDisposable
     private ListenerConfig ConfigOf(string name) => new(_config, name) { OnRead = key => _readKeys[key] = true };
 
     private ListenerTls? TlsOf(ListenerConfig listener) => listener.UsesTls
-        ? _tls.GetValueOrDefault(listener.Name) ?? (_tls[listener.Name] = new ListenerTls(listener))
+        ? _tls.GetValueOrDefault(listener.Name) ?? (_tls[listener.Name] = new ListenerTls(listener, _dynamic))
         : null;
 
     private PeerSecurity? PeerOf(string name, string mechanismKey)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -80,6 +81,15 @@ internal sealed class VariableResolver(NodeConfig config, DynamicVariables varia
         ConfigResource resource, ConfigsImage configs, Dictionary<string, string> causes)
     {
         ImmutableSortedDictionary<string, string> values = configs.Written(resource);
+
+        // A disk that has left log.dirs must not lift the cordon of the others.
+        if (values.GetValueOrDefault(BalanceConfigs.Cordon) is { } cordoned
+            && !ConfigVariables.ContainsVariable(cordoned) && LogPaths.UnknownIn(config, cordoned) is [_, ..] gone)
+        {
+            causes[BalanceConfigs.Cordon] = $"is applied without {string.Join(", ", gone)}, which is not in log.dirs";
+            values = values.SetItem(BalanceConfigs.Cordon, LogPaths.Without(cordoned, gone));
+        }
+
         Dictionary<string, string> errors = DynamicConfigRules.FindInvalid(
             config, resource.IsDefault ? values.Clear() : configs.For(ConfigResource.DefaultBroker), values);
         foreach ((string key, string error) in errors)

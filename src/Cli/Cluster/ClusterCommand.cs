@@ -16,8 +16,8 @@ internal static class ClusterCommand
     public static Command Create(ClusterOptions options) =>
         options.AddTo(new("cluster", "Inspect health, brokers and log directories, and unregister nodes")
         {
-            HealthCommand.Create(options), Describe(options), LogDirs(options), SafeToRestartCommand.Create(options),
-            Unregister(options),
+            HealthCommand.Create(options), Describe(options), LogDirs(options), EmptyDirCommand.Create(options),
+            SafeToRestartCommand.Create(options), Unregister(options),
         });
 
     private static Command Describe(ClusterOptions options)

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Admin.Json;
 
@@ -32,15 +33,21 @@ internal static class SafeToRestartCommand
         {
             (int id, int limitMs) = (context.Required(node), WaitOption.Read(context, limit));
             bool isStopping = context.Value(stopping);
-            return await WaitOption.RunAsync(limitMs, token => WaitAsync(context, id, isStopping, token), cancellation)
-                ? context.Done($"node {id} can be restarted", ("node", id))
+            bool wouldStart = true;
+            return await WaitOption.RunAsync(
+                limitMs, async token => wouldStart = await WaitAsync(context, id, isStopping, token), cancellation)
+                ? context.Done(
+                    $"node {id} can be restarted{(wouldStart ? "" : " only after you correct its settings")}",
+                    ("node", id))
                 : throw new ToolException(
                     $"node {id} is not safe to restart after {limitMs} ms",
                     "start the nodes that are down, or give those that catch up a longer --wait-ms");
         });
     }
 
-    private static async Task WaitAsync(ToolContext context, int id, bool isStopping, CancellationToken cancellation)
+    /// <summary>Returns false if the node reports that it would not start again.</summary>
+    private static async Task<bool> WaitAsync(
+        ToolContext context, int id, bool isStopping, CancellationToken cancellation)
     {
         HealthResult check;
         while ((check = await CheckAsync(context, id, cancellation)).WaitFor is [_, ..] awaited)
@@ -51,7 +58,7 @@ internal static class SafeToRestartCommand
                 if (isStopping && await AnnounceStopAsync(context, id, cancellation))
                 {
                     context.Warn("all running nodes are stopping, so none waits for another");
-                    return;
+                    return true;
                 }
             }
             catch (KafkaException error)
@@ -68,6 +75,8 @@ internal static class SafeToRestartCommand
         {
             context.Warn($"warning: waiting cannot mend this: {Describe(reason)}");
         }
+
+        return !check.Reasons.Any(reason => reason.Code == FailureCodes.RestartWouldFail.Code);
     }
 
     private static async Task<bool> AnnounceStopAsync(ToolContext context, int id, CancellationToken cancellation)

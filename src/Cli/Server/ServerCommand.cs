@@ -1,7 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Configuration;
 using KRaftSharp.Server.Hosting;
@@ -33,7 +32,7 @@ internal static class ServerCommand
         };
         Option<bool> check = new("--check")
         {
-            Description = "Only check the settings and certificates; this uses no data, port or network",
+            Description = "Only check the settings and certificates; this changes no data, and uses no port or network",
         };
         Command command = new("server", "Run a node; without --config, format and run a single node on port 9092")
         {
@@ -68,9 +67,8 @@ internal static class ServerCommand
         EarlyOutput output = new(arguments.InvocationConfiguration.Error, TimeProvider.System);
         try
         {
-            // The input of a start would try the console's port.
-            NodeInput input = source.ReadInto(new(ProcessSources.Instance), arguments, output.WarnOfFile);
-            NodeSetup setup = Complete(input, source.HasFile(arguments), data);
+            NodeSetup setup =
+                Complete(source.ReadForCheck(arguments, output.WarnOfFile), source.HasFile(arguments), data);
             setup.Warnings.ToList().ForEach(output.Warn);
             ServerCheck.Run(setup.Config, output.Warn);
             output.Write();
@@ -88,7 +86,7 @@ internal static class ServerCommand
         ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data, LogLevel level, bool formatSingleNode)
     {
         NodeConfig config;
-        NodeInput input = ServerConfigOptions.NewInput();
+        NodeInput input = source.NewInput();
         EarlyOutput output = new(Console.Error, TimeProvider.System, Journal.Reads(2));
         try
         {
@@ -128,6 +126,7 @@ internal static class ServerCommand
         }
 
         return await ServerRun.RunAsync(
-            config, level, usesBothLoopbacks: !source.HasFile(arguments), ToolStores.Factory, source.PathOf(arguments));
+            config, level, usesBothLoopbacks: !source.HasFile(arguments), ToolStores.Factory, source.PathOf(arguments),
+            () => Complete(source.ReadForCheck(arguments, static _ => { }), source.HasFile(arguments), data).Config);
     }
 }

@@ -23,7 +23,9 @@ internal sealed class ServerConfigOptions
         DefaultValueFactory = static _ => [],
     };
 
-    public static NodeInput NewInput() => new(ProcessSources.Instance) { ChooseAdminUrl = DefaultAdminPort.OrFree };
+    private readonly RereadableSources _sources = new();
+
+    public NodeInput NewInput() => new(_sources) { ChooseAdminUrl = DefaultAdminPort.OrFree };
 
     public void AddTo(Command command)
     {
@@ -42,6 +44,12 @@ internal sealed class ServerConfigOptions
     /// <exception cref="NodeConfigException">A source cannot be read.</exception>
     public NodeInput Read(ParseResult arguments) =>
         ReadInto(NewInput(), arguments, arguments.InvocationConfiguration.Error.WriteLine);
+
+    /// <summary>Reads all sources for a check. Unlike the input of a start, it does not try the console's port.
+    /// </summary>
+    /// <exception cref="NodeConfigException">A source cannot be read.</exception>
+    public NodeInput ReadForCheck(ParseResult arguments, Action<string> warn) =>
+        ReadInto(new(_sources), arguments, warn);
 
     /// <summary>Adds all sources. After an error, the input has those before it.</summary>
     /// <exception cref="NodeConfigException">A source cannot be read.</exception>
@@ -67,11 +75,11 @@ internal sealed class ServerConfigOptions
         return input;
     }
 
-    private static Dictionary<string, string> ReadFile(FileInfo file, Action<string> warn)
+    private Dictionary<string, string> ReadFile(FileInfo file, Action<string> warn)
     {
         try
         {
-            string text = TextFile.Decode(File.ReadAllBytes(file.FullName));
+            string text = TextFile.Decode(_sources.ReadBytes(file.FullName));
             return PropertyText.Parse(PropertyWarnings.Check(file.ToString(), text, warn));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)

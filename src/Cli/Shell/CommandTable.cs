@@ -87,6 +87,7 @@ internal static class CommandTable
         "kraftsharp cluster health",
         "kraftsharp cluster describe -b kafka1:9092",
         "kraftsharp cluster log-dirs --replicas",
+        "kraftsharp cluster empty-dir 1 /mnt/disk2 --execute",
         "kraftsharp cluster safe-to-restart 1 --wait-ms 600000",
         "kraftsharp events --topic orders --kind change",
         "kraftsharp clients --topic orders",

@@ -51,6 +51,13 @@ public static class FailureCodes
         LapseMs = ConditionKind.FailoverMs, // The broker may have given up.
     };
 
+    public static readonly ConditionKind RestartWouldFail = new(
+        "restart-would-fail", "A running node would not start again, or not reach the other nodes",
+        "Correct its config file, or the file or user that is named, before you restart it. The node keeps running.")
+    {
+        PatienceMs = ConditionKind.RefusalMs,
+    };
+
     public static readonly ConditionKind RemoteReads = new(
         "remote-reads-failing", "Consumers wait for records in tiered storage",
         "Check the store and __remote_log_metadata, or move the consumers past these offsets.")

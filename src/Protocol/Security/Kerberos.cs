@@ -48,6 +48,13 @@ public static partial class Kerberos
         _ = RegisterAcceptor(Path.GetFullPath(path));
     }
 
+    /// <summary>Checks a key table, a ticket cache or a krb5.conf, and leaves the settings of the process as they are.
+    /// </summary>
+    /// <param name="principal">A principal whose key the file must have, or null.</param>
+    /// <exception cref="SecurityConfigException">The file, the principal or the library is missing.</exception>
+    public static void CheckFile(string path, string? principal) =>
+        SelectPrincipal(Checked(path), principal, cacheName: null);
+
     /// <exception cref="SecurityConfigException">The file or the library is missing.</exception>
     public static void UseConfigFile(string path) => SetVariable("KRB5_CONFIG", Checked(path));
 

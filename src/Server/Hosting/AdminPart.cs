@@ -16,6 +16,7 @@ using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Live;
+using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.Balancing;
@@ -55,6 +56,9 @@ internal sealed class AdminPart(
     /// <summary>Null outside a <c>dev</c> cluster.</summary>
     public FaultFile? Faults { get; init; }
 
+    /// <summary>Null if the node cannot read its config again. This object disposes it.</summary>
+    public NextStartCheck? NextStart { get; init; }
+
     /// <summary>The bound URLs. Empty if no endpoint is configured.</summary>
     public IReadOnlyList<string> Addresses => _server?.Addresses ?? [];
 
@@ -78,6 +82,7 @@ internal sealed class AdminPart(
             Faults = Faults,
             Mirrors = _mirrors,
             Balancer = _balancer,
+            CheckNextStartAsync = () => NextStart?.RunNowAsync() ?? Task.CompletedTask,
         });
         node.Watch.Start();
         _heap.Start();
@@ -89,8 +94,7 @@ internal sealed class AdminPart(
         own.Serve(ListenerKind.Broker, OwnMessages.StopNotice, (id, _) => AnnounceStopAsync(id));
         foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
         {
-            own.Serve(kind, OwnMessages.NodeSample, (_, _) => Task.Run<byte[]?>(
-                () => JsonSerializer.SerializeToUtf8Bytes(_services.Value.Sample(), AdminJson.Default.NodeSample)));
+            own.Serve(kind, OwnMessages.NodeSample, (question, _) => Task.Run(() => SampleAsync(question)));
         }
 
         foreach (var one in new[] { OwnMessages.MirrorStatus, OwnMessages.MirrorCommand, OwnMessages.MirrorForward })
@@ -110,11 +114,17 @@ internal sealed class AdminPart(
         node.Listeners.Where(one => one.Kind == ListenerKind.Broker).Sum(one => one.Processor.ClientTraffic.Requests)
         + (node.Replicas?.Traffic.Where(one => one.Topic != SchemasTopic.Name).Sum(one => one.ReplicationBytesIn) ?? 0);
 
+    private async Task<byte[]?> SampleAsync(byte[] question)
+    {
+        await (question is [PeerSamples.CheckNextStart] ? _services!.Value.CheckNextStartAsync() : Task.CompletedTask);
+        return JsonSerializer.SerializeToUtf8Bytes(_services!.Value.Sample(), AdminJson.Default.NodeSample);
+    }
+
     private async Task<byte[]?> ReportAsync(bool isFull)
     {
         // The census of all partitions is too slow for a socket thread.
         HealthResult? health = isFull
-            ? (await Task.Run(() => new Overview(_services!.Value).TakeAsync())).Health
+            ? (await Task.Run(() => new Overview(_services!.Value).TakeAsync(checksNextStart: true))).Health
             : (await new ReachabilityCheck(node).FindOutageAsync())?.Health([], []);
         return health is null ? null : JsonSerializer.SerializeToUtf8Bytes(health, AdminJson.Default.HealthResult);
     }
@@ -149,6 +159,7 @@ internal sealed class AdminPart(
     {
         _registry?.OnJoined();
         _mirrors.Start();
+        NextStart?.Start();
         _server?.StartSampling();
     }
 
@@ -156,6 +167,7 @@ internal sealed class AdminPart(
     {
         node.Watch.Dispose();
         _heap.Dispose();
+        NextStart?.Dispose();
         _mirrors.Dispose();
         _balancer.Dispose();
         await (Interlocked.Exchange(ref _registryServer, null)?.DisposeAsync() ?? default);

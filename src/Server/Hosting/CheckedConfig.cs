@@ -1,26 +1,35 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Security;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Quorum;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Tiering.Stores;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>The first step of a start: all that can refuse a config without data, ports or the network. A rule of that
+/// <summary>The first step of a start: all that can refuse a config without ports or the network. A rule of that
 /// kind belongs here or in <see cref="NodeConfig"/>, so that <c>server --check</c> has it too.</summary>
 internal sealed class CheckedConfig
 {
+    /// <param name="remembered">See <see cref="RememberedMetadata"/>.</param>
     /// <exception cref="NodeConfigException">A value is invalid, or a file that it names.</exception>
     public CheckedConfig(
-        NodeConfig config, ServerServices services, Func<MetadataImage> image, ILogger logger,
+        NodeConfig config, MetadataImage remembered, ServerServices services, Func<MetadataImage> image, ILogger logger,
         ConditionBoard conditions, Action<string> warn)
+        : this(
+            config, new(config, image, JavaOptions, services.Time, logger, conditions, remembered),
+            needsStore: services.DefaultStore is null, warn)
     {
-        Security = new NodeSecurity(
-            config, image, Environment.GetEnvironmentVariable("KAFKA_OPTS"), services.Time, logger, conditions);
-        Store = StoreConfig.From(config, needsStore: services.DefaultStore is null);
+    }
+
+    private CheckedConfig(NodeConfig config, NodeSecurity security, bool needsStore, Action<string> warn)
+    {
+        Security = security;
+        Store = StoreConfig.From(config, needsStore);
         foreach (string warning in ConfigWarnings.Of(config).Concat(Security.Warnings())
             .Concat(Store?.Warnings ?? StoreConfig.UnusedOn(config)))
         {
@@ -49,6 +58,19 @@ internal sealed class CheckedConfig
     public StoreConfig? Store { get; }
 
     public AdminOptions Admin { get; }
+
+    private static string? JavaOptions => Environment.GetEnvironmentVariable("KAFKA_OPTS");
+
+    /// <summary>Makes the same checks without a start.</summary>
+    /// <param name="isBesideNode">True if a node runs in this process, whose Kerberos settings must not change.</param>
+    /// <exception cref="NodeConfigException">A value is invalid, or a file that it names.</exception>
+    public static CheckedConfig Try(NodeConfig config, MetadataImage remembered, bool isBesideNode, Action<string> warn)
+    {
+        NodeSecurity security = new(
+            config, static () => MetadataImage.Empty, JavaOptions, TimeProvider.System, NullLogger.Instance,
+            ConditionLog.NewBoard(TimeProvider.System, NullLogger.Instance), remembered, isTrial: isBesideNode);
+        return new(config, security, needsStore: true, warn);
+    }
 
     private bool HasCertificate(NodeConfig config, AdminEndpoint endpoint)
     {

@@ -13,7 +13,8 @@ namespace KRaftSharp.Server.Hosting;
 
 /// <summary>Applies static and dynamic connection limits (KIP-226, KIP-402, KIP-612).</summary>
 internal sealed class DynamicLimits(
-    NodeConfig config, IReadOnlyList<ConnectionQuota> quotas, ConditionBoard conditions) : IMetadataSubscriber
+    NodeConfig config, IReadOnlyList<ConnectionQuota> quotas, ConditionBoard conditions, TimeProvider time)
+    : IMetadataSubscriber, IDisposable
 {
     private const string MaxConnections = "max.connections";
     private const string PerIp = "max.connections.per.ip";
@@ -22,28 +23,33 @@ internal sealed class DynamicLimits(
 
     private static readonly ConditionKind NotResolved = new(
         "config-not-applied", "A node cannot apply a dynamic setting",
-        "If the host of a connection limit cannot be resolved, correct its name, or set the limit again. Until then "
-        + "the limit applies only to the host's earlier addresses.")
+        "If the host of a connection limit cannot be resolved, correct its name or the name server. The node keeps "
+        + "trying, and until then the limit applies only to the host's earlier addresses.")
     {
         PatienceMs = 0,
     };
+
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
     private readonly EffectiveConfigs _configs = new(config.Properties, config.NodeId);
     private readonly Lock _lock = new();
     private QuotaTable _addresses = QuotaTable.Empty;
     private ConfigsImage _image = ConfigsImage.Empty;
     private Dictionary<string, IPAddress[]> _resolved = [];
+    private ITimer? _retry;
 
     /// <summary>Resolves a host name. Throws <see cref="SocketException"/> if it is unknown.</summary>
     public Func<string, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
 
-    /// <summary>Applies the static config.</summary>
-    /// <exception cref="NodeConfigException">A host name in the overrides does not resolve.</exception>
+    /// <summary>Applies the static config. A name server that is down delays the start only briefly, and the limits
+    /// of host names take effect when it is back.</summary>
     public async Task ApplyFileAsync()
     {
-        await ResolveOverridesAsync(_image);
-        string? unknown = _resolved.FirstOrDefault(host => host.Value.Length == 0).Key;
-        config.Require(unknown is null, PerIpOverrides, $"host {unknown} does not resolve");
+        _retry = time.CreateTimer(_ => ResolveLater(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        Apply(_image);
+        await ResolveOverridesAsync(_image).WaitAsync(StartWait, time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
@@ -62,8 +68,13 @@ internal sealed class DynamicLimits(
         }
 
         // A slow name server must not delay the metadata, so limits for new host names take effect later.
-        ResolveOverridesAsync(image.Configs).OwnedBy(conditions.OwnerOf(NotResolved, PerIpOverrides));
+        ResolveLater();
     }
+
+    public void Dispose() => _retry?.Dispose();
+
+    private void ResolveLater() =>
+        ResolveOverridesAsync(Volatile.Read(ref _image)).OwnedBy(conditions.OwnerOf(NotResolved, PerIpOverrides));
 
     private async Task ResolveOverridesAsync(ConfigsImage configs)
     {
@@ -90,6 +101,7 @@ internal sealed class DynamicLimits(
                 Apply(configs);
                 string cause = $"{PerIpOverrides}: host {string.Join(", ", unknown)} does not resolve";
                 conditions.Report(NotResolved, PerIpOverrides, unknown.Count == 0 ? null : new(cause));
+                _retry?.Change(unknown.Count == 0 ? Timeout.InfiniteTimeSpan : RetryInterval, Timeout.InfiniteTimeSpan);
             }
         }
     }

@@ -16,6 +16,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Faults;
@@ -35,6 +36,7 @@ public sealed class KafkaServer : IAsyncDisposable
     private readonly AdminPart _admin;
     private readonly ServerServices _services;
     private readonly NodeStore? _store;
+    private DynamicLimits? _limits;
 
     /// <param name="onFatalError">Called at most once, with a fatal error.</param>
     /// <exception cref="NodeConfigException">An address cannot be bound, or the storage does not match the
@@ -53,8 +55,9 @@ public sealed class KafkaServer : IAsyncDisposable
         TimeProvider time = services.Time;
         _logger = loggers.CreateLogger("kraftsharp.server");
         ConditionBoard conditions = ConditionLog.NewBoard(time, loggers.CreateLogger(ConditionLog.Category));
+        MetadataImage remembered = RememberedMetadata.Read(services.Storage, config);
         CheckedConfig valid = new(
-            config, services, () => Node!.Authorizer.LoginImage, _logger, conditions,
+            config, remembered, services, () => Node!.Authorizer.LoginImage, _logger, conditions,
             warning => HostingLogMessages.ConfigWarning(_logger, warning));
         Security = valid.Security;
         ITransport transport = NewTransport(config, Security.ToBrokers, loggers);
@@ -63,26 +66,15 @@ public sealed class KafkaServer : IAsyncDisposable
             Image = () => Node!.Image,
             Wait = () => Node!.Quorum.Wait,
             Conflict = () => Node!.Quorum.Conflict,
+            LoginProvider = Security.LoginProvider,
+            HasJoinedBefore = remembered.Provenance.EndOffset > 0,
         };
         _store = valid.Store is null ? null : OpenStore(config, valid.Store, loggers);
-        Prng random = new((ulong)Random.Shared.NextInt64());
-        NodeEnvironment environment = new(services.Storage, transport, time, random, loggers)
+        NodeEnvironment environment = NewEnvironment(config, transport, loggers) with
         {
-            ControllerTransport = _monitor,
-            PulseTime = time == TimeProvider.System ? new DedicatedTimers() : time,
-            GcPauseMs = new GcPauses().NextMs,
-            HeapLimitBytes = BytePool.HeapLimitBytes,
-            Cores = Environment.ProcessorCount,
-            HashSecret = NewSecret(),
             Conditions = conditions,
-            CheckStores = Security.Renewal.Check,
-            NewConfigSources = static () => new LimitedSources(),
             OnFatalError = onFatalError,
             LogLevels = levels ?? new LogLevels(),
-            ForEach = new Workers(config.GetInt("num.recovery.threads.per.data.dir")).ForEach,
-            ForEachDirectory = new Workers(int.MaxValue).ForEach,
-            Offload = NodeScheduler.RunInPool,
-            OffloadRead = new ReadThreads().Run,
         };
         try
         {
@@ -100,6 +92,7 @@ public sealed class KafkaServer : IAsyncDisposable
         Logins = new UserLogins(Node, Security, valid.Admin, time, _logger);
         _admin = new AdminPart(valid.Admin, Node, loggers, _listeners, Logins)
         {
+            NextStart = services.ReadConfig is { } read ? new NextStartCheck(Node, Security, read, services) : null,
             Store = _store?.MonitorFor(Node),
             Stores = services.Stores,
             Faults = services.Faults,
@@ -128,10 +121,10 @@ public sealed class KafkaServer : IAsyncDisposable
         // Controllers and brokers have limits of their own, as if they were two processes.
         Dictionary<ListenerKind, ListenerServices> services = Node.Listeners.Select(static listener => listener.Kind)
             .Distinct().ToDictionary(static kind => kind, ServicesOf);
-        DynamicLimits dynamic =
-            new(Node.Config, [.. services.Values.Select(static one => one.Quota)], Node.Conditions);
-        await dynamic.ApplyFileAsync();
-        await Security.StartAsync();
+        _limits = new(
+            Node.Config, [.. services.Values.Select(static one => one.Quota)], Node.Conditions, _services.Time);
+        Security.Start();
+        await _limits.ApplyFileAsync();
         await _monitor.CheckVoterIsAbsentAsync();
         await (_store?.StartAsync() ?? Task.CompletedTask);
         await (Node.Part<TieringPart>()?.CheckStoreAsync() ?? Task.CompletedTask);
@@ -143,7 +136,7 @@ public sealed class KafkaServer : IAsyncDisposable
             socket.Start();
         }
 
-        Node.Subscribe(dynamic);
+        Node.Subscribe(_limits);
         Node.Subscribe(Security.Renewal);
         Node.Subscribe(new DynamicConfigWarnings(Node.Config, _logger));
         NodeLogins logins = new(Node, _listeners, Logins, _logger);
@@ -170,6 +163,7 @@ public sealed class KafkaServer : IAsyncDisposable
     internal async Task CloseSocketsAsync()
     {
         Security.Dispose();
+        _limits?.Dispose();
         foreach (SocketListener listener in _listeners)
         {
             await listener.DisposeAsync();
@@ -179,6 +173,23 @@ public sealed class KafkaServer : IAsyncDisposable
         _store?.Dispose();
         await _admin.DisposeAsync();
     }
+
+    private NodeEnvironment NewEnvironment(NodeConfig config, ITransport transport, ILoggerFactory loggers) =>
+        new(_services.Storage, transport, _services.Time, new Prng((ulong)Random.Shared.NextInt64()), loggers)
+        {
+            ControllerTransport = _monitor,
+            PulseTime = _services.Time == TimeProvider.System ? new DedicatedTimers() : _services.Time,
+            GcPauseMs = new GcPauses().NextMs,
+            HeapLimitBytes = BytePool.HeapLimitBytes,
+            Cores = Environment.ProcessorCount,
+            HashSecret = NewSecret(),
+            CheckStores = Security.Renewal.Check,
+            NewConfigSources = static () => new LimitedSources(),
+            ForEach = new Workers(config.GetInt("num.recovery.threads.per.data.dir")).ForEach,
+            ForEachDirectory = new Workers(int.MaxValue).ForEach,
+            Offload = NodeScheduler.RunInPool,
+            OffloadRead = new ReadThreads().Run,
+        };
 
     private ITransport NewTransport(NodeConfig config, IPeerSecurity? security, ILoggerFactory loggers)
     {

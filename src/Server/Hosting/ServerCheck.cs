@@ -1,10 +1,9 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Security;
-using KRaftSharp.Quorum;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Server.Hosting;
 
@@ -12,14 +11,43 @@ namespace KRaftSharp.Server.Hosting;
 /// latter, because the other nodes and the ACLs can make up for it.</summary>
 internal static class ServerCheck
 {
+    /// <summary>Checks the config alone. Only if that fails, it reads the node's directories for dynamic configs with
+    /// which a start would succeed all the same.</summary>
     /// <exception cref="NodeConfigException">The first mistake.</exception>
     public static void Run(NodeConfig config, Action<string> warn)
     {
-        ServerServices services = ServerServices.None;
-        using NodeSecurity security = new CheckedConfig(
-            config, services, static () => MetadataImage.Empty, NullLogger.Instance,
-            ConditionLog.NewBoard(services.Time, NullLogger.Instance), warn).Security;
-        if ((security.FindRejectedCertificate() ?? FindDeniedNodes(config)) is { } mistake)
+        List<string> warnings = [];
+        try
+        {
+            Run(config, MetadataImage.Empty, warnings.Add);
+        }
+        catch (NodeConfigException ofFile)
+        {
+            MetadataImage remembered = RememberedMetadata.Read(new DiskStorage(), config);
+            if (remembered.Configs.For(ConfigResource.Broker(config.NodeId)).IsEmpty)
+            {
+                throw;
+            }
+
+            warnings.Clear();
+            Run(config, remembered, warnings.Add);
+            warnings.Add($"the node needs the dynamic settings in {config.MetadataDirectory}, and with an empty disk "
+                + $"it would fail: {ofFile.Message}");
+        }
+        finally
+        {
+            warnings.ForEach(warn);
+        }
+    }
+
+    /// <summary>Returns the mistakes that a start does not refuse.</summary>
+    public static IEnumerable<string> ToleratedMistakes(NodeConfig config, NodeSecurity security) =>
+        security.RejectedCertificates().Append(FindDeniedNodes(config)).OfType<string>();
+
+    private static void Run(NodeConfig config, MetadataImage remembered, Action<string> warn)
+    {
+        using NodeSecurity security = CheckedConfig.Try(config, remembered, isBesideNode: false, warn).Security;
+        if (ToleratedMistakes(config, security).FirstOrDefault() is { } mistake)
         {
             throw new NodeConfigException(mistake);
         }

@@ -27,9 +27,10 @@ public static class ServerRun
     /// <summary>Returns the process's exit code.</summary>
     /// <param name="stores">Opens the store of tiered storage. By default only folders can be opened.</param>
     /// <param name="configFile">The file of the config. The faults of a <c>dev</c> cluster lie beside it.</param>
+    /// <param name="readConfig">Reads the config again, to check that the node could restart.</param>
     public static async Task<int> RunAsync(
         NodeConfig config, LogLevel level, bool usesBothLoopbacks = false, StoreFactory? stores = null,
-        string? configFile = null)
+        string? configFile = null, Func<NodeConfig>? readConfig = null)
     {
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
         RaiseMinThreads(Math.Max(MinThreads, 2 * Environment.ProcessorCount));
@@ -55,7 +56,8 @@ public static class ServerRun
         {
             KafkaServer? server = null;
             ServerServices services = DevFaults.AddTo(
-                ServerServices.None with { Stores = stores ?? new() }, config, configFile, () => server!.Node.Image);
+                ServerServices.None with { Stores = stores ?? new(), ReadConfig = readConfig }, config, configFile,
+                () => server!.Node.Image);
             server = new(config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels, services)
             {
                 UsesBothLoopbacks = usesBothLoopbacks,

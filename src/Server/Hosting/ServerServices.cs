@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Network.Streams;
 using KRaftSharp.Log.Remote;
@@ -37,6 +38,9 @@ internal sealed record ServerServices(
 
     /// <summary>The faults of a <c>dev</c> cluster, or null.</summary>
     public FaultFile? Faults { get; init; }
+
+    /// <summary>Reads the config as the next start would. Null if it does not come from a command line.</summary>
+    public Func<NodeConfig>? ReadConfig { get; init; }
 
     /// <summary>Wraps the store.</summary>
     public Func<IObjectStore, IObjectStore> Objects { get; init; } = static store => store;

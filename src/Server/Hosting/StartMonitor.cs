@@ -40,6 +40,13 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
     /// <inheritdoc cref="IQuorum.Conflict"/>
     public Func<string?> Conflict { get; init; } = static () => null;
 
+    /// <summary>The other service that the node's login at the controllers needs, in words, or null.</summary>
+    public string? LoginProvider { get; init; }
+
+    /// <summary>True if the node has metadata from an earlier run. Only read with a <see cref="LoginProvider"/>.
+    /// </summary>
+    public bool HasJoinedBefore { get; init; }
+
     public IRpcChannel Open(PeerEndpoint target, string purpose) =>
         _isStopped ? transport.Open(target, purpose) : new Channel(this, transport.Open(target, purpose));
 
@@ -88,9 +95,12 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
     {
         lock (_lock)
         {
+            // A login that has worked before probably waits for its provider, which can start long after the node.
+            bool waitsForProvider = LoginProvider is not null && HasJoinedBefore && _registration is null;
+
             // As in Kafka, a controller waits for the other voters. It gives up only if it can never join.
             bool isStuck = config.IsBroker
-                ? _registration != ErrorCode.None || HasOtherHistory()
+                ? (_registration != ErrorCode.None && !waitsForProvider) || HasOtherHistory()
                 : _leaderHasOwnId || _peers.Values.Count(peer => peer.IsForeign) * 2
                     >= Math.Max(config.Voters.Count, config.BootstrapServers.Count);
             string key = isStuck && elapsedMs >= config.GetLong(RegistrationTimeout)
@@ -152,6 +162,7 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
         string key = config.Voters.Count > 0 ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers";
         string peers = string.Join("; ", _peers.Select(peer => $"{peer.Key} {Describe(peer.Value)}")
             .DefaultIfEmpty("no controller has responded"));
+        string login = LoginProvider is null ? "" : $" The nodes also need {LoginProvider} to log in to each other.";
         return _registration switch
         {
             _ when Conflict() is { } conflict => conflict,
@@ -172,9 +183,9 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
             null when _leaderHasOwnId => $"node.id {config.NodeId} is taken by the active controller. "
                 + "Give this node an unused node.id.",
             { } error => $"the controller rejects the registration with {error}.",
-            null when Wait() is { } wait => $"there is no active controller. {wait}.",
+            null when Wait() is { } wait => $"there is no active controller. {wait}.{login}",
             null => $"no active controller is reachable: {peers}. Start a majority of the controllers, and check "
-                + $"that {key} has the addresses of their controller listeners.",
+                + $"that {key} has the addresses of their controller listeners.{login}",
         };
     }
 

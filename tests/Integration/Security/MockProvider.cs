@@ -39,6 +39,9 @@ internal sealed class MockProvider : IDisposable
     /// <summary>The length of a claim that only makes tokens larger.</summary>
     public int Padding { get; set; }
 
+    /// <summary>True to respond to every request with 503.</summary>
+    public bool IsDown { get; set; }
+
     /// <summary>Token requests get no response until this completes.</summary>
     public Task Gate { get; set; } = Task.CompletedTask;
 
@@ -78,6 +81,7 @@ internal sealed class MockProvider : IDisposable
                 : $"{{'keys':[{{'kty':'RSA','kid':'{KeyId}','e':'AQAB','n':'{modulus}'}}]}}");
         }
 
+        response = IsDown ? (503, "") : response;
         (call.Response.StatusCode, call.Response.ContentType) = (response.Status, "application/json; charset=utf8");
         call.Response.Close(Json(response.Body), willBlock: true);
     }

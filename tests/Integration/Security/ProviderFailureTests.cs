@@ -236,7 +236,7 @@ public sealed class ProviderFailureTests : IDisposable
         JwksCache keys = new(
             new(config, "PLAINTEXT"), JaasConfig.Parse(""), TimeProvider.System,
             ConditionLog.NewBoard(TimeProvider.System, NullLogger.Instance));
-        await keys.StartAsync();
+        Assert.True(await VerifyAsync(keys, "first"));
         return keys;
     }
 

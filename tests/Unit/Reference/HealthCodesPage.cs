@@ -17,6 +17,7 @@ internal static class HealthCodesPage
         ("metadata-loss", "[After the loss of a majority](../operate/quorum.md#after-the-loss-of-a-majority)"),
         ("unreachable-nodes|fenced-brokers", "[A node is down](symptoms.md#a-node-is-down)"),
         ("clock-skew", "[Wrong clocks](../operate/operations.md#wrong-clocks)"),
+        ("restart-would-fail", "[Would the node start again?](../operate/operations.md#would-the-node-start-again)"),
         ("heap-nearly-full", "[What fills the heap](../operate/sizing.md#what-fills-the-heap)"),
         ("partition-limit", "[The partition limit](../operate/sizing.md#the-partition-limit)"),
         ("too-few-brokers|internal-topic-refused", "[Groups](../concepts/groups.md)"),

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Replication.Fetching;
+using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -88,16 +89,41 @@ internal sealed class ConfigChecks(
             }
         }
 
-        var values = after.ToImmutableSortedDictionary(StringComparer.Ordinal);
-        string? error = BrokerConfigs.CheckDynamic(after.Keys, isForAll: name.Length == 0)
-            ?? BrokerConfigs.CheckWritten(after)
-            ?? variables.Resolve(alteration.Resource, configs, ref values, Validate);
+        string? error = CheckResult(alteration, configs, after.ToImmutableSortedDictionary(StringComparer.Ordinal));
         return error is null ? ConfigError.None : ConfigError.InvalidRequest(error);
+    }
 
-        string? Validate(IReadOnlyDictionary<string, string> resolved) => BrokerConfigs.CheckValues(resolved)
-            ?? DynamicConfigRules.Validate(resolved) ?? CheckThreads(resolved, configs)
-            ?? DynamicConfigRules.Validate(config, resolved)
-            ?? (name.Length > 0 ? checkStores?.Invoke(resolved, alteration.Changes.Select(one => one.Name)) : null);
+    /// <summary>Checks the configs that a resource would have, without what was invalid before the request. A stored
+    /// value becomes invalid when the node's file changes, and must not block the other keys.</summary>
+    private string? CheckResult(
+        ConfigAlteration alteration, ConfigsImage configs, ImmutableSortedDictionary<string, string> after)
+    {
+        ConfigResource resource = alteration.Resource;
+        ImmutableSortedDictionary<string, string> stored = configs.Written(resource);
+        string[] changed = [.. alteration.Changes.Select(one => one.Name).Union(stored.Keys.Except(after.Keys))];
+        if (after.TryGetValue(BalanceConfigs.Cordon, out string? cordoned)
+            && LogPaths.UnknownIn(config, stored.GetValueOrDefault(BalanceConfigs.Cordon)) is [_, ..] gone)
+        {
+            after = after.SetItem(BalanceConfigs.Cordon, LogPaths.Without(cordoned, gone));
+        }
+
+        if (ErrorOf(after, changed) is not { } error)
+        {
+            return null;
+        }
+
+        // The providers come first, because a variable passes as plain text while its provider is missing.
+        var invalid = DynamicConfigRules.FindInvalid(
+            stored.Clear(), stored.OrderByDescending(entry => ConfigVariables.IsProviderKey(entry.Key)),
+            values => ErrorOf(values, []));
+        return invalid.Count == 0 ? error : ErrorOf(after.RemoveRange(invalid.Keys.Except(changed)), changed);
+
+        string? ErrorOf(ImmutableSortedDictionary<string, string> values, string[] keys) =>
+            BrokerConfigs.CheckDynamic(values.Keys, isForAll: resource.IsDefault) ?? BrokerConfigs.CheckWritten(values)
+            ?? variables.Resolve(resource, configs, ref values, resolved => BrokerConfigs.CheckValues(resolved)
+                ?? DynamicConfigRules.Validate(resolved) ?? CheckThreads(resolved, configs)
+                ?? DynamicConfigRules.Validate(config, resolved)
+                ?? (resource.IsDefault ? null : checkStores?.Invoke(resolved, keys)));
     }
 
     private static ConfigError Apply(ConfigKeyChange change, SortedDictionary<string, string> values)

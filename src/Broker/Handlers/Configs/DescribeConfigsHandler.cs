@@ -94,7 +94,8 @@ internal sealed class DescribeConfigsHandler(
             case ConfigResourceType.Broker when name.Length == 0:
                 return EffectiveConfigs.DefaultBroker(current.Configs);
             case ConfigResourceType.Broker when TryParseId(name, out int id) && id == nodeId:
-                return configs.Broker(current.Configs).Concat(configs.Own(resource.ConfigurationKeys ?? []));
+                return configs.Broker(DynamicVariables.WithAllStored(current.Configs, nodeId))
+                    .Concat(configs.Own(resource.ConfigurationKeys ?? []));
             case ConfigResourceType.Broker when TryParseId(name, out _):
                 return Reject(result, ErrorCode.InvalidRequest,
                     $"Unexpected broker id, expected {nodeId} or empty string, but received {name}");

@@ -7,8 +7,8 @@ using Microsoft.IdentityModel.JsonWebTokens;
 namespace KRaftSharp.Broker.Security.Authentication;
 
 /// <summary>The signing keys of an identity provider. Logins start the refreshes, and a refresh that brings no usable
-/// key keeps the previous ones. Thread-safe.</summary>
-internal sealed class JwksCache
+/// key keeps the previous ones. Until it has the first keys, it keeps trying by itself. Thread-safe.</summary>
+internal sealed class JwksCache : IDisposable
 {
     public const string UrlKey = "sasl.oauthbearer.jwks.endpoint.url";
 
@@ -24,7 +24,8 @@ internal sealed class JwksCache
 
     private static readonly ConditionKind Stale = new(
         "token-keys-stale", "A listener cannot refresh the keys of its identity provider",
-        $"Check the provider at {UrlKey}. Until it is back, tokens with a new key are rejected.")
+        $"Check the provider at {UrlKey}. Until it is back, tokens with a new key are rejected, and all tokens at a "
+        + "node that has started meanwhile.")
     {
         PatienceMs = 0, // A refresh has retries of its own.
         LapseMs = 600_000, // Only logins start a refresh.
@@ -42,6 +43,8 @@ internal sealed class JwksCache
     private readonly List<(int Hash, long AtMs)> _triedKeyIds = [];
     private volatile SigningKeys _keys = SigningKeys.None;
     private Task _refresh = Task.CompletedTask;
+    private ITimer? _firstKeysTimer;
+    private volatile bool _isDisposed;
     private long _refreshAtMs;
     private long _waitUntilMs;
     private long _earlyRefreshAtMs;
@@ -57,17 +60,24 @@ internal sealed class JwksCache
             : Math.Clamp(config.GetLong("sasl.oauthbearer.jwks.endpoint.refresh.ms"), MinIntervalMs, uint.MaxValue);
     }
 
-    /// <summary>Loads the first keys, with retries.</summary>
-    /// <exception cref="NodeConfigException">They cannot be loaded.</exception>
-    public async Task StartAsync()
+    /// <summary>Begins to load the first keys. The node does not wait for them: the provider may start later than the
+    /// node after a power loss, or may itself need Kafka.</summary>
+    public void Start()
     {
-        if (await LoadWithRetriesAsync() is { } error)
-        {
-            throw _config.Invalid(UrlKey, error);
-        }
+        TimeSpan interval = TimeSpan.FromMilliseconds(MinIntervalMs);
+        _firstKeysTimer = _time.CreateTimer(_ => LoadFirstKeys(), null, interval, interval);
+        LoadFirstKeys();
+    }
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _firstKeysTimer?.Dispose();
     }
 
     /// <summary>Checks the signature. Only the keys of the set and their asymmetric algorithms count.</summary>
+    /// <exception cref="InvalidDataException">There are no keys yet. That closes the connection, so the client tries
+    /// again, whereas many clients give up after an authentication error.</exception>
     public async ValueTask<bool> VerifyAsync(JsonWebToken token)
     {
         if (!SigningKeys.CanVerify(token))
@@ -92,7 +102,24 @@ internal sealed class JwksCache
         }
 
         await WaitAsync(RefreshFor(token.Kid ?? ""), deadlineMs);
-        return _keys != known && await _keys.VerifyAsync(token);
+        return _keys == SigningKeys.None
+            ? throw new InvalidDataException($"no token can be checked, because {UrlKey} has given no keys yet")
+            : _keys != known && await _keys.VerifyAsync(token);
+    }
+
+    private void LoadFirstKeys()
+    {
+        lock (_lock)
+        {
+            if (_keys != SigningKeys.None)
+            {
+                _firstKeysTimer?.Dispose();
+            }
+            else if (_refresh.IsCompleted)
+            {
+                _refresh = RefreshAsync(delayMs: 0);
+            }
+        }
     }
 
     private async Task WaitAsync(Task refresh, long deadlineMs) =>
@@ -143,10 +170,16 @@ internal sealed class JwksCache
             await _time.DelayAsync(delayMs);
         }
 
-        _conditions.Report(Stale, _config.Name, await LoadWithRetriesAsync() is { } error
-            ? new($"Listener {_config.Name} could not refresh its keys, and keeps the previous ones: {error}")
-            : null);
+        Report(await LoadWithRetriesAsync());
     }
+
+    private void Report(string? error) => _conditions.Report(Stale, _config.Name, error switch
+    {
+        null => null,
+        _ when _keys == SigningKeys.None =>
+            new($"Listener {_config.Name} has no keys yet, so it accepts no token, and keeps trying: {error}"),
+        _ => new($"Listener {_config.Name} could not refresh its keys, and keeps the previous ones: {error}"),
+    });
 
     // Kafka retries after every error of a key set, whatever the status.
     private async Task<string?> LoadWithRetriesAsync()
@@ -156,8 +189,12 @@ internal sealed class JwksCache
         do
         {
             error = await LoadAsync();
+            if (_keys == SigningKeys.None)
+            {
+                Report(error); // no login works meanwhile, so the finding does not wait for the last retry
+            }
         }
-        while (error is not null && await backoff.WaitAsync());
+        while (error is not null && await backoff.WaitAsync() && !_isDisposed);
 
         lock (_lock)
         {

@@ -10,6 +10,7 @@ namespace KRaftSharp.Broker.Security.Authentication;
 /// <summary>Creates the server and client sides of a node's SASL mechanisms from its config.</summary>
 internal sealed partial class SaslMechanisms(
     JaasEntries jaas, Func<MetadataImage> image, TimeProvider time, ILogger logger, ConditionBoard conditions)
+    : IDisposable
 {
     private const string ValidatorClass = "sasl.server.callback.handler.class";
     private const string LoginClass = "sasl.login.callback.handler.class";
@@ -17,6 +18,12 @@ internal sealed partial class SaslMechanisms(
     private readonly List<JwksCache> _keySets = [];
     private string? _keyTab;
     private string? _clientPrincipal;
+
+    /// <inheritdoc cref="ScramUsers.Remembered"/>
+    public ScramImage RememberedUsers { get; init; } = ScramImage.Empty;
+
+    /// <summary>True to only check Kerberos' files. Using them would change the logins of the whole process.</summary>
+    public bool IsTrial { get; init; }
 
     /// <summary>The JAAS options without effect, each with its listener and mechanism.</summary>
     public SortedSet<string> UnusedOptions { get; } = new(StringComparer.Ordinal);
@@ -28,8 +35,19 @@ internal sealed partial class SaslMechanisms(
     /// <summary>The users of PLAIN, for each listener that enables it.</summary>
     public List<PlainServer> PlainServers { get; } = [];
 
-    /// <summary>Loads the keys of identity providers.</summary>
-    public Task StartAsync() => Task.WhenAll(_keySets.Select(keys => keys.StartAsync()));
+    /// <summary>Begins to load the keys of identity providers.</summary>
+    public void Start() => _keySets.ForEach(static keys => keys.Start());
+
+    public void Dispose() => _keySets.ForEach(static keys => keys.Dispose());
+
+    /// <summary>Names the other service without which a login with this config fails, or returns null.</summary>
+    public static string? ProviderOf(ListenerConfig config) => config.Mechanism switch
+    {
+        MechanismNames.Gssapi => "the Kerberos KDC",
+        MechanismNames.OAuthBearer when (config.GetString(OAuthTokenSource.UrlKey)
+            ?? config.GetString(JwksCache.UrlKey)) is not null => "the identity provider",
+        _ => null,
+    };
 
     /// <exception cref="NodeConfigException">The config of a mechanism is invalid.</exception>
     public List<EnabledMechanism> Enable(ListenerConfig listener) =>
@@ -81,7 +99,10 @@ internal sealed partial class SaslMechanisms(
                 return () => new GssapiServer(rules);
             default:
                 string? secret = config.Node.Properties.GetValueOrDefault("delegation.token.secret.key");
-                ScramUsers users = new(ScramAlgorithm.Find(config.Mechanism!)!, image, secret);
+                ScramUsers users = new(ScramAlgorithm.Find(config.Mechanism!)!, image, secret)
+                {
+                    Remembered = config.Node.IsControllerListener(config.Name) ? RememberedUsers : ScramImage.Empty,
+                };
                 PasswordChecks.Add((config.Name, users.Algorithm.Name, users));
                 return () => new ScramServer(users, ScramAlgorithm.NewNonce());
         }
@@ -153,7 +174,7 @@ internal sealed partial class SaslMechanisms(
                 + $"not {_clientPrincipal} and {principal}");
             if (JaasEntries.KeyTabOf(entry) is null && entry.Options.TryGetValue("ticketCache", out string? cache))
             {
-                Kerberos.UseTicketCache(cache);
+                UseFile(cache, Kerberos.UseTicketCache);
             }
 
             UseKeyTab(entry, Kerberos.UseClientKeyTab);
@@ -203,16 +224,19 @@ internal sealed partial class SaslMechanisms(
     {
         if (jaas.JavaProperty("java.security.krb5.conf") is { } file)
         {
-            Kerberos.UseConfigFile(file);
+            UseFile(file, Kerberos.UseConfigFile);
         }
 
         if (JaasEntries.KeyTabOf(entry) is { } path)
         {
             _keyTab = (_keyTab ?? path) == path ? path : throw new SecurityConfigException(
                 $"a node can use only one keyTab; merge {_keyTab} and {path} with ktutil");
-            use(path, entry.Options.GetValueOrDefault("principal"));
+            (IsTrial ? Kerberos.CheckFile : use)(path, entry.Options.GetValueOrDefault("principal"));
         }
     }
+
+    private void UseFile(string path, Action<string> use) =>
+        (IsTrial ? static one => Kerberos.CheckFile(one, principal: null) : use)(path);
 
     private static string Required(JaasEntry entry, string option) => entry.Options.GetValueOrDefault(option)
         ?? throw new SecurityConfigException($"the JAAS entry needs the option {option} to connect to other nodes");

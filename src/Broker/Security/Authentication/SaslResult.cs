@@ -16,6 +16,10 @@ internal sealed record SaslResult(
     /// <summary>Returns true if the credential has left the metadata since it was checked.</summary>
     public Func<bool>? IsRevoked { get; init; }
 
+    /// <summary>Set for a login by the users that the node had when it stopped. Returns null while the node is still
+    /// catching up with the metadata log, and then whether the user still has that credential.</summary>
+    public Func<bool?>? IsConfirmed { get; init; }
+
     /// <summary>The message for the client when the exchange has failed.</summary>
     public string? Error { get; private init; }
 

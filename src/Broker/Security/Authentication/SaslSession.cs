@@ -26,6 +26,7 @@ internal sealed class SaslSession(
 
     private EnabledMechanism? _mechanism;
     private ISaslServer? _server;
+    private Func<bool?>? _isConfirmed;
     private long? _expiresAtMs;
     private long _reauthenticationAllowedAtMs = long.MinValue;
     private int _frames;
@@ -36,8 +37,8 @@ internal sealed class SaslSession(
     public bool IsOpen { get; private set; }
 
     // A handshake that is not intercepted gets ILLEGAL_SASL_STATE from its ordinary handler.
-    public bool Intercepts(ReadOnlyMemory<byte> frame) => !IsOpen || (_expiresAtMs is { } expiry
-        && processor.Clock.MonotonicMs()
+    public bool Intercepts(ReadOnlyMemory<byte> frame) => !IsOpen || IsUnconfirmedFor(frame)
+        || (_expiresAtMs is { } expiry && processor.Clock.MonotonicMs()
             >= (KeyOf(frame) == ApiKey.SaslHandshake ? _reauthenticationAllowedAtMs : expiry));
 
     public async ValueTask<LoginStep> HandleAsync(ReadOnlyMemory<byte> frame)
@@ -89,6 +90,22 @@ internal sealed class SaslSession(
     public void Dispose() => (_server as IDisposable)?.Dispose();
 
     private static ApiKey KeyOf(ReadOnlyMemory<byte> frame) => (ApiKey)RequestProcessor.KeyOf(frame);
+
+    /// <summary>Limits a login by <see cref="ScramUsers.Remembered"/>, whose user may have been deleted while this node
+    /// was down. Until the node knows, it serves only what an election needs. Any other request ends the session, as
+    /// does each request once the credential has turned out to be gone.</summary>
+    private bool IsUnconfirmedFor(ReadOnlyMemory<byte> frame)
+    {
+        bool? isConfirmed = _isConfirmed is null ? true : _isConfirmed();
+        if (isConfirmed is { } isKept)
+        {
+            _isConfirmed = isKept ? null : _isConfirmed;
+            return !isKept;
+        }
+
+        return KeyOf(frame) is not (ApiKey.ApiVersions or ApiKey.Vote or ApiKey.BeginQuorumEpoch
+            or ApiKey.EndQuorumEpoch or ApiKey.Fetch or ApiKey.FetchSnapshot or ApiKey.DescribeCluster);
+    }
 
     private async ValueTask<LoginStep> VersionsAsync(DecodedRequest request)
     {
@@ -174,6 +191,7 @@ internal sealed class SaslSession(
         long?[] limits = [maxMs > 0 ? maxMs : null, login.ExpiresAtMs - processor.Clock.WallClockMs()];
         long? lifetimeMs = limits.Min() is { } ms ? Math.Clamp(ms, 0, MaxLifetimeMs) : null;
         _expiresAtMs = processor.Clock.MonotonicMs() + lifetimeMs;
+        _isConfirmed = login.IsConfirmed;
         connection.Principal = login.Principal!;
         connection.IsTokenAuthenticated |= login.IsToken;
         connection.TokenRequester = login.TokenRequester;

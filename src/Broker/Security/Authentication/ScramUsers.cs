@@ -16,14 +16,29 @@ internal sealed class ScramUsers(ScramAlgorithm algorithm, Func<MetadataImage> i
 
     public ScramAlgorithm Algorithm => algorithm;
 
+    /// <summary>The users that the node had when it stopped; only for a controller listener. After a power loss, the
+    /// controllers must log in to each other to elect a leader, and only a leader makes their metadata current.
+    /// </summary>
+    public ScramImage Remembered { get; init; } = ScramImage.Empty;
+
+    // The image for logins is the empty one until the node has read the metadata log.
+    private bool IsCatchingUp => ReferenceEquals(image(), MetadataImage.Empty);
+
     /// <summary>Returns the credential and the result of a successful login, or null.</summary>
     public (ScramCredential Credential, SaslResult Login)? Find(string name, bool isToken)
     {
         if (!isToken)
         {
-            return image().Scram.Credentials.TryGetValue((algorithm.Number, name), out ScramCredential? credential)
-                ? (credential, new SaslResult([], $"User:{name}"))
-                : null;
+            SaslResult login = new([], $"User:{name}");
+            if (Remembered.Credentials.TryGetValue((algorithm.Number, name), out ScramCredential? old) && IsCatchingUp)
+            {
+                return (old, login with
+                {
+                    IsConfirmed = () => IsCatchingUp ? null : SecretOf(name).AsSpan().SequenceEqual(old.StoredKey),
+                });
+            }
+
+            return Current(name) is { } credential ? (credential, login) : null;
         }
 
         // As in Kafka, an expired token gets a session that has already ended, and so no request is served.
@@ -35,15 +50,18 @@ internal sealed class ScramUsers(ScramAlgorithm algorithm, Func<MetadataImage> i
     /// <summary>Checks a password. An unknown user costs a key derivation too.</summary>
     public bool Accepts(string user, string password)
     {
-        ScramCredential credential = Find(user, isToken: false)?.Credential ?? Unknown;
+        ScramCredential credential = Current(user) ?? Unknown;
         byte[] salted = algorithm.SaltPassword(password, credential.Salt, credential.Iterations);
         return CryptographicOperations.FixedTimeEquals(algorithm.StoredKey(salted), credential.StoredKey);
     }
 
-    public byte[]? SecretOf(string user) => Find(user, isToken: false)?.Credential.StoredKey;
+    public byte[]? SecretOf(string user) => Current(user)?.StoredKey;
 
     private static SaslResult LoginOf(DelegationToken token) =>
         new([], token.Owner, token.ExpirationTimestampMs, IsToken: true) { TokenRequester = token.Requester };
+
+    private ScramCredential? Current(string user) =>
+        image().Scram.Credentials.TryGetValue((algorithm.Number, user), out ScramCredential? found) ? found : null;
 
     private ScramCredential Derive(DelegationToken token)
     {

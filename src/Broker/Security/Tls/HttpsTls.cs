@@ -31,7 +31,7 @@ internal sealed class HttpsTls : IRenewedTls
 
     public static bool IsConfigured(NodeConfig config) => HasKey(config) || config.GetString(Authorities) is not null;
 
-    public TlsStores Prepare(IReadOnlyDictionary<string, string> dynamic) => Load(Stores);
+    public TlsStores Prepare(IReadOnlyDictionary<string, string>? dynamic) => Load(Stores);
 
     private static bool HasKey(NodeConfig config) =>
         config.GetString(Certificate) is not null && config.GetString(Key) is not null;

@@ -12,6 +12,7 @@ internal interface IRenewedTls
     TlsStores Stores { get; set; }
 
     /// <summary>Returns the stores that the dynamic configs and the files describe now, without using them.</summary>
+    /// <param name="dynamic">Null for those with which the node has started.</param>
     /// <exception cref="NodeConfigException">They cannot replace the current ones.</exception>
-    TlsStores Prepare(IReadOnlyDictionary<string, string> dynamic);
+    TlsStores Prepare(IReadOnlyDictionary<string, string>? dynamic);
 }

@@ -23,9 +23,11 @@ internal sealed class ListenerTls : IRenewedTls
     private readonly SslProtocols _clientProtocols;
     private readonly CipherSuitesPolicy? _ciphers;
     private readonly NameRules _rules;
+    private readonly IReadOnlyDictionary<string, string>? _dynamicAtStart;
 
+    /// <param name="dynamic">The dynamic configs that the node had when it stopped.</param>
     /// <exception cref="NodeConfigException">A key or a store is invalid.</exception>
-    public ListenerTls(ListenerConfig config)
+    public ListenerTls(ListenerConfig config, IReadOnlyDictionary<string, string>? dynamic = null)
     {
         Config = config;
 
@@ -53,7 +55,8 @@ internal sealed class ListenerTls : IRenewedTls
             throw config.Invalid(MappingRules, error.Message);
         }
 
-        Stores = Load(config, null);
+        (Stores, StartWarning) = LoadAtStart(config with { Dynamic = dynamic });
+        _dynamicAtStart = StartWarning is null ? dynamic : null;
     }
 
     public ListenerConfig Config { get; }
@@ -62,6 +65,10 @@ internal sealed class ListenerTls : IRenewedTls
 
     public TlsStores Stores { get; set; }
 
+    /// <summary>Says why the listener has started with the stores of the file in place of its dynamic ones, or null.
+    /// </summary>
+    public string? StartWarning { get; }
+
     public bool AsksForCertificates { get; }
 
     public bool RequiresCertificates { get; }
@@ -69,9 +76,10 @@ internal sealed class ListenerTls : IRenewedTls
     // A broker has the controller listener only as a client.
     private bool Serves => Config.Node.Listeners.Any(one => one.Name == Config.Name);
 
-    public TlsStores Prepare(IReadOnlyDictionary<string, string> dynamic)
+    public TlsStores Prepare(IReadOnlyDictionary<string, string>? dynamic)
     {
-        (ListenerConfig config, TlsStores current) = (TlsStores.Reread(Config with { Dynamic = dynamic }), Stores);
+        ListenerConfig config = TlsStores.Reread(Config with { Dynamic = dynamic ?? _dynamicAtStart });
+        TlsStores current = Stores;
         return TlsStores.FingerprintOf(config) == current.Fingerprint ? current : Load(config, current);
     }
 
@@ -180,6 +188,49 @@ internal sealed class ListenerTls : IRenewedTls
         catch (AuthenticationException) when (reason is not null)
         {
             throw new AuthenticationException(reason);
+        }
+    }
+
+    /// <summary>Prefers the dynamic stores, as a running node does. But the operator of a stopped node can change only
+    /// its file, so the file's stores take over if the dynamic ones are invalid or have expired.</summary>
+    private (TlsStores Stores, string? Warning) LoadAtStart(ListenerConfig withDynamic)
+    {
+        string keys = string.Join(", ", TlsStores.DynamicKeysOf(withDynamic));
+        if (keys.Length == 0)
+        {
+            return (Load(Config, null), null);
+        }
+
+        (TlsStores? dynamic, string? dynamicFault) = TryLoad(withDynamic);
+        if (dynamicFault is null)
+        {
+            return (dynamic!, null);
+        }
+
+        (TlsStores? file, string? fileFault) = TryLoad(Config);
+        if (dynamic is not null && fileFault is not null)
+        {
+            return (dynamic, null);
+        }
+
+        string cause = $"its dynamic settings ({keys}) cannot be used: {dynamicFault}";
+        return file is not null
+            ? (file, $"listener {Name} starts with the keystore and truststore of the file, because {cause}")
+            : throw new NodeConfigException(
+                $"Listener {Name} has no usable stores: {cause}. Those of the file fail too: {fileFault}");
+    }
+
+    // A certificate that has expired can be loaded, so there can be both stores and a fault.
+    private (TlsStores? Stores, string? Fault) TryLoad(ListenerConfig config)
+    {
+        try
+        {
+            TlsStores stores = Load(config, null);
+            return (stores, stores.FirstToExpire is { } first ? CertificateUsage.CheckDates(first) : null);
+        }
+        catch (NodeConfigException error)
+        {
+            return (null, error.Message);
         }
     }
 

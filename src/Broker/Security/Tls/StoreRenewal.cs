@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Log;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Metadata;
 using Microsoft.Extensions.Logging;
@@ -22,13 +23,20 @@ internal sealed partial class StoreRenewal(
 
     private readonly Lock _lock = new();
     private readonly List<IRenewedTls> _others = [];
-    private volatile IReadOnlyDictionary<string, string> _dynamic = new Dictionary<string, string>();
+    private volatile IReadOnlyDictionary<string, string>? _dynamic;
 
     public required CertificateExpiry Expiry { private get; init; }
 
+    /// <summary>The end of the metadata with whose dynamic configs the listeners have started.</summary>
+    public LogPoint StartedAt { private get; init; }
+
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
-        if (delta.ChangedConfigs.Contains(ConfigResource.Broker(nodeId)))
+        // The first images after a start can come from a snapshot that still names a store which has been replaced.
+        bool isDue = _dynamic is null
+            ? image.Provenance.Epoch > StartedAt.Epoch || image.Provenance.EndOffset >= StartedAt.EndOffset
+            : delta.ChangedConfigs.Contains(ConfigResource.Broker(nodeId));
+        if (isDue)
         {
             _dynamic = image.Configs.For(ConfigResource.Broker(nodeId));
             Reload();
@@ -37,15 +45,14 @@ internal sealed partial class StoreRenewal(
 
     /// <summary>Validates the dynamic configs that this node would have after a request. Returns the error or
     /// null.</summary>
-    /// <param name="changed">The keys in the request.</param>
+    /// <param name="changed">The keys that the request sets or removes.</param>
     public string? Check(IReadOnlyDictionary<string, string> dynamic, IEnumerable<string> changed)
     {
         try
         {
             foreach (ListenerTls listener in listeners)
             {
-                if (changed.Concat(_dynamic.Keys.Except(dynamic.Keys))
-                    .Any(key => key.StartsWith($"{listener.Config.Prefix}ssl.", StringComparison.Ordinal)))
+                if (changed.Any(key => key.StartsWith($"{listener.Config.Prefix}ssl.", StringComparison.Ordinal)))
                 {
                     listener.Prepare(dynamic);
                 }

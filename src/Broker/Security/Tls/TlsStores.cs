@@ -114,6 +114,10 @@ internal sealed class TlsStores
         return config with { Dynamic = values };
     }
 
+    /// <summary>Returns the names of the dynamic configs that describe the stores of a listener.</summary>
+    public static string[] DynamicKeysOf(ListenerConfig config) =>
+        [.. Keys.Select(config.NameOf).Where(name => config.Dynamic?.ContainsKey(name) == true)];
+
     /// <summary>Hashes the keys and the files. File times are unreliable behind links and after copies.</summary>
     public static string FingerprintOf(ListenerConfig config) => Hash(Keys.SelectMany(key =>
     {

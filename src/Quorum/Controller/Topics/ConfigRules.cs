@@ -1,5 +1,6 @@
 using System.Globalization;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
@@ -32,6 +33,8 @@ internal static class ConfigRules
         {
             ConfigResourceType.Topic when !TopicConfigs.All.TryGet(stored.Key, out ConfigKey? key)
                 || key.Check(stored.Value) is not null => null,
+            ConfigResourceType.Broker when !ConfigVariables.ContainsVariable(stored.Value)
+                && BrokerConfigs.CheckValues([stored]) is not null => null,
             ConfigResourceType.ClientMetrics when !ClientMetricsConfigs.All.TryGet(stored.Key, out _) => null,
             ConfigResourceType.Group => GroupConfigs.IsComparedWith(stored.Key, changed)
                 ? state.Configs.GroupValue(state.Image.Configs, resource.Name, stored.Key)

@@ -19,7 +19,9 @@ internal sealed class Overview(AdminServices services)
 
     private readonly PeerSamples _peers = new(services.Node, services.Peers, services.Time);
 
-    public async Task<OverviewData> TakeAsync()
+    /// <param name="checksNextStart">True to have each node read its files now, so that the health follows an edit at
+    /// once. Otherwise it has the result of each node's last regular check.</param>
+    public async Task<OverviewData> TakeAsync(bool checksNextStart = false)
     {
         using IDisposable scope = AdminCaller.AsNode();
         using CancellationTokenSource limit = new(TimeLimit, services.Time);
@@ -39,7 +41,9 @@ internal sealed class Overview(AdminServices services)
             ? WithinAsync(RecoveryCalls.TryDescribeAsync(services.Kafka, ClusterHealth.MaxExamples), limit.Token)
             : Task.FromResult<OfflinePartitionsData?>(null);
         Task<BrokerState[]> brokers = BrokersAsync(image, reach, limit.Token);
-        (NodeSample[] others, int[] silent) = await _peers.CollectAsync(reach);
+        Task ownCheck = checksNextStart ? services.CheckNextStartAsync() : Task.CompletedTask;
+        (NodeSample[] others, int[] silent) = await _peers.CollectAsync(reach, checksNextStart);
+        await ownCheck;
         IReadOnlyList<NodeSample> samples = [.. others.Append(services.Sample()).OrderBy(sample => sample.Node)];
         QuorumData? quorum = await describing;
         HealthResult health = reach.Health(

@@ -1,8 +1,10 @@
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
+using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Kafka;
+using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Live;
@@ -39,9 +41,26 @@ internal static class RestartCheck
             ClusterHealth.AwaitedReplicas(image, services.Effective, id, reach.IsUnreachable);
 
         // One or two voters never have a majority without one of them.
-        return HealthResult.Of([.. failing.Count > 0 ? failing : awaited, .. quorum]) with
+        HealthReason[] waitFor = [.. awaited, .. reach.Voters.Count > 2 ? quorum : []];
+
+        // A caller asks each second while it waits, so the node reads its files only when the wait is over.
+        IEnumerable<HealthReason> nextStart = waitFor.Length == 0 ? await CheckNextStartAsync(services, reach, id) : [];
+        return HealthResult.Of([.. failing.Count > 0 ? failing : awaited, .. quorum, .. nextStart]) with
         {
-            WaitFor = [.. awaited, .. reach.Voters.Count > 2 ? quorum : []],
+            WaitFor = waitFor,
         };
+    }
+
+    private static async Task<IEnumerable<HealthReason>> CheckNextStartAsync(
+        AdminServices services, Reachability reach, int id)
+    {
+        using IDisposable scope = AdminCaller.AsNode();
+        await (id == reach.Self ? services.CheckNextStartAsync() : Task.CompletedTask);
+        (NodeSample[] samples, int[] silent) = await new PeerSamples(services.Node, services.Peers, services.Time)
+            .CollectAsync(reach, checksNextStart: true, only: id);
+        return (id == reach.Self ? services.Node.Conditions.Read() : samples.SelectMany(one => one.Conditions ?? []))
+            .Where(condition => condition.Code == FailureCodes.RestartWouldFail.Code)
+            .Select(condition => FailureCodes.RestartWouldFail.Finding($"Node {id}: {condition.Cause}", []))
+            .Concat(SilenceHealth.Reasons(silent));
     }
 }

@@ -9,28 +9,36 @@ namespace KRaftSharp.Server.Admin.Peers;
 /// <summary>Collects the samples of the other nodes, so that the health covers their disks and logs.</summary>
 internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvider time)
 {
+    /// <summary>The question that makes a node check whether it would start again, before it takes its sample.
+    /// </summary>
+    public const byte CheckNextStart = 1;
+
     private readonly NodeCalls _calls = new(node, time);
 
     /// <summary>Returns the samples, and the running nodes that should have sent one but did not.</summary>
-    public async Task<(NodeSample[] Samples, int[] Silent)> CollectAsync(Reachability reach)
+    /// <param name="only">The node to ask, or null for all.</param>
+    public async Task<(NodeSample[] Samples, int[] Silent)> CollectAsync(
+        Reachability reach, bool checksNextStart, int? only = null)
     {
         (NodeSample? Sample, int? Silent)[] results = await Task.WhenAll(
             from id in _calls.Nodes
-            where id != reach.Self && !reach.IsUnreachable(id)
-            select AskAsync(id, node.Image.Cluster.Broker(id), isExpected: reach.Outage is null));
+            where id != reach.Self && !reach.IsUnreachable(id) && id == (only ?? id)
+            select AskAsync(id, node.Image.Cluster.Broker(id), isExpected: reach.Outage is null, checksNextStart));
         return (
             [.. results.Select(one => one.Sample).OfType<NodeSample>()],
             [.. results.Select(one => one.Silent).OfType<int>()]);
     }
 
-    private async Task<(NodeSample? Sample, int? Silent)> AskAsync(int id, BrokerRegistration? broker, bool isExpected)
+    private async Task<(NodeSample? Sample, int? Silent)> AskAsync(
+        int id, BrokerRegistration? broker, bool isExpected, bool checksNextStart)
     {
         // A dedicated controller does not probe brokers, and may have no login for them.
         isExpected &= broker is null || (node.Config.IsBroker && !broker.IsFenced);
         TimeSpan patience = isExpected ? NodeCalls.Patience : NodeCalls.ShortPatience;
         using CancellationTokenSource limit = new(patience, time);
-        (bool hasResponded, NodeSample? sample) =
-            await _calls.AskAsync(id, "health", OwnMessages.NodeSample, [], AdminJson.Default.NodeSample, patience);
+        byte[] question = checksNextStart && isExpected ? [CheckNextStart] : [];
+        (bool hasResponded, NodeSample? sample) = await _calls.AskAsync(
+            id, "health", OwnMessages.NodeSample, question, AdminJson.Default.NodeSample, patience);
         if (!hasResponded)
         {
             return (null, isExpected ? id : null);

@@ -113,6 +113,9 @@ internal sealed class AdminServices : IDisposable
 
     public required NodeBalancer Balancer { get; init; }
 
+    /// <summary>Checks now whether this node would start again. The next <see cref="Sample"/> has the result.</summary>
+    public Func<Task> CheckNextStartAsync { get; init; } = static () => Task.CompletedTask;
+
     public ShareOffsetCalls Shares { get; }
 
     public IReadOnlyList<SocketListener> Listeners { get; }

@@ -23,7 +23,9 @@ public sealed class MetadataConfigTests
 
     private readonly RecordingLoggers _log = new();
     private readonly ConnectionQuota _quota = new(new ConnectionRates(QuotaWindows.Default, null), null);
+    private readonly ManualTime _time = new();
     private MetadataImage _image = MetadataImage.Empty;
+    private bool _isNameServerDown;
 
     private ConditionBoard Board => ConditionLog.NewBoard(new ManualTime(), _log);
 
@@ -130,7 +132,7 @@ public sealed class MetadataConfigTests
     [Fact]
     public async Task Limits_HostNamesAndLongAddresses_ApplyToTheAddresses()
     {
-        DynamicLimits limits = Limits("app:2,0:0:0:0:0:0:0:1:3");
+        using DynamicLimits limits = Limits("app:2,0:0:0:0:0:0:0:1:3");
         await limits.ApplyFileAsync();
         Assert.Equal(new Dictionary<string, int> { ["192.0.2.1"] = 2, ["::1"] = 3 }, _quota.Limits.MaxByAddress);
         Publish(limits, Set(ConfigResource.DefaultBroker, Overrides, "unknown:1,other:7"));
@@ -139,17 +141,41 @@ public sealed class MetadataConfigTests
     }
 
     [Fact]
-    public Task Limits_UnknownHostInTheFile_RefusesTheStart() =>
-        Assert.ThrowsAsync<NodeConfigException>(Limits("unknown:1").ApplyFileAsync);
+    public async Task Limits_NameServerIsDownAtTheStart_ApplyWhenItIsBack()
+    {
+        _isNameServerDown = true;
+        using DynamicLimits limits = Limits("app:2,::1:3");
+        await limits.ApplyFileAsync();
+        Assert.Equal(["::1"], _quota.Limits.MaxByAddress.Keys);
+        Assert.Contains("app does not resolve", Assert.Single(_log.Messages));
+
+        _time.Advance(10_000);
+        _isNameServerDown = false;
+        _time.Advance(10_000);
+        Assert.Equal(2, _quota.Limits.MaxByAddress["192.0.2.1"]);
+    }
+
+    [Fact]
+    public void Resolver_CordonNamesADiskThatIsGone_KeepsTheOthersInAnySpelling()
+    {
+        string kept = Path.GetFullPath("a");
+        NodeConfig config = TestConfigs.Parse("log.dirs=./a/,c");
+        Publish(new Counter(), Set(ConfigResource.Broker(1), "cordoned.log.dirs", $"b,{kept}"));
+
+        MetadataImage image = new VariableResolver(config, new(config, null), Board).Resolve(_image);
+
+        Assert.Equal(kept, image.Configs.For(ConfigResource.Broker(1))["cordoned.log.dirs"]);
+        Assert.Contains("is applied without b,", Assert.Single(_log.Messages));
+    }
 
     private static ConfigRecord Set(ConfigResource resource, string key, string value) =>
         new() { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = key, Value = value };
 
     private DynamicLimits Limits(string overrides) => new(
-        TestConfigs.Parse($"{Overrides}={overrides}"), [_quota], Board)
+        TestConfigs.Parse($"{Overrides}={overrides}"), [_quota], Board, _time)
     {
         Resolve = host => Task.FromResult<IPAddress[]>(
-            host == "unknown" ? throw new SocketException() : [IPAddress.Parse("192.0.2.1")]),
+            host == "unknown" || _isNameServerDown ? throw new SocketException() : [IPAddress.Parse("192.0.2.1")]),
     };
 
     private void Publish(IMetadataSubscriber subscriber, IMetadataRecord record)

@@ -85,8 +85,9 @@ internal static class MetadataBatches
         at, timestampMs, [(ControlRecordType.SnapshotFooter, new SnapshotFooterRecord { Version = ControlVersion })]);
 
     /// <summary>Decodes a committed batch and copies its records.</summary>
+    /// <param name="types">The types of the records to decode, or null for all.</param>
     /// <exception cref="InvalidDataException">The batch is corrupt or has an unsupported record version.</exception>
-    public static CommittedBatch Decode(RecordBatchView batch)
+    public static CommittedBatch Decode(RecordBatchView batch, short[]? types = null)
     {
         List<IMetadataRecord> records = [];
         if (!batch.IsControl)
@@ -96,6 +97,11 @@ internal static class MetadataBatches
             {
                 while (reader.MoveNext())
                 {
+                    if (types is not null && !types.AsSpan().Contains(MetadataRecordCodec.KeyOf(reader.Current.Value)))
+                    {
+                        continue;
+                    }
+
                     byte[] value = reader.Current.Value.ToArray();
                     if (!MetadataRecordCodec.TryRead(value, out IMetadataRecord? record, out _, out WireError error))
                     {

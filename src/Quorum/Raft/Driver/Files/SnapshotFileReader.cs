@@ -36,13 +36,16 @@ internal sealed class SnapshotFileReader : ISnapshotReader
 
     public long SizeBytes => _length;
 
+    /// <summary>The types of the records to return, or null for all.</summary>
+    public short[]? Types { get; init; }
+
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public IReadOnlyList<IMetadataRecord>? ReadBatch()
     {
         while (_position < _length)
         {
             (CommittedBatch batch, bool isControl, int size) = WithBatch(
-                _position, static (view, size) => (MetadataBatches.Decode(view), view.IsControl, size));
+                _position, (view, size) => (MetadataBatches.Decode(view, Types), view.IsControl, size));
             _position += size;
             if (!isControl)
             {

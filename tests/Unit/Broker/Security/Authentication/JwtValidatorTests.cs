@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Security.Authentication;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum;
 using KRaftSharp.Tests.Unit.Broker.Config;
@@ -19,6 +20,8 @@ public sealed class JwtValidatorTests : IDisposable
     private readonly string _file = Path.GetTempFileName();
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly ManualTime _time = new(1_000_000);
+    private readonly ConditionBoard _board;
+    private readonly JwksCache _keys;
     private readonly JwtValidator _validator;
 
     public JwtValidatorTests()
@@ -28,11 +31,32 @@ public sealed class JwtValidatorTests : IDisposable
             TestConfigs.Parse($"sasl.oauthbearer.jwks.endpoint.url=file:{_file}"
                 + "~sasl.oauthbearer.expected.audience=kafka~sasl.oauthbearer.expected.issuer=idp"), "PLAINTEXT");
         JaasEntry entry = JaasConfig.Parse("");
-        JwksCache keys = new(config, entry, _time, ConditionLog.NewBoard(_time, NullLogger.Instance));
-        _validator = new(config, entry, keys, _time);
+        _board = ConditionLog.NewBoard(_time, NullLogger.Instance);
+        _keys = new(config, entry, _time, _board);
+        _validator = new(config, entry, _keys, _time);
     }
 
-    public void Dispose() => File.Delete(_file);
+    public void Dispose()
+    {
+        _keys.Dispose();
+        File.Delete(_file);
+    }
+
+    [Fact]
+    public async Task Start_WithoutKeys_ClosesLoginsAndKeepsTryingByItself()
+    {
+        File.Delete(_file);
+        _keys.Start();
+        Assert.Equal("token-keys-stale", Assert.Single(_board.Read()).Code);
+        await Assert.ThrowsAsync<InvalidDataException>(() => PrincipalAsync(Sign(Valid)));
+
+        _time.Advance(700_000); // longer than a finding lasts without a new failure
+        Assert.Contains("has no keys yet", Assert.Single(_board.Read()).Cause);
+        Publish();
+        _time.Advance(1000);
+        Assert.Empty(_board.Read());
+        Assert.Equal("User:ann", await PrincipalAsync(Sign(Valid)));
+    }
 
     [Theory]
     [InlineData(",'kid':'k'", "", true)]

@@ -9,7 +9,9 @@ using KRaftSharp.Broker.Security.Tls;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Client.Security;
+using KRaftSharp.Log;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum;
@@ -29,6 +31,7 @@ public sealed class ListenerTlsTests : IDisposable
         + "~listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,S:SSL~";
 
     private const string Ecdsa12 = "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
+    private const string DynamicStore = "listener.name.s.ssl.keystore.location";
     private const string Required = "ssl.client.auth=required";
 
     private readonly DirectoryInfo _files = Directory.CreateTempSubdirectory("kraftsharp-tls-");
@@ -142,7 +145,7 @@ public sealed class ListenerTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task HttpsFiles_Replaced_AreUsedOnceTheyAgree()
+    public void HttpsFiles_Replaced_AreUsedOnceTheyAgree()
     {
         (X509Certificate2 first, X509Certificate2 second) = (Leaf("CN=first"), Leaf("CN=second"));
         (string chain, string key, string authorities) = (Write(Pem(first)), Write(KeyPem(first)), Write(Pem(_root)));
@@ -150,7 +153,7 @@ public sealed class ListenerTlsTests : IDisposable
         using NodeSecurity security = NewNode(
             $"kraftsharp.admin.tls.certificate.file={chain}~kraftsharp.admin.tls.key.file={key}"
             + $"~kraftsharp.admin.tls.client.ca.file={authorities}", time);
-        await security.StartAsync();
+        security.Start();
         TlsStores before = security.HttpsStores()!;
 
         File.WriteAllText(key, KeyPem(second));
@@ -199,7 +202,7 @@ public sealed class ListenerTlsTests : IDisposable
     [Theory]
     [InlineData("CN=other", "the subject changes from CN=kafka to CN=other")]
     [InlineData("CN=kafka", "lacks a subject alternative name (DNS:kafka.test, IP:192.0.2.1)")]
-    public async Task Renewal_HasOtherNames_IsAConditionUntilTheFileIsRight(string subject, string cause)
+    public void Renewal_HasOtherNames_IsAConditionUntilTheFileIsRight(string subject, string cause)
     {
         SubjectAlternativeNameBuilder names = new();
         names.AddDnsName("kafka.test");
@@ -210,7 +213,7 @@ public sealed class ListenerTlsTests : IDisposable
         ConditionBoard board = ConditionLog.NewBoard(time, NullLogger.Instance);
         using NodeSecurity security =
             NewNode($"{Listener}ssl.keystore.type=PEM~ssl.keystore.location={file}", time, board);
-        await security.StartAsync();
+        security.Start();
 
         File.WriteAllText(file, KeyAndPem(Leaf(subject)));
         time.Advance(4000);
@@ -230,7 +233,7 @@ public sealed class ListenerTlsTests : IDisposable
     [InlineData(-6, false, "certificate-expiring: The certificate CN=kafka of listener S expires at")]
     [InlineData(1, false, "certificate-expired: The certificate CN=kafka of listener S has expired at")]
     [InlineData(-7.5, true, "certificate-expiring: The certificate CN=Old of listener S expires at")]
-    public async Task Certificate_OrItsIssuerNearsItsEnd_IsACondition(double days, bool hasOldIssuer, string? found)
+    public void Certificate_OrItsIssuerNearsItsEnd_IsACondition(double days, bool hasOldIssuer, string? found)
     {
         X509Certificate2 old = new TestCertificate("CN=Old") { IsAuthority = true, HasExpired = true }.Create();
         X509Certificate2 own = Leaf("CN=kafka", hasOldIssuer ? old : null);
@@ -239,10 +242,71 @@ public sealed class ListenerTlsTests : IDisposable
         ConditionBoard board = ConditionLog.NewBoard(time, NullLogger.Instance);
         using NodeSecurity security = NewNode($"{Listener}{Keys(own)}~{Trust(old)}", time, board);
 
-        await security.StartAsync();
+        security.Start();
 
         Assert.Equal(found, board.Read().Select(one => $"{one.Code}: {one.Cause[..^22]}").SingleOrDefault());
         Assert.Equal([("S", hasOldIssuer ? old.NotAfter.ToUniversalTime() : end)], security.Renewal.Ends());
+    }
+
+    [Theory]
+    [InlineData("valid", "expired", "CN=dynamic")]
+    [InlineData("valid", "missing", "CN=dynamic")]
+    [InlineData("valid", "valid", "CN=dynamic")]
+    [InlineData("expired", "expired", "CN=dynamic")]
+    [InlineData("expired", "missing", "CN=dynamic")]
+    [InlineData("expired", "valid", "CN=file")]
+    [InlineData("missing", "valid", "CN=file")]
+    [InlineData("missing", "expired", "CN=file")]
+    [InlineData("missing", "missing", null)]
+    public void Start_WithADynamicKeyStore_TakesTheUsableOne(string dynamic, string file, string? served)
+    {
+        Dictionary<string, string> values = new() { [DynamicStore] = PathOf("CN=dynamic", dynamic) };
+        ListenerConfig config =
+            new(TestConfigs.Parse($"{Listener}ssl.keystore.location={PathOf("CN=file", file)}"), "S");
+        if (served is null)
+        {
+            Assert.Contains(
+                DynamicStore, Assert.Throws<NodeConfigException>(() => new ListenerTls(config, values)).Message);
+            return;
+        }
+
+        ListenerTls listener = new(config, values);
+
+        Assert.Equal(served, listener.Stores.Identity!.Certificate.Subject);
+        Assert.Equal(served == "CN=file", listener.StartWarning?.Contains(DynamicStore) == true);
+        Assert.Same(listener.Stores, listener.Prepare(null));
+
+        string PathOf(string subject, string state) =>
+            new TestCertificate(subject) { HasExpired = state == "expired" }.Create() is var own && state == "missing"
+                ? $"{_files.FullName}/missing"
+                : Write(KeyPem(own) + Pem(own));
+    }
+
+    [Theory]
+    [InlineData(2, 99, false)]
+    [InlineData(2, 100, true)]
+    [InlineData(3, 99, true)]
+    public void Renewal_FirstImageLacksTheDynamicStore_CountsUnlessItIsOlder(int epoch, long end, bool counts)
+    {
+        (X509Certificate2 ofFile, X509Certificate2 renewed) = (Leaf("CN=kafka"), Leaf("CN=kafka"));
+        MetadataDelta delta = new(MetadataImage.Empty);
+        delta.Replay(new ConfigRecord
+        {
+            ResourceType = 4,
+            ResourceName = "1",
+            Name = DynamicStore,
+            Value = Write(KeyPem(renewed) + Pem(renewed)),
+        });
+        ManualTime time = new();
+        using NodeSecurity security = new(
+            TestConfigs.Parse(Listener + Keys(ofFile)), () => MetadataImage.Empty, null, time, NullLogger.Instance,
+            ConditionLog.NewBoard(time, NullLogger.Instance), delta.Apply(new LogPoint(2, 100), 0));
+        security.Start();
+
+        security.Renewal.OnMetadataUpdate(
+            new(MetadataImage.Empty), MetadataImage.Empty with { Provenance = new LogPoint(epoch, end) });
+
+        Assert.Equal((counts ? ofFile : renewed).Thumbprint, security.ServerCertificate!.TargetCertificate.Thumbprint);
     }
 
     private static NodeSecurity NewNode(string lines, TimeProvider time, ConditionBoard? board = null) => new(

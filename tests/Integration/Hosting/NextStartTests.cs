@@ -1,0 +1,119 @@
+using KRaftSharp.Server.Hosting;
+using KRaftSharp.Tests.Integration.Tool;
+
+namespace KRaftSharp.Tests.Integration.Hosting;
+
+/// <summary>A running node knows whether it would start, and a changed file leaves its settings usable.</summary>
+[Trait("Category", "Slow")]
+public sealed class NextStartTests
+{
+    private const string Code = "restart-would-fail";
+
+    [Fact]
+    public async Task WrongEdit_OnEitherNode_IsNamedUntilItIsUndone()
+    {
+        await using FileCluster cluster = new(2);
+        LocalAuthority authority = LocalAuthority.Create();
+        (string certificate, string key) = authority.Issue("node", ["127.0.0.1"], days: 365);
+        (string foreign, string foreignKey) = authority.Issue("node", ["other.test"], days: 365);
+        await File.WriteAllTextAsync($"{cluster.Folder}/node.pem", key + certificate);
+        await File.WriteAllTextAsync($"{cluster.Folder}/other.pem", foreignKey + foreign);
+        await File.WriteAllTextAsync($"{cluster.Folder}/ca.pem", authority.CertificatePem);
+        cluster.Edit($"""
+            listener.security.protocol.map=CLIENT:PLAINTEXT,BROKERS:SASL_SSL,CONTROLLER:SASL_PLAINTEXT
+            ssl.keystore.location={cluster.Folder}/node.pem
+            ssl.truststore.location={cluster.Folder}/ca.pem
+            {FileCluster.Scram("SCRAM-SHA-256")}
+            """);
+        await cluster.FoundAsync();
+        await cluster.UntilAsync("cluster health");
+
+        (string Lines, string Cause)[] edits =
+        [
+            ("num.partitions=many", "num.partitions"),
+            ("ssl.keystore.location=/no/such.pem", "/no/such.pem"),
+            ($"ssl.keystore.location={cluster.Folder}/other.pem", "listener BROKERS would fail"),
+            ($"log.dirs={cluster.Folder}/typo", "is not formatted"),
+            ("node.id=7", "but node.id is 7"),
+            (FileCluster.Scram("SCRAM-SHA-256", "typo"), "no SCRAM-SHA-256 user node with the password"),
+        ];
+        foreach ((int index, (string lines, string cause)) in edits.Index())
+        {
+            FileNode node = cluster.Nodes[index % 2];
+            string before = await File.ReadAllTextAsync(node.ConfigFile);
+            node.Edit(lines);
+
+            ToolRun warned =
+                await cluster.UntilAsync($"cluster safe-to-restart {node.Id}", run => run.Error.Contains(cause));
+            Assert.Equal(0, warned.Code);
+            Assert.Contains("only after you correct", warned.Output);
+            await cluster.UntilAsync("cluster health", run => run.Output.Contains(Code) && run.Output.Contains(cause));
+            ToolRun other = await cluster.RunAsync($"cluster safe-to-restart {3 - node.Id}");
+            Assert.DoesNotContain("next start", other.Error);
+            await File.WriteAllTextAsync(node.ConfigFile, before);
+            await cluster.UntilAsync("cluster health");
+        }
+
+        // Open connections outlast a new password, and the files still have the old one.
+        Assert.Equal(0, (await cluster.RunAsync("users set node", "other\n")).Code);
+        await cluster.UntilAsync("cluster health", run => run.Output.Contains("could not log in at listener"));
+    }
+
+    [Fact]
+    public async Task Disk_EmptiedAndRemovedAsInTheManual_LeavesRecordsAndSettingsUsable()
+    {
+        await using FileCluster cluster = new(1);
+        FileNode node = cluster.Nodes[0];
+        (string a, string b, string c) = ($"{node.Folder}/a", $"{node.Folder}/b", $"{node.Folder}/c");
+        node.Edit($"log.dirs={a},{b},{c}");
+        await cluster.FoundAsync();
+        await cluster.UntilAsync("topics create orders --partitions 6");
+        Assert.Equal(0, (await cluster.RunAsync("produce orders -k :", "1:a\n2:b\n3:c\n4:d\n5:e\n6:f\n")).Code);
+        await cluster.UntilAsync($"configs alter broker 1 --set cordoned.log.dirs={c}");
+        node.Edit($"log.dirs={a},{c}");
+        await cluster.UntilAsync("cluster safe-to-restart 1", run => run.Error.Contains($"{b} (id"));
+
+        await cluster.UntilAsync($"cluster empty-dir 1 {b}", run => run.Rows is [[_, _, var x], [_, _, var y]]
+            && x == a && y == a);
+        ToolRun emptied = await cluster.RunAsync($"cluster empty-dir 1 {b} --execute");
+        Assert.True(emptied.Code == 0, emptied.Error);
+        Assert.Contains("no other log directory", (await cluster.RunAsync($"cluster empty-dir 1 {a} --execute")).Error);
+        await cluster.UntilAsync("cluster safe-to-restart 1", run => !run.Error.Contains("next start"));
+        await cluster.KillAsync();
+        await cluster.StartAsync();
+
+        await cluster.UntilAsync(
+            "consume orders --from-beginning --until-end", run => run.Rows.Length == 6 && run.Code == 0);
+        Assert.Contains($"{c},{b}", (await cluster.RunAsync("configs describe broker 1")).Output);
+        await cluster.UntilAsync("cluster health", run => run.Output.Contains($"is applied without {b}"));
+        Assert.Equal(["online", "cordoned"], (await cluster.RunAsync("cluster log-dirs")).Rows.Select(row => row[2]));
+        Assert.Equal(0, (await cluster.RunAsync("configs alter broker 1 --set num.replica.fetchers=2")).Code);
+        Assert.Equal(0, (await cluster.RunAsync($"configs alter broker 1 --subtract cordoned.log.dirs={b}")).Code);
+        await cluster.UntilAsync("cluster health");
+    }
+
+    [Fact]
+    public async Task StoredValue_InvalidAfterAnEdit_IsShownAndBlocksNoOtherKey()
+    {
+        const string Key = "log.cleaner.max.compaction.lag.ms";
+        await using FileCluster cluster = new(1);
+        await cluster.FoundAsync();
+        await cluster.UntilAsync($"configs alter broker 1 --set {Key}=1000 --yes");
+        await cluster.UntilAsync($"configs alter broker default --set {Key}=2000 --yes");
+        await cluster.KillAsync();
+        cluster.Edit("log.cleaner.min.compaction.lag.ms=5000");
+        await cluster.StartAsync();
+
+        Assert.Contains((await cluster.RunAsync("configs describe broker 1")).Rows, row => row is [Key, "1000", ..]);
+        foreach (string broker in new[] { "1", "default" })
+        {
+            Assert.Equal(0, (await cluster.RunAsync($"configs alter broker {broker} --set log.roll.ms=1d")).Code);
+            Assert.Equal(1, (await cluster.RunAsync($"configs alter broker {broker} --set log.roll.ms=0")).Code);
+            Assert.Equal(1, (await cluster.RunAsync($"configs alter broker {broker} --set {Key}=3000 --yes")).Code);
+            ToolRun deleted = await cluster.RunAsync($"configs alter broker {broker} --delete {Key}");
+            Assert.True(deleted.Code == 0 && !deleted.Error.Contains("Nothing to reset"), deleted.Error);
+        }
+
+        await cluster.UntilAsync("cluster health");
+    }
+}

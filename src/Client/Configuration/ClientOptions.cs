@@ -9,6 +9,10 @@ namespace KRaftSharp.Client;
 /// <summary>The options that all clients share. Each summary names Kafka's config key.</summary>
 public record ClientOptions
 {
+    private const string DefaultClientId = "kraftsharp";
+
+    private static readonly string ProcessId = $"{DefaultClientId}@{Environment.MachineName}-{Environment.ProcessId}";
+
     /// <summary><c>bootstrap.servers</c>: host:port pairs, separated by commas; a few of the brokers suffice.
     /// Default: 127.0.0.1:9092.</summary>
     public string BootstrapServers { get; init; } = "127.0.0.1:9092";
@@ -30,7 +34,7 @@ public record ClientOptions
 
     /// <summary><c>client.id</c>: names this client in the brokers' logs, metrics and quotas.
     /// Default: kraftsharp.</summary>
-    public string ClientId { get; init; } = "kraftsharp";
+    public string ClientId { get; init; } = DefaultClientId;
 
     /// <summary><c>request.timeout.ms</c>: the wait for a response before the connection is closed. Default: 30
     /// s.</summary>
@@ -95,6 +99,10 @@ public record ClientOptions
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
     internal IClientObserver? Observer { get; init; }
+
+    /// <summary>The <c>messaging.client.id</c> of spans and metrics, which must tell the instances of a service apart.
+    /// Brokers still get <see cref="ClientId"/>, because quotas name it.</summary>
+    internal string TelemetryId => ClientId == DefaultClientId ? ProcessId : ClientId;
 
     /// <exception cref="KafkaConfigException">An address does not have the form host:port.</exception>
     internal IReadOnlyList<BrokerAddress> ParseBootstrap()

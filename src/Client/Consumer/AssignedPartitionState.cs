@@ -104,16 +104,18 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
 
     /// <summary>Returns to a record that a poll has returned. It is fetched again only if it has left the buffer.
     /// </summary>
+    /// <remarks>The position keeps its leader epoch. That is the epoch of this record or of a later one, so a log that
+    /// still has the epoch up to this offset has not been truncated below it.</remarks>
     public void StepBack(long offset)
     {
         if (Buffer.ReachesBackTo(offset))
         {
-            (Position, PositionEpoch, InHandFrom) = (offset, -1, null);
+            (Position, InHandFrom) = (offset, null);
             Version++;
         }
         else
         {
-            MoveTo(offset, epoch: -1);
+            MoveTo(offset, PositionEpoch);
         }
     }
 

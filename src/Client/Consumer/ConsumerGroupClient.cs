@@ -48,6 +48,9 @@ internal sealed class ConsumerGroupClient
 
     public bool IsSubscribed => _pattern is not null || !Subscription.IsEmpty;
 
+    /// <summary>True while the member gives up its partitions in order to leave the group.</summary>
+    public bool IsLeaving { get; private set; }
+
     public string? MissingTopic => IsSubscribed ? _missing.Reason : null;
 
     public TopicIdentities TopicIds { get; private set; } = TopicIdentities.None;
@@ -143,6 +146,7 @@ internal sealed class ConsumerGroupClient
         {
             if (_assignment.Partitions.Count > 0)
             {
+                IsLeaving = true;
                 Reading.OnLeaving();
                 bool isLost = IsSubscribed && Metadata.GenerationId < 0;
                 await ReleaseAsync([.. _assignment.Partitions], isLost, cancellation).NoContext();
@@ -150,6 +154,7 @@ internal sealed class ConsumerGroupClient
         }
         finally
         {
+            IsLeaving = false;
             _assignment.Assign([]);
             GroupAction.Send? leaveRequest = _loop.Invoke(member => member.Leave(isPermanent));
             SetTopics(GroupSubscription.Nothing);
@@ -238,7 +243,7 @@ internal sealed class ConsumerGroupClient
     private async ValueTask ExecuteAsync(RebalanceStep step, CancellationToken cancellation)
     {
         ConsumerLogMessages.Rebalanced(_logger, _options.GroupId!, step.Kind, step.Partitions.Count, step.Owned.Count);
-        ConsumerMetrics.Rebalanced(_options.ClientId, _options.GroupId!, step.Kind);
+        ConsumerMetrics.Rebalanced(_options.TelemetryId, _options.GroupId!, step.Kind);
         try
         {
             if (step.Kind == RebalanceStepKind.Assign)

@@ -51,4 +51,10 @@ internal static partial class ConsumerLogMessages
 
     [LoggerMessage(62, LogLevel.Information, "The share session with broker {Broker} is lost: {Error}")]
     public static partial void SessionLost(ILogger logger, int broker, ErrorCode error);
+
+    [LoggerMessage(63, LogLevel.Warning, "Group {Group}: the broker has refused to renew a lock ({Error}), so a record "
+        + "that is held for more than {LockMs} ms is delivered again. The lock has already ended, or the group has "
+        + "share.renew.acknowledge.enable=false, or the broker is older than Kafka 4.2. Allow renewals, or raise "
+        + "share.record.lock.duration.ms")]
+    public static partial void RenewalRefused(ILogger logger, string group, ErrorCode error, int lockMs);
 }

@@ -72,6 +72,8 @@ public sealed class ConsumerRecord
     /// <summary>The timestamp type of the batch. Only a share consumer sets it.</summary>
     internal TimestampType TimestampType { get; init; }
 
+    internal (string? Parent, string? State) Trace => (LastHeader("traceparent"), LastHeader("tracestate"));
+
     /// <summary>Returns a copy with another timestamp, in Unix milliseconds. It shares the bytes.</summary>
     public ConsumerRecord WithTimestamp(long timestampMs)
     {
@@ -81,8 +83,7 @@ public sealed class ConsumerRecord
     }
 
     internal Activity? StartProcess(MessagingTelemetry telemetry) => KafkaTracing.Source.HasListeners()
-        ? KafkaTracing.StartProcessSpan(
-            telemetry, TopicPartition, Offset, Value is null, (LastHeader("traceparent"), LastHeader("tracestate")))
+        ? KafkaTracing.StartProcessSpan(telemetry, TopicPartition, Offset, Value is null, Trace)
         : null;
 
     internal string? LastHeader(string key) =>

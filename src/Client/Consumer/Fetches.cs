@@ -110,7 +110,7 @@ internal sealed class Fetches(
                 options.RequestTimeout + options.FetchMaxWait, endsInline: true),
             response =>
             {
-                ConsumerMetrics.Fetched(options.ClientId, channel.Address.Host, cluster.Runtime.NowMs - sentMs);
+                ConsumerMetrics.Fetched(options.TelemetryId, channel.Address.Host, cluster.Runtime.NowMs - sentMs);
                 Handle(nodeId, node, wanted, response);
             });
     }
@@ -263,7 +263,7 @@ internal sealed class Fetches(
             return null;
         }
 
-        ConsumerMetrics.Received(options.ClientId, state.Partition.Topic, bytes.Length);
+        ConsumerMetrics.Received(options.TelemetryId, state.Partition.Topic, bytes.Length);
         budget.NoteBatch(fetched.LargestBatch);
         return fetched;
     }

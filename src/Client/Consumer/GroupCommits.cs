@@ -25,7 +25,7 @@ internal sealed class GroupCommits
     public GroupCommits(
         ConsumerGroupClient group, ClusterClient cluster, ConsumerOptions options, Assignment assignment, Inbox inbox)
     {
-        _telemetry = new MessagingTelemetry(options.ClientId, options.ParseBootstrap()[0], options.GroupId);
+        _telemetry = new MessagingTelemetry(options.TelemetryId, options.ParseBootstrap()[0], options.GroupId);
         _group = group;
         _cluster = cluster;
         _options = options;
@@ -96,7 +96,7 @@ internal sealed class GroupCommits
         void Measure(string? error)
         {
             long tookMs = _cluster.Runtime.NowMs - beganMs;
-            ConsumerMetrics.Committed(_options.ClientId, group, tookMs, error);
+            ConsumerMetrics.Committed(_options.TelemetryId, group, tookMs, error);
             _telemetry.RecordDuration(MessagingTelemetry.Commit, tookMs, error);
         }
     }
@@ -123,6 +123,20 @@ internal sealed class GroupCommits
             catch (KafkaException error) when (error.Code == ErrorCode.StaleMemberEpoch)
             {
                 // The next heartbeat returns the current member epoch (KIP-848).
+                await _cluster.BackOffAsync(attempt, deadlineMs, error.Message, cancellation).NoContext();
+            }
+            catch (KafkaException error) when (_group.IsLeaving && by.GenerationId >= 0
+                && error.Code is ErrorCode.RebalanceInProgress or ErrorCode.IllegalGeneration)
+            {
+                // A cooperative member joins in the background, and keeps its partitions until the application gives
+                // them up. No later commit follows this one, so it is repeated in the new generation. A member that
+                // has really lost its generation ends at the check above: it cannot join before it has told the
+                // application of the loss.
+                if (error.Code == ErrorCode.IllegalGeneration)
+                {
+                    _group.OnCommitRejected(error.Code, by);
+                }
+
                 await _cluster.BackOffAsync(attempt, deadlineMs, error.Message, cancellation).NoContext();
             }
             catch (KafkaException error)
@@ -196,7 +210,7 @@ internal sealed class GroupCommits
 
     private Dictionary<TopicPartition, OffsetAndMetadata> NotCommitted() => Positions()
         .Select(entry => _group.Reading.HoldsBack && _assignment[entry.Key].InHandFrom is { } unfinished
-            ? KeyValuePair.Create(entry.Key, new OffsetAndMetadata(unfinished))
+            ? KeyValuePair.Create(entry.Key, entry.Value with { Offset = unfinished })
             : entry)
         .Where(entry => !_committed.TryGetValue(entry.Key, out OffsetAndMetadata last) || last != entry.Value)
         .ToDictionary();

@@ -47,7 +47,7 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
         _options = options;
         _runtime = runtime;
         _logger = options.Loggers.CreateLogger(ClientLogMessages.ConsumerCategory);
-        _telemetry = new MessagingTelemetry(options.ClientId, options.ParseBootstrap()[0], options.GroupId);
+        _telemetry = new MessagingTelemetry(options.TelemetryId, options.ParseBootstrap()[0], options.GroupId);
         _cluster = new ClusterClient(options, runtime);
         _inbox = new Inbox(runtime);
         _assignment = new Assignment(_cluster, options);
@@ -156,6 +156,12 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
     /// <summary>Sets the offset of the next record to read.</summary>
     /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
     public void Seek(TopicPartition partition, long offset) => _assignment[partition].MoveTo(offset, epoch: -1);
+
+    /// <summary>Sets the offset of the next record to read, with its leader epoch. Commits then carry that epoch, so
+    /// that the next reader notices a truncation of the log (KIP-320).</summary>
+    /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
+    public void Seek(TopicPartition partition, long offset, int leaderEpoch) =>
+        _assignment[partition].MoveTo(offset, leaderEpoch);
 
     /// <summary>Seeks to the start of the log. The next poll looks up the offset.</summary>
     /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
@@ -271,6 +277,13 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
     /// <summary>Starts the <c>process</c> span of a record, with the span of its send as the parent and as a link.
     /// Returns null if no listener samples it.</summary>
     public Activity? StartProcess(ConsumerRecord record) => record.StartProcess(_telemetry);
+
+    /// <summary>Starts one <c>process</c> span for records of one partition that are processed together. It has a link
+    /// to the send of each record. Returns null if no listener samples it.</summary>
+    public Activity? StartProcessBatch(IReadOnlyList<ConsumerRecord> records) =>
+        KafkaTracing.Source.HasListeners() && records is [var first, ..]
+            ? KafkaTracing.StartBatchSpan(_telemetry, first.TopicPartition, [.. records.Select(it => it.Trace)])
+            : null;
 
     /// <summary>Reserves the consumer for one stream of records.</summary>
     internal ReadLoop BeginLoop(bool hasHandler, CancellationToken cancellation)
@@ -388,10 +401,10 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
     {
         foreach (PartitionRecords part in fetched.Partitions)
         {
-            ConsumerMetrics.Consumed(_options.ClientId, part.Partition.Topic, part.Count);
+            ConsumerMetrics.Consumed(_options.TelemetryId, part.Partition.Topic, part.Count);
             _telemetry.Consumed(part.Partition.Topic, part.Count);
             ConsumerMetrics.RecordLag(
-                _options.ClientId, part.Partition.Topic, Math.Max(part.HighWatermark - part.NextOffset, 0));
+                _options.TelemetryId, part.Partition.Topic, Math.Max(part.HighWatermark - part.NextOffset, 0));
         }
 
         if (fetched.Partitions.Count > 0)

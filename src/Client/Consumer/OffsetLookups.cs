@@ -153,7 +153,7 @@ internal sealed class OffsetLookups(
             ErrorCode error = part?.ErrorCode ?? ErrorCode.UnknownServerError;
             if (error == ErrorCode.None && part!.Offset >= 0)
             {
-                state.MoveTo(part.Offset, epoch: -1);
+                state.MoveTo(part.Offset, part.LeaderEpoch);
             }
             else if (error == ErrorCode.None)
             {

@@ -35,6 +35,33 @@ public static class KafkaTracing
             new MessagingTelemetry(null, null, group), partition, record.Offset, !record.HasValue, ContextOf(record));
     }
 
+    /// <summary>Returns the attributes that OpenTelemetry specifies for the processing of a topic's records, as for the
+    /// metric <c>messaging.process.duration</c>.</summary>
+    /// <param name="options">The options of the consumer that reads the topic.</param>
+    public static TagList ProcessTags(ClientOptions options, string? group, string topic) =>
+        new MessagingTelemetry(options.TelemetryId, options.ParseBootstrap()[0], group)
+            .Tags(MessagingTelemetry.Process, topic);
+
+    /// <summary>A span has one parent, so that of several records has only links to their sends.</summary>
+    internal static Activity? StartBatchSpan(
+        MessagingTelemetry telemetry, TopicPartition partition, IReadOnlyList<(string? Parent, string? State)> traces)
+    {
+        TagList tags = SpanTags(
+            telemetry.Tags(MessagingTelemetry.Process, partition.Topic), partition.Partition, isTombstone: false);
+        tags.Add("messaging.batch.message_count", traces.Count);
+        List<ActivityLink> links = [];
+        foreach ((string? parent, string? state) in traces)
+        {
+            if (ActivityContext.TryParse(parent, state, isRemote: true, out ActivityContext send))
+            {
+                links.Add(new(send));
+            }
+        }
+
+        ActivityContext only = traces.Count == 1 && links is [var link] ? link.Context : default;
+        return Source.StartActivity($"process {partition.Topic}", ActivityKind.Consumer, only, tags, links);
+    }
+
     internal static Activity? StartProcessSpan(
         MessagingTelemetry telemetry, TopicPartition partition, long offset, bool isTombstone,
         (string? Parent, string? State) trace)

@@ -26,7 +26,7 @@ internal sealed partial class ConnectionTelemetry(BrokerAddress address, ClientO
         }
 
         _reports.Succeeded(_setup);
-        ClientMetrics.ConnectionMade(options.ClientId, address.Host);
+        ClientMetrics.ConnectionMade(options.TelemetryId, address.Host);
         ClientLogMessages.Connected(_logger, address);
     }
 
@@ -37,7 +37,7 @@ internal sealed partial class ConnectionTelemetry(BrokerAddress address, ClientO
     public void Ended(
         ChannelState state, int attempts, List<PendingCall> inFlight, bool timedOut, string reason, Exception error)
     {
-        ClientMetrics.ConnectionEnded(options.ClientId, address.Host);
+        ClientMetrics.ConnectionEnded(options.TelemetryId, address.Host);
         if (state == ChannelState.Connecting)
         {
             if (_reports.TakeFailure(_setup.Step, isTimeout: error is OperationCanceledException))

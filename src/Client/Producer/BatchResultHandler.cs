@@ -14,7 +14,7 @@ internal sealed class BatchResultHandler(
     ProducerTransactionState? transaction)
 {
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.ProducerCategory);
-    private readonly MessagingTelemetry _telemetry = new(options.ClientId, options.ParseBootstrap()[0]);
+    private readonly MessagingTelemetry _telemetry = new(options.TelemetryId, options.ParseBootstrap()[0]);
     private readonly ProduceResults _results = new();
 
     /// <summary>Handles the response to one request.</summary>
@@ -134,7 +134,7 @@ internal sealed class BatchResultHandler(
         }
         else if (IsTooLarge(error) && batch.Count > 1 && nowMs < batch.DeadlineMs)
         {
-            ClientMetrics.BatchSplit(options.ClientId, batch.Queue.Partition.Topic);
+            ClientMetrics.BatchSplit(options.TelemetryId, batch.Queue.Partition.Topic);
             accumulator.Split(batch);
         }
         else if (error == ErrorCode.OutOfOrderSequenceNumber && !isBehindGap
@@ -162,7 +162,7 @@ internal sealed class BatchResultHandler(
                 cluster.Waits.Note(batch.Queue.Partition, error, message);
             }
 
-            ClientMetrics.BatchRetried(options.ClientId, batch.Queue.Partition.Topic, batch.Count);
+            ClientMetrics.BatchRetried(options.TelemetryId, batch.Queue.Partition.Topic, batch.Count);
             ClientLogMessages.BatchRetried(
                 _logger, batch.Count, batch.Queue.Partition, batch.Attempts, error, message);
             TimeSpan pause = cluster.Rng.Backoff(options.RetryBackoff, options.RetryBackoffMax, batch.Attempts);
@@ -228,7 +228,7 @@ internal sealed class BatchResultHandler(
         string topic = batch.Queue.Partition.Topic;
         string? error = result.Error == ErrorCode.None ? null : ErrorCodes.KafkaName(result.Error);
         long tookMs = cluster.Runtime.NowMs - batch.CreatedAtMs;
-        ClientMetrics.BatchEnded(options.ClientId, topic, batch.Count, tookMs, error);
+        ClientMetrics.BatchEnded(options.TelemetryId, topic, batch.Count, tookMs, error);
         _telemetry.Sent(topic, batch.Count, error);
         _telemetry.RecordDuration(MessagingTelemetry.Send, tookMs, error, topic);
         accumulator.Finish(batch, result);

@@ -41,7 +41,7 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
         _runtime = runtime;
         _cluster = new ClusterClient(options, runtime) { AllowAutoTopicCreation = true };
         _accumulator = new Accumulator(options, runtime, new MemoryBudget(options.BufferMemory, runtime));
-        _telemetry = new MessagingTelemetry(options.ClientId, options.ParseBootstrap()[0]);
+        _telemetry = new MessagingTelemetry(options.TelemetryId, options.ParseBootstrap()[0]);
         _interceptors = new Interceptors(
             options.Interceptors, options.Loggers.CreateLogger(ClientLogMessages.ProducerCategory));
         _sender = new Sender(_cluster, options, _accumulator);

@@ -12,7 +12,7 @@ internal sealed class SendFailures(
     private const long RepeatWindowMs = 1000;
 
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.ProducerCategory);
-    private readonly MessagingTelemetry _telemetry = new(options.ClientId, options.ParseBootstrap()[0]);
+    private readonly MessagingTelemetry _telemetry = new(options.TelemetryId, options.ParseBootstrap()[0]);
     private readonly Lock _gate = new();
     private (string Topic, string Reason) _last;
     private long _loggedAtMs;
@@ -42,7 +42,7 @@ internal sealed class SendFailures(
     private void Log(string topic, Exception error)
     {
         string errorType = KafkaTracing.ErrorTypeOf(error);
-        ClientMetrics.RecordFailed(options.ClientId, topic, errorType);
+        ClientMetrics.RecordFailed(options.TelemetryId, topic, errorType);
         _telemetry.Sent(topic, 1, errorType);
         lock (_gate)
         {

@@ -202,7 +202,8 @@ internal sealed class Sender
         if (batch.Attempts++ == 0)
         {
             ClientMetrics.BatchSent(
-                _options.ClientId, queue.Partition.Topic, batch.Count, batch.Bytes.Length, nowMs - batch.CreatedAtMs);
+                _options.TelemetryId, queue.Partition.Topic, batch.Count, batch.Bytes.Length,
+                nowMs - batch.CreatedAtMs);
         }
 
         batch.IsInFlight = true;

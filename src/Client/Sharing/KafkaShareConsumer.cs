@@ -54,7 +54,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
     {
         (_options, _runtime) = (options, runtime);
         _logger = options.Loggers.CreateLogger(ClientLogMessages.ConsumerCategory);
-        _telemetry = new MessagingTelemetry(options.ClientId, options.ParseBootstrap()[0], options.GroupId);
+        _telemetry = new MessagingTelemetry(options.TelemetryId, options.ParseBootstrap()[0], options.GroupId);
         _cluster = new ClusterClient(options, runtime);
         _inbox = new Inbox(runtime);
         _group = new ShareGroupClient(_cluster, options, _assignment, _inbox);
@@ -70,6 +70,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
         Poll,
         Stream,
         Parallel,
+        Remaining,
     }
 
     /// <summary>The subscribed topics.</summary>
@@ -140,6 +141,19 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
         ArgumentOutOfRangeException.ThrowIfNegative(maxUnacknowledged);
         RequireExplicit();
         return TakeAsync(Reader.Parallel, maxUnacknowledged, timeout, cancellation);
+    }
+
+    /// <summary>Like <see cref="AcquireAsync"/>, but starts no fetch: waits for the fetches in flight, and returns all
+    /// records that the application has not received yet. Call it before a close, which would release those records,
+    /// and so use up one of their delivery attempts.</summary>
+    /// <remarks>It returns after <see cref="ShareConsumerOptions.FetchMaxWait"/> and a second at the latest.</remarks>
+    /// <exception cref="InvalidOperationException">The mode is implicit.</exception>
+    /// <exception cref="KafkaException">See <see cref="PollAsync"/>.</exception>
+    public ValueTask<IReadOnlyList<ConsumerRecord>> AcquireRemainingAsync(CancellationToken cancellation = default)
+    {
+        RequireExplicit();
+        TimeSpan timeout = _options.FetchMaxWait + TimeSpan.FromMilliseconds(ShareExchange.OverdueMs);
+        return TakeAsync(Reader.Remaining, int.MaxValue, timeout, cancellation);
     }
 
     /// <summary>Acknowledges a record. The next poll or commit sends the acknowledgement, or else a timer after 50 ms.
@@ -270,18 +284,20 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
         {
             while (true)
             {
+                bool isOver = _runtime.NowMs >= deadlineMs;
                 lock (_gate)
                 {
                     _inbox.Drain();
+                    isOver |= reader == Reader.Remaining && !_exchange.IsFetching;
                 }
 
                 ReportResults();
-                long nowMs = _runtime.NowMs;
                 long nextMs = deadlineMs;
-                List<ConsumerRecord> records = TakeOrFetch(reader, limit, nowMs, ref nextMs);
-                if (records.Count > 0 || nowMs >= deadlineMs)
+                int wanted = reader == Reader.Remaining && !isOver ? 0 : limit;
+                List<ConsumerRecord> records = TakeOrFetch(reader, wanted, _runtime.NowMs, ref nextMs);
+                if (records.Count > 0 || isOver)
                 {
-                    ConsumerMetrics.Consumed(_options.ClientId, records);
+                    ConsumerMetrics.Consumed(_options.TelemetryId, records);
                     foreach (ConsumerRecord record in records)
                     {
                         _telemetry.Consumed(record.Topic, 1);
@@ -376,7 +392,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
 
             HeldRecords held = _exchange.Held;
             held.ReadyNeededUntilMs = nowMs + (long)_options.MaxPollInterval.TotalMilliseconds;
-            bool isParallel = reader == Reader.Parallel;
+            bool isParallel = reader is Reader.Parallel or Reader.Remaining;
             int room = isParallel ? limit - held.InUseCount : limit;
             List<ConsumerRecord> records =
                 held.Take(room, nowMs, holdMs: isParallel ? null : _exchange.Responses.LockTimeoutMs ?? 0);
@@ -387,7 +403,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
 
             ShareDemand demand = reader switch
             {
-                _ when records.Count > 0 => default,
+                _ when records.Count > 0 || reader == Reader.Remaining => default,
                 Reader.Stream => _pace.NextDemand(),
                 Reader.Poll when _options.AcquireMode == ShareAcquireMode.BatchOptimized => ShareDemand.WholeBatches,
                 _ => new(room, IsStrict: true),

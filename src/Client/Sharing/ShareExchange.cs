@@ -18,7 +18,8 @@ internal sealed class ShareExchange
     /// <summary>The time for which acknowledgements wait to be batched while the application has work.</summary>
     public const long LingerMs = 50;
 
-    private const long OverdueMs = 1000;
+    /// <summary>The time after its due response at which a broker counts as silent.</summary>
+    public const long OverdueMs = 1000;
 
     // A lock is renewed after a quarter of its time, which leaves room for a slow response and for further tries.
     private const int RenewalsPerLock = 4;
@@ -32,6 +33,7 @@ internal sealed class ShareExchange
     private readonly string _memberId;
     private readonly ShareFetchPlanner _planner;
     private long _turn;
+    private int _fetches;
 
     public ShareExchange(
         ClusterClient cluster, ShareConsumerOptions options, ShareAssignment assignment, Inbox inbox, string memberId)
@@ -50,6 +52,9 @@ internal sealed class ShareExchange
 
     /// <summary>True while acknowledgements are staged or in flight.</summary>
     public bool HasPendingAcknowledgements => _nodes.Values.Any(node => !node.Staged.IsEmpty || !node.InFlight.IsEmpty);
+
+    /// <summary>True while a fetch is in flight, whose response can bring records.</summary>
+    public bool IsFetching => _fetches > 0;
 
     /// <summary>True while there is something to send or to receive, even if the application makes no call.</summary>
     public bool NeedsUpkeep(long nowMs) =>
@@ -230,13 +235,15 @@ internal sealed class ShareExchange
         long sentMs = _cluster.Runtime.NowMs;
         (node.IsBusy, node.OverdueAtMs) = (true, sentMs + plan.MaxWaitMs + OverdueMs);
         (node.Reserved, node.FetchedAtMs, node.Turn) = (plan.Reserved, sentMs, ++_turn);
+        _fetches++;
         _inbox.Expect(
             channel.SendAsync(
                 request, Versions, _options.RequestTimeout + _options.FetchMaxWait, endsInline: true),
             response =>
             {
+                _fetches--;
                 ConsumerMetrics.Fetched(
-                    _options.ClientId, channel.Address.Host, _cluster.Runtime.NowMs - sentMs);
+                    _options.TelemetryId, channel.Address.Host, _cluster.Runtime.NowMs - sentMs);
                 _responses.HandleFetched(node, wanted, response);
             });
     }

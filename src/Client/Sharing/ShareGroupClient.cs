@@ -70,7 +70,7 @@ internal sealed class ShareGroupClient
             _cluster.Waits.EndWhere(partition => !step.Owned.Contains(partition));
             ConsumerLogMessages.Rebalanced(
                 _logger, _options.GroupId, step.Kind, step.Partitions.Count, step.Owned.Count);
-            ConsumerMetrics.Rebalanced(_options.ClientId, _options.GroupId, step.Kind);
+            ConsumerMetrics.Rebalanced(_options.TelemetryId, _options.GroupId, step.Kind);
             _loop.InvokeAndWake(member => member.StepDone(step));
         }
 

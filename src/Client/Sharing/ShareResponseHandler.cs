@@ -20,6 +20,7 @@ internal sealed class ShareResponseHandler
     private readonly Func<SharedPartition, long, AckRun?> _takeStaged;
     private readonly ConcurrentQueue<AcknowledgementOutcome> _results = [];
     private KafkaException? _failure;
+    private bool _isRenewalRefused;
 
     /// <param name="takeStaged">Removes and returns the unsent acknowledgement of a record.</param>
     public ShareResponseHandler(
@@ -110,7 +111,11 @@ internal sealed class ShareResponseHandler
             {
                 string? reason = (response.Message as ShareAcknowledgeResponse)?.ErrorMessage ?? response.Reason;
                 Fail(acks, error, reason);
-                if (response.Status != ResponseStatus.UnsupportedVersion)
+                if (response.Status == ResponseStatus.UnsupportedVersion)
+                {
+                    WarnOfRefusedRenewal(acks, error);
+                }
+                else
                 {
                     ResetSession(node, error, reason);
                 }
@@ -141,6 +146,10 @@ internal sealed class ShareResponseHandler
                     {
                         _held.LoseLocks(node.Id, partition);
                         _metadata.RequestRefresh();
+                    }
+                    else if (part.ErrorCode == ErrorCode.InvalidRecordState)
+                    {
+                        WarnOfRefusedRenewal(acks, part.ErrorCode);
                     }
                 }
             }
@@ -186,7 +195,7 @@ internal sealed class ShareResponseHandler
 
         KafkaException? failure = error == ErrorCode.None ? null : new KafkaException(error, message);
         ConsumerMetrics.Acknowledged(
-            _options.ClientId, partition.Name.Topic, offsets.Count,
+            _options.TelemetryId, partition.Name.Topic, offsets.Count,
             failure is null ? null : ErrorCodes.KafkaName(error));
         if (failure is not null)
         {
@@ -196,11 +205,22 @@ internal sealed class ShareResponseHandler
         _results.Enqueue(new AcknowledgementOutcome(partition.Name, offsets, failure));
     }
 
+    // The consumer repeats a renewal several times for each lock, so only the first refusal after a success is logged.
+    private void WarnOfRefusedRenewal(Acknowledgements acks, ErrorCode error)
+    {
+        if (acks.HasRenewals && !_isRenewalRefused)
+        {
+            _isRenewalRefused = true;
+            ConsumerLogMessages.RenewalRefused(_logger, _options.GroupId, error, LockTimeoutMs ?? 0);
+        }
+    }
+
     private void ExtendLocks(SharedPartition partition, Acknowledgements acks, long arrivedMs)
     {
         long untilMs = arrivedMs + (LockTimeoutMs ?? 0);
         foreach (AckRun run in acks.RunsOf(partition).Where(run => run.Type == (sbyte)AcknowledgeType.Renew))
         {
+            _isRenewalRefused = false;
             for (long offset = run.First; offset <= run.Last; offset++)
             {
                 if (_held.Find(partition.Name, offset) is { } held)
@@ -299,7 +319,7 @@ internal sealed class ShareResponseHandler
         }
 
         ConsumerMetrics.Received(
-            _options.ClientId, partition.Name.Topic, part.Records.Length);
+            _options.TelemetryId, partition.Name.Topic, part.Records.Length);
         if (acquired.CorruptAt is { } offset)
         {
             _failure ??= new KafkaException(

@@ -382,7 +382,7 @@ internal sealed class ClassicMemberStateMachine : IMembership
                 _retryAtMs = nowMs + _options.BackoffMs(++_failures);
                 if (!ErrorCodes.IsRetriable(error))
                 {
-                    Fail(new KafkaException(error, reason));
+                    Fail(JoinErrors.Explain(error, reason));
                 }
                 else if (_phase == ClassicPhase.Syncing)
                 {

@@ -246,7 +246,7 @@ internal abstract class CoordinatedMemberStateMachine : IMembership
         }
         else
         {
-            Failure = new KafkaException(error, reason);
+            Failure = JoinErrors.Explain(error, reason);
             _retryAtMs = nowMs + _backoffMs(++_failures);
             _isInside = false; // until the application polls again
             Lose();

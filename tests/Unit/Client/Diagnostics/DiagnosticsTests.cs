@@ -95,6 +95,28 @@ public sealed class DiagnosticsTests
     }
 
     [Fact]
+    public async Task Batch_OfAConsumerWithoutAClientId_HasOneSpanWithLinksAndNamesItsProcess()
+    {
+        using ActivityListener listener = new()
+        {
+            ShouldListenTo = static source => source.Name == KafkaTracing.Name,
+            Sample = static (ref _) => ActivitySamplingResult.AllData,
+        };
+        ActivitySource.AddActivityListener(listener);
+        await using KafkaConsumer consumer = KafkaConsumer.Create(
+            new() { BootstrapServers = "broker:1" }, new ModelCluster(1, 1, faulty: false).Runtime);
+        ActivityTraceId[] traces = [ActivityTraceId.CreateRandom(), ActivityTraceId.CreateRandom()];
+
+        using Activity? span = consumer.StartProcessBatch([.. traces.Select(trace => new ConsumerRecord(
+            "t", headers: [new("traceparent", Encoding.UTF8.GetBytes($"00-{trace}-00000000000000a1-01"))]))]);
+
+        Assert.Equal(traces, span!.Links.Select(link => link.Context.TraceId));
+        Assert.DoesNotContain(span.TraceId, traces);
+        Assert.Equal(2, span.GetTagItem("messaging.batch.message_count"));
+        Assert.EndsWith($"-{Environment.ProcessId}", (string?)span.GetTagItem("messaging.client.id"));
+    }
+
+    [Fact]
     public async Task Metrics_CountWhatWasSent()
     {
         ConcurrentQueue<(string Name, double Value)> counted = new();

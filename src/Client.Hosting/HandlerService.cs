@@ -26,7 +26,7 @@ internal sealed class HandlerService<TKey, TValue>(
     {
         (Serde<TKey> keys, Serde<TValue> values) = (Serdes.Find<TKey>(provider), Serdes.Find<TValue>(provider));
         KafkaProducer producer = KafkaProducer.Create(ProducerOptions.FromClient(options.Consumer));
-        return new(new(handler, options, provider), options, producer, keys, values);
+        return new(new(handler, options.Inbox, new(options), provider), options, producer, keys, values);
     }
 
     public override async Task StartAsync(CancellationToken cancellationToken)

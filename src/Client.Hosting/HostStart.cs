@@ -1,6 +1,7 @@
 using KRaftSharp.Client.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -8,6 +9,9 @@ namespace KRaftSharp.Client.Hosting;
 /// <remarks>They use the validation of options, which adds no hosted service of its own.</remarks>
 internal sealed class HostStart
 {
+    // The part of the host's ShutdownTimeout that is kept for the last commit, and for leaving the group.
+    private static readonly TimeSpan CloseTime = TimeSpan.FromSeconds(5);
+
     /// <summary>Adds a step. An exception from it fails the start.</summary>
     public static IServiceCollection Add(IServiceCollection services, Action<IServiceProvider> step) =>
         services.AddOptions<HostStart>().Configure<IServiceProvider>((_, provider) => step(provider))
@@ -27,13 +31,32 @@ internal sealed class HostStart
             IConsumerService[] consumers = [.. provider.GetServices<IHostedService>().OfType<IConsumerService>()];
             UnkeyedConsumer.Check(services, provider);
             CheckTopics(consumers);
-            CancellationToken stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? new();
-            Array.ForEach(consumers, consumer => consumer.State.HostStopping = stopping);
+            PrepareStop(consumers, provider);
             if (provider.GetService<TimeProvider>() is { } time && time != TimeProvider.System)
             {
                 Array.ForEach(consumers, consumer => consumer.UseClock(time));
             }
         });
+    }
+
+    // The host ends the process at its ShutdownTimeout. A worker that is still draining then would not commit.
+    private static void PrepareStop(IConsumerService[] consumers, IServiceProvider provider)
+    {
+        CancellationToken stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? new();
+        TimeSpan shutdown = provider.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout;
+        TimeSpan longestDrain = shutdown - (shutdown / 3 < CloseTime ? shutdown / 3 : CloseTime);
+        CancellationTokenSource drainEnd = new();
+        if (shutdown >= TimeSpan.Zero && shutdown.TotalMilliseconds < int.MaxValue)
+        {
+            stopping.Register(() => drainEnd.CancelAfter(longestDrain));
+            foreach (IConsumerService consumer in consumers.Where(it => it.Plan?.DrainTimeout > longestDrain))
+            {
+                ServiceLogMessages.DrainTooLong(
+                    consumer.State.Logger, consumer.Plan!.DrainTimeout, shutdown, longestDrain);
+            }
+        }
+
+        Array.ForEach(consumers, it => (it.State.HostStopping, it.State.DrainEnd) = (stopping, drainEnd.Token));
     }
 
     // Several instances of one handler are fine: they share the partitions like several processes.
@@ -42,10 +65,10 @@ internal sealed class HostStart
         Dictionary<(string Servers, string Group, string Topic), Type> handlers = [];
         foreach (IConsumerService consumer in consumers)
         {
-            foreach (string topic in consumer.Options?.Topics ?? [])
+            foreach (string topic in consumer.Plan?.Topics ?? [])
             {
-                string group = consumer.Options!.Consumer.GroupId!;
-                var key = (consumer.Options.Consumer.BootstrapServers, group, topic);
+                string group = consumer.Plan!.Group;
+                var key = (consumer.Plan.Servers, group, topic);
                 if (!handlers.TryAdd(key, consumer.Handler) && handlers[key] != consumer.Handler)
                 {
                     throw new KafkaConfigException(

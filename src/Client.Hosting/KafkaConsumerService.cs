@@ -28,7 +28,7 @@ public abstract class KafkaConsumerService(KafkaConsumer consumer, ILogger logge
 
     ServiceState IConsumerService.State => _state;
 
-    ResilientConsumerOptions? IConsumerService.Options => null;
+    WorkerPlan? IConsumerService.Plan => null;
 
     void IConsumerService.UseClock(TimeProvider time)
     {

@@ -47,13 +47,13 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
 
     private protected virtual Type Handler => GetType();
 
-    private protected virtual ResilientConsumerOptions? ResilientOptions => null;
+    private protected virtual WorkerPlan? Plan => null;
 
     Type IConsumerService.Handler => Handler;
 
     ServiceState IConsumerService.State => State;
 
-    ResilientConsumerOptions? IConsumerService.Options => ResilientOptions;
+    WorkerPlan? IConsumerService.Plan => Plan;
 
     void IConsumerService.UseClock(TimeProvider time) => Clock = time;
 
@@ -97,37 +97,26 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
         }
     }
 
-    /// <summary>Deserializes records and handles them in one call, which the span of each record covers.</summary>
+    /// <summary>Deserializes records and handles them in one call, within one span.</summary>
     private protected async ValueTask ProcessAsync(
         IReadOnlyList<ConsumerRecord> records,
         Func<IReadOnlyList<TypedRecord<TKey, TValue>>, CancellationToken, ValueTask> handle, CancellationToken stopping)
     {
         List<TypedRecord<TKey, TValue>> batch = new(records.Count);
-        List<Activity> spans = [];
-        Activity? outer = Activity.Current;
+        using Activity? span = Consumer.StartProcessBatch(records);
         try
         {
             foreach (ConsumerRecord record in records)
             {
-                Activity.Current = outer; // the spans must not be each other's parents
-                if (Consumer.StartProcess(record) is { } span)
-                {
-                    spans.Add(span);
-                }
-
                 batch.Add(await _typed.DeserializeAsync(record, stopping));
             }
 
             await handle(batch, stopping);
         }
-        catch (Exception error) when (!stopping.IsCancellationRequested)
+        catch (Exception error) when (span is not null && !stopping.IsCancellationRequested)
         {
-            spans.ForEach(span => ProcessSpans.MarkFailed(span, error));
+            ProcessSpans.MarkFailed(span, error);
             throw;
-        }
-        finally
-        {
-            spans.ForEach(span => span.Dispose());
         }
     }
 
@@ -176,7 +165,7 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
         bool isAssigned = Consumer.Assigned.Contains(record.TopicPartition);
         if (isAssigned)
         {
-            Consumer.Seek(record.TopicPartition, record.Offset);
+            Consumer.Seek(record.TopicPartition, record.Offset, record.LeaderEpoch);
         }
 
         return isAssigned;

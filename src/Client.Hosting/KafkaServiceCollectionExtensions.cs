@@ -3,8 +3,7 @@ using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Sharing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
+using static KRaftSharp.Client.Hosting.HostLoggers;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -68,11 +67,4 @@ public static class KafkaServiceCollectionExtensions
     public static IServiceCollection AddKafkaAdmin(
         this IServiceCollection services, object key, Func<IServiceProvider, AdminOptions> options) =>
         services.AddKeyedSingleton(key, (provider, _) => KafkaAdmin.Create(Logged(options(provider), provider)));
-
-    internal static T Logged<T>(T options, IServiceProvider provider)
-        where T : ClientOptions =>
-        ReferenceEquals(options.Loggers, NullLoggerFactory.Instance)
-        && provider.GetService<ILoggerFactory>() is { } loggers
-            ? options with { Loggers = loggers }
-            : options;
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Network;
@@ -15,17 +16,19 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
     private readonly ScopedHandler<TKey, TValue> _handler;
     private readonly KafkaShareConsumer _consumer;
     private readonly TypedShareConsumer<TKey, TValue> _typed;
+    private readonly QueueWorkerOptions _options;
+    private readonly ShareConsumerOptions _member;
     private TimeProvider _time = TimeProvider.System;
 
     /// <exception cref="KafkaConfigException">The options are invalid, or a type has no serde.</exception>
     public QueueService(Type handler, QueueWorkerOptions options, IInbox? inbox, IServiceProvider provider)
     {
-        Options = options.FindError() is { } error ? throw new KafkaConfigException(error) : options.ToWorkerOptions();
+        _options = options.FindError() is { } error ? throw new KafkaConfigException(error) : options;
         (Serde<TKey> keys, Serde<TValue> values) = (Serdes.Find<TKey>(provider), Serdes.Find<TValue>(provider));
-        ShareConsumerOptions member = KafkaServiceCollectionExtensions.Logged(
+        _member = HostLoggers.Logged(
             options.ShareConsumer with { AcknowledgementMode = AcknowledgementMode.Explicit }, provider);
-        _handler = new(handler, Options.ForHost(provider, inbox), provider);
-        _consumer = KafkaShareConsumer.Create(member, SocketRuntime.Create(member) with { Time = _consumerClock });
+        _handler = new(handler, inbox, RetryTopics.Without(_member.GroupId, options.Topics), provider);
+        _consumer = KafkaShareConsumer.Create(_member, SocketRuntime.Create(_member) with { Time = _consumerClock });
         _typed = new(_consumer, keys.Deserializer, values.Deserializer);
         State = new(() => _consumer.WaitReason, () => _consumer.AcquisitionLockTimeout is not null, _handler.Logger);
     }
@@ -34,7 +37,7 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
 
     public ServiceState State { get; }
 
-    public ResilientConsumerOptions Options { get; }
+    public WorkerPlan Plan => new(_member.BootstrapServers, _member.GroupId, _options.Topics, _options.DrainTimeout);
 
     public void UseClock(TimeProvider time) => _time = time;
 
@@ -48,15 +51,12 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
     {
         _consumerClock.Follow(_time);
         using CancellationTokenSource stop = State.LinkStop(stoppingToken);
-        QueuePump pump = new(_consumer, Options, ProcessAsync, _handler.OnErrorAsync, _time, State, stop.Token);
-        await ServiceLoop.RunAsync(pump, SubscribeAsync, pump.StepAsync, QueuePump.RetryPause, State, stop.Token);
-    }
-
-    private ValueTask SubscribeAsync(QueuePump pump, CancellationToken stopping)
-    {
-        _consumer.Subscribe(Options.Topics);
-        ServiceLogMessages.QueueSubscribed(State.Logger, Options.Topics, Options.Consumer.GroupId!);
-        return default;
+        using StarvationGuard guard = new(_options.MaxConcurrency);
+        await using KafkaAdmin admin = KafkaAdmin.Create(_member);
+        QueuePump pump = new(_consumer, _options, new(ProcessAsync, _handler.OnErrorAsync, admin, _time, State));
+        await ServiceLoop.RunAsync(
+            pump, (_, stopping) => pump.SubscribeAsync(stopping), pump.StepAsync, JobScheduler.RetryPause, State,
+            stop.Token);
     }
 
     private async ValueTask ProcessAsync(ConsumerRecord record, CancellationToken aborted)

@@ -42,7 +42,9 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
         : base(options.CreateConsumer(out ServiceClock clock), keys, values, logger) =>
         (_topics, _setup, _producer, _clock) = Assemble(options, producer, clock);
 
-    private protected sealed override ResilientConsumerOptions ResilientOptions => _topics.Options;
+    private protected sealed override WorkerPlan Plan => new(
+        Consumer.Options.BootstrapServers, Consumer.Options.GroupId!, _topics.Options.Topics,
+        _topics.Options.DrainTimeout);
 
     /// <summary>Null for a service that takes one record at a time.</summary>
     private protected virtual Func<IReadOnlyList<TypedRecord<TKey, TValue>>, CancellationToken, ValueTask>?
@@ -72,6 +74,7 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
     {
         _clock.Follow(Clock);
         using CancellationTokenSource stop = State.LinkStop(stoppingToken);
+        using StarvationGuard guard = new(_topics.Options.MaxConcurrency);
         await using RecordCopier copier = new(_topics, _producer, Clock, State);
         RecordRunnerServices services = new(ProcessAsync, OnErrorAsync, copier.MoveAsync, Clock, State);
         using RecordRunner runner = new(_topics.Options, services, RetryPause, stop.Token)

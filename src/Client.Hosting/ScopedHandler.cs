@@ -6,11 +6,11 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Makes each call to the application's handler in a new scope, for workers and for queue workers.</summary>
+/// <param name="topics">The group and the topics by which the inbox recognizes a record.</param>
 internal sealed class ScopedHandler<TKey, TValue>(
-    Type type, ResilientConsumerOptions options, IServiceProvider provider)
+    Type type, IInbox? inbox, RetryTopics topics, IServiceProvider provider)
 {
     private readonly IServiceScopeFactory _scopes = provider.GetRequiredService<IServiceScopeFactory>();
-    private readonly RetryTopics _topics = new(options);
 
     public Type Type => type;
 
@@ -25,13 +25,13 @@ internal sealed class ScopedHandler<TKey, TValue>(
     }
 
     public ValueTask HandleAsync(TypedRecord<TKey, TValue> record, CancellationToken stopping) =>
-        options.Inbox is null ? HandleInScopeAsync(record, stopping) : HandleBatchAsync([record], stopping);
+        inbox is null ? HandleInScopeAsync(record, stopping) : HandleBatchAsync([record], stopping);
 
     public async ValueTask HandleBatchAsync(IReadOnlyList<TypedRecord<TKey, TValue>> batch, CancellationToken stopping)
     {
-        if (options.Inbox is { } inbox)
+        if (inbox is not null)
         {
-            await inbox.HandleOnceAsync(batch, _topics, (scope, fresh) => CallAsync(scope, fresh, stopping), stopping);
+            await inbox.HandleOnceAsync(batch, topics, (scope, fresh) => CallAsync(scope, fresh, stopping), stopping);
             return;
         }
 

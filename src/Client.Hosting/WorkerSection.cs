@@ -1,5 +1,4 @@
 using KRaftSharp.Client.Configuration;
-using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting.Sections;
 using Microsoft.Extensions.Configuration;
 
@@ -21,6 +20,7 @@ internal static class WorkerSection
     [
         ClientSections.ShareConsumer, nameof(QueueWorkerOptions.Topics), nameof(QueueWorkerOptions.MaxConcurrency),
         nameof(QueueWorkerOptions.DrainTimeout), nameof(QueueWorkerOptions.OutageGracePeriod),
+        nameof(QueueWorkerOptions.RetryDelays),
     ];
 
     /// <param name="group">The group, unless the section names another.</param>
@@ -30,8 +30,24 @@ internal static class WorkerSection
         IServiceProvider provider, IConfiguration section, string? group, string[] topics)
     {
         CheckNames(section, Names, "a worker");
-        ResilientConsumerOptions options =
-            ReadValues(section, ReadClient(provider, section, ClientSections.Consumer, group).ToConsumer(), topics);
+        ResilientConsumerOptions defaults = new() { Consumer = null!, Topics = topics };
+        ResilientConsumerOptions options = new()
+        {
+            Consumer = ReadClient(provider, section, ClientSections.Consumer, group).ToConsumer(),
+            Topics = Value(section, nameof(defaults.Topics), topics, SectionValues.List),
+            RetryDelays = Value(section, nameof(defaults.RetryDelays), defaults.RetryDelays, Durations),
+            DeadLetterTopic = section[nameof(defaults.DeadLetterTopic)] is { Length: > 0 } topic ? topic : null,
+            MaxConcurrency = Value(section, nameof(defaults.MaxConcurrency), defaults.MaxConcurrency, Count),
+            MaxBatchSize = Value(section, nameof(defaults.MaxBatchSize), defaults.MaxBatchSize, it => Count(it)),
+            MaxBatchWait = Value(section, nameof(defaults.MaxBatchWait), defaults.MaxBatchWait, it => Duration(it)),
+            MaxPendingRecords = Value(section, nameof(defaults.MaxPendingRecords), defaults.MaxPendingRecords, Count),
+            MaxPendingBytes = Value(
+                section, nameof(defaults.MaxPendingBytes), defaults.MaxPendingBytes,
+                it => SectionValues.Number(it, 1, long.MaxValue)),
+            DrainTimeout = Value(section, nameof(defaults.DrainTimeout), defaults.DrainTimeout, Duration),
+            OutageGracePeriod =
+                Value(section, nameof(defaults.OutageGracePeriod), defaults.OutageGracePeriod, Duration),
+        };
         return options.FindError() is { } error ? throw SectionValues.Error(section, error) : options;
     }
 
@@ -40,14 +56,16 @@ internal static class WorkerSection
         IServiceProvider provider, IConfiguration section, string? group, string[] topics)
     {
         CheckNames(section, QueueNames, "a queue worker");
-        ResilientConsumerOptions common = ReadValues(section, consumer: new(), topics);
+        QueueWorkerOptions defaults = new() { ShareConsumer = null!, Topics = topics };
         QueueWorkerOptions options = new()
         {
             ShareConsumer = ReadClient(provider, section, ClientSections.ShareConsumer, group).ToShareConsumer(),
-            Topics = common.Topics,
-            MaxConcurrency = common.MaxConcurrency,
-            DrainTimeout = common.DrainTimeout,
-            OutageGracePeriod = common.OutageGracePeriod,
+            Topics = Value(section, nameof(defaults.Topics), topics, SectionValues.List),
+            RetryDelays = Value(section, nameof(defaults.RetryDelays), defaults.RetryDelays, Durations),
+            MaxConcurrency = Value(section, nameof(defaults.MaxConcurrency), defaults.MaxConcurrency, Count),
+            DrainTimeout = Value(section, nameof(defaults.DrainTimeout), defaults.DrainTimeout, Duration),
+            OutageGracePeriod =
+                Value(section, nameof(defaults.OutageGracePeriod), defaults.OutageGracePeriod, Duration),
         };
         return options.FindError() is { } error ? throw SectionValues.Error(section, error) : options;
     }
@@ -73,38 +91,13 @@ internal static class WorkerSection
             return sections.AddOwn(section.GetSection(subsection));
         });
 
-    private static ResilientConsumerOptions ReadValues(
-        IConfiguration section, ConsumerOptions consumer, string[] topics)
-    {
-        ResilientConsumerOptions defaults = new() { Consumer = consumer, Topics = topics };
-        return new()
-        {
-            Consumer = consumer,
-            Topics = Value(nameof(defaults.Topics), topics, SectionValues.List),
-            RetryDelays = Value(
-                nameof(defaults.RetryDelays), defaults.RetryDelays,
-                entry => [.. SectionValues.List(entry).Select(text => SectionValues.Duration(entry, text))]),
-            DeadLetterTopic = section[nameof(defaults.DeadLetterTopic)] is { Length: > 0 } topic ? topic : null,
-            MaxConcurrency = Value(nameof(defaults.MaxConcurrency), defaults.MaxConcurrency, Count),
-            MaxBatchSize = Value(nameof(defaults.MaxBatchSize), defaults.MaxBatchSize, entry => Count(entry)),
-            MaxBatchWait = Value(
-                nameof(defaults.MaxBatchWait), defaults.MaxBatchWait,
-                entry => SectionValues.Duration(entry, entry.Value)),
-            MaxPendingRecords = Value(nameof(defaults.MaxPendingRecords), defaults.MaxPendingRecords, Count),
-            MaxPendingBytes = Value(
-                nameof(defaults.MaxPendingBytes), defaults.MaxPendingBytes,
-                entry => SectionValues.Number(entry, 1, long.MaxValue)),
-            DrainTimeout = Value(
-                nameof(defaults.DrainTimeout), defaults.DrainTimeout,
-                entry => SectionValues.Duration(entry, entry.Value)),
-            OutageGracePeriod = Value(
-                nameof(defaults.OutageGracePeriod), defaults.OutageGracePeriod,
-                entry => SectionValues.Duration(entry, entry.Value)),
-        };
+    private static T Value<T>(IConfiguration section, string name, T missing, Func<IConfigurationSection, T> read) =>
+        section.GetSection(name) is var entry && entry.Exists() ? read(entry) : missing;
 
-        T Value<T>(string name, T missing, Func<IConfigurationSection, T> read) =>
-            section.GetSection(name) is var entry && entry.Exists() ? read(entry) : missing;
+    private static int Count(IConfigurationSection entry) => (int)SectionValues.Number(entry, 1);
 
-        static int Count(IConfigurationSection entry) => (int)SectionValues.Number(entry, 1);
-    }
+    private static TimeSpan Duration(IConfigurationSection entry) => SectionValues.Duration(entry, entry.Value);
+
+    private static IReadOnlyList<TimeSpan> Durations(IConfigurationSection entry) =>
+        [.. SectionValues.List(entry).Select(text => SectionValues.Duration(entry, text))];
 }

@@ -4,9 +4,15 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>Keeps the text of each log message.</summary>
-internal sealed class LineLogger : ILogger
+internal sealed class LineLogger : ILogger, ILoggerProvider
 {
     public ConcurrentQueue<string> Lines { get; } = [];
+
+    ILogger ILoggerProvider.CreateLogger(string categoryName) => this;
+
+    void IDisposable.Dispose()
+    {
+    }
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Net.Sockets;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
@@ -11,6 +12,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tests.Integration.Client;
 
@@ -23,10 +25,12 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     // Each call as VALUE#DELIVERY.
     private readonly ConcurrentQueue<string> _calls = [];
     private readonly List<IHost> _hosts = [];
+    private readonly LineLogger _log = new();
     private KafkaTestCluster _cluster = null!;
     private KafkaAdmin _admin = null!;
     private Func<string, CancellationToken, Task> _handle = (_, _) => Task.CompletedTask;
     private RecordErrorAction? _action;
+    private TimeSpan _shutdownTimeout = TimeSpan.FromDays(1);
 
     public async ValueTask InitializeAsync()
     {
@@ -71,10 +75,12 @@ public sealed class QueueWorkerTests : IAsyncLifetime
         (_action, _handle) = (action, (_, _) => throw new FormatException());
         await ProduceAsync("a");
 
-        await StartAsync();
+        await StartAsync("RetryDelays=00:00:00.01");
 
         await UntilFinishedAsync();
         Assert.Equal(calls.Split(' '), _calls);
+        Assert.Equal(action == RecordErrorAction.Skip ? 0 : 1, CountLines("is given up", "writes it to dlq.t"));
+        Assert.Equal(0, CountLines("begins at the end") + CountLines("has no dead letter topic"));
         Assert.Equal(action == RecordErrorAction.Skip ? 0 : 1, (await _cluster.ReadAllAsync("dlq.t")).Count);
     }
 
@@ -135,6 +141,7 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     [Theory]
     [InlineData(typeof(SocketException), "a b c")]
     [InlineData(typeof(TimeoutException), "a")]
+    [InlineData(typeof(InvalidOperationException), "a b c")]
     public async Task Server_IsDownBeyondTheGracePeriod_UsesNoAttempt(Type error, string values)
     {
         _handle = (_, _) => _calls.Count < 5 ? throw (Exception)Activator.CreateInstance(error)! : Task.CompletedTask;
@@ -181,6 +188,108 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Stop_AFetchIsInFlight_RunsItsJob()
+    {
+        await ProduceAsync("a");
+        IHost host = await StartAsync("ShareConsumer:FetchMaxWaitMs=2000", "DrainTimeout=01:00:00");
+        await UntilFinishedAsync();
+
+        Task stopped = host.StopAsync();
+        await ProduceAsync("b");
+        await stopped;
+        await StartAsync();
+
+        await Wait.UntilAsync(() => _calls.Count == 2);
+        Assert.Equal(["a#1", "b#1"], _calls);
+    }
+
+    [Fact]
+    public async Task Stop_DrainTimeoutExceedsTheHostsLimit_WarnsAndEndsTheDrainEarlier()
+    {
+        (_shutdownTimeout, _handle) = (TimeSpan.FromSeconds(1), (_, stopping) => Task.Delay(-1, stopping));
+        await ProduceAsync("a");
+        IHost host = await StartAsync("DrainTimeout=01:00:00");
+        await Wait.UntilAsync(() => !_calls.IsEmpty);
+
+        host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+
+        await host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single().ExecuteTask!
+            .WaitAsync(Wait.Timeout);
+        Assert.Equal((1, 1), (CountLines("does not fit", "ShutdownTimeout"), CountLines("is abandoned")));
+    }
+
+    [Fact]
+    public async Task Job_FillsTheWindow_HealthNamesItUntilItEnds()
+    {
+        await SetAsync("share.partition.max.record.locks", "100");
+        TaskCompletionSource end = new();
+        _handle = (value, stopping) => value == "long" ? end.Task.WaitAsync(stopping) : Task.CompletedTask;
+        await ProduceAsync("long" + string.Concat(Enumerable.Repeat(" short", 150)));
+        IHost host = await StartAsync("MaxConcurrency=4", "OutageGracePeriod=00:00:01");
+
+        await WorkerHost.UntilHealthAsync(
+            host, HealthStatus.Degraded, "t-0 offset 0 is not finished, and the broker delivers only 100 offsets");
+        end.SetResult();
+
+        await WorkerHost.UntilHealthAsync(host, HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task GroupState_CannotBeRead_HealthNamesIt()
+    {
+        await ProduceAsync("a");
+        IHost host = await StartAsync("OutageGracePeriod=00:00:01");
+        await UntilFinishedAsync();
+
+        using (_cluster.Faults.Fail(ApiKey.DescribeShareGroupOffsets, ErrorCode.UnknownServerError))
+        {
+            await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "__share_group_state");
+        }
+
+        await WorkerHost.UntilHealthAsync(host, HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task Renewals_AreForbidden_WarningNamesTheSetting()
+    {
+        await SetAsync("share.renew.acknowledge.enable", "false");
+        await SetAsync("share.record.lock.duration.ms", "1000");
+        _handle = (_, stopping) => Task.Delay(Timeout.Infinite, stopping);
+        await ProduceAsync("a");
+
+        await StartAsync("DrainTimeout=00:00:00");
+
+        await Wait.UntilAsync(() => CountLines("refused to renew", "share.renew.acknowledge.enable") > 0);
+    }
+
+    [Fact]
+    public async Task Group_HasKafkasDefaults_WorkerWarnsOfItsStartOnlyWhileItIsNew()
+    {
+        await SetAsync("share.auto.offset.reset", "latest");
+        await StartAsync();
+        await Wait.UntilAsync(async () =>
+        {
+            await ProduceAsync("a");
+            return !_calls.IsEmpty;
+        });
+        await UntilFinishedAsync();
+
+        await StartAsync();
+
+        await Wait.UntilAsync(() => CountLines("Consuming t") == 2);
+        Assert.Equal((1, 2), (CountLines("begins at the end"), CountLines("has no dead letter topic")));
+    }
+
+    [Fact]
+    public async Task GroupId_BelongsToAConsumerGroup_FailureAsksForANewOne()
+    {
+        await _admin.Groups.AlterOffsetsAsync(
+            "g", new Dictionary<TopicPartition, OffsetAndMetadata> { [new("t", 0)] = new(0) });
+
+        await WorkerHost.UntilHealthAsync(await StartAsync(), HealthStatus.Unhealthy, "choose a new group id");
+    }
+
+    [Fact]
     public async Task Action_IsStop_HealthIsUnhealthyAndTheRecordComesAgain()
     {
         _action = RecordErrorAction.Stop;
@@ -195,7 +304,8 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("RetryDelays", "00:00:01")]
+    [InlineData("MaxBatchSize", "1")]
+    [InlineData("RetryDelays", "30.00:00:00")]
     [InlineData("MaxConcurrency", "0")]
     [InlineData("DrainTimeout", "30.00:00:00")]
     public async Task Option_IsUnknownOrInvalid_HostDoesNotStart(string name, string value) => Assert.Contains(
@@ -205,6 +315,8 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddCommandLine([.. options.Select(option => $"Kafka:Workers:g:{option}")]);
+        builder.Logging.AddProvider(_log);
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = _shutdownTimeout);
         builder.Configuration["ConnectionStrings:kafka"] = _cluster.BootstrapServers;
         builder.Services.AddKafka("kafka").AddSingleton(this).AddKafkaQueueWorker<Working>("g", "t")
             .AddHealthChecks().AddKafka(timeout: Wait.Timeout);
@@ -213,6 +325,8 @@ public sealed class QueueWorkerTests : IAsyncLifetime
         _hosts.Add(host);
         return host;
     }
+
+    private int CountLines(params string[] words) => _log.Lines.Count(line => words.All(line.Contains));
 
     private async Task SetAsync(string name, string value) =>
         await _admin.Configs.AlterAsync(ConfigResource.Group("g"), [ConfigChange.Set(name, value)]);

@@ -5,6 +5,7 @@ using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
+using KRaftSharp.Protocol;
 using KRaftSharp.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -52,6 +53,58 @@ public sealed class WorkerHandoverTests
         Assert.Equal(log[1..], await RunAsync(cluster, "copy", hanging: "yz"));
     }
 
+    [Fact]
+    public async Task Commit_IsCopiedToAnotherGroup_NothingIsSkipped()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
+        await using KafkaAdmin admin = cluster.CreateAdmin();
+        await FillAsync(cluster, "t", "abcdef");
+        await RunAsync(cluster, "t", hanging: "bf");
+
+        await admin.Groups.AlterOffsetsAsync("other", await admin.Groups.ListOffsetsAsync("g"));
+
+        Assert.Equal("bcdef", await RunAsync(cluster, "t", hanging: "bf", group: "other"));
+    }
+
+    [Fact]
+    public async Task LastCommit_MeetsARebalance_IsRepeatedAndHasTheLeaderEpoch()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
+        await using KafkaAdmin admin = cluster.CreateAdmin();
+        await FillAsync(cluster, "t", "abcdef");
+        cluster.Faults.Fail(ApiKey.OffsetCommit, ErrorCode.RebalanceInProgress, times: 2);
+
+        await RunAsync(cluster, "t", hanging: "bf");
+
+        OffsetAndMetadata commit = (await admin.Groups.ListOffsetsAsync("g"))[Partition];
+        Assert.Equal((1, 0), (commit.Offset, commit.LeaderEpoch));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task PlainConsumer_CommitsWithoutAFinishedRecord_CommitHasTheLeaderEpoch(bool startsAtEnd)
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
+        await using KafkaAdmin admin = cluster.CreateAdmin();
+        await FillAsync(cluster, "t", "ab");
+        OffsetReset reset = startsAtEnd ? OffsetReset.Latest : OffsetReset.Earliest;
+        await using (KafkaConsumer consumer = KafkaConsumer.Create(
+            new() { BootstrapServers = cluster.BootstrapServers, GroupId = "g", OffsetReset = reset }))
+        {
+            consumer.Assign([Partition]);
+            await Wait.UntilAsync(async () => await HasFailedAsync(consumer) || consumer.Position(Partition) == 2);
+        }
+
+        Assert.Equal(
+            new OffsetAndMetadata(startsAtEnd ? 2 : 0, LeaderEpoch: 0),
+            (await admin.Groups.ListOffsetsAsync("g"))[Partition]);
+
+        static async Task<bool> HasFailedAsync(KafkaConsumer consumer) => await Record.ExceptionAsync(
+            () => consumer.ConsumeOnePollAsync((_, _) => throw new FormatException(), TimeSpan.FromSeconds(0.1)))
+            is FormatException;
+    }
+
     private static async Task FillAsync(KafkaTestCluster cluster, string topic, string letters)
     {
         await cluster.CreateTopicAsync(topic);
@@ -62,12 +115,13 @@ public sealed class WorkerHandoverTests
     }
 
     /// <summary>Runs a worker until both of its slots hang, and returns the letters of all its calls.</summary>
-    private static async Task<string> RunAsync(KafkaTestCluster cluster, string topic, string hanging)
+    private static async Task<string> RunAsync(
+        KafkaTestCluster cluster, string topic, string hanging, string group = "g")
     {
-        ConsumerOptions consumer = new() { BootstrapServers = cluster.BootstrapServers, GroupId = "g" };
+        ConsumerOptions consumer = new() { BootstrapServers = cluster.BootstrapServers, GroupId = group };
         ResilientConsumerOptions options = new()
         {
-            Consumer = consumer with { OffsetReset = OffsetReset.Earliest },
+            Consumer = consumer with { OffsetReset = OffsetReset.Earliest, AutoCommitInterval = TimeSpan.FromHours(1) },
             Topics = [topic],
             RetryDelays = [],
             MaxConcurrency = 2,

@@ -53,7 +53,7 @@ public abstract class WorkerHost : IAsyncLifetime
         ];
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddCommandLine([.. defaults.Concat(options).Select(it => $"Kafka:Workers:g:{it}")]);
-        builder.Logging.AddProvider(new Logs(_log));
+        builder.Logging.AddProvider(_log);
         builder.Configuration["ConnectionStrings:kafka"] = Cluster.BootstrapServers;
         builder.Services.AddKafka("kafka").AddSingleton(this).AddKafkaWorker<Saving>("g", "t")
             .AddSingleton(new Serde<string?>(Serializers.Utf8, new Texts()))
@@ -107,15 +107,6 @@ public abstract class WorkerHost : IAsyncLifetime
             values.ForEach(test.Handle);
             test.Batches.Enqueue(string.Join(' ', values));
             return default;
-        }
-    }
-
-    private sealed class Logs(ILogger logger) : ILoggerProvider
-    {
-        public ILogger CreateLogger(string categoryName) => logger;
-
-        public void Dispose()
-        {
         }
     }
 

@@ -6,16 +6,17 @@ namespace KRaftSharp.Tests.Unit.Client.Hosting;
 
 public sealed class HandoverTests
 {
-    private const string Prefix = "kraftsharp-finished-1:";
+    private const string Prefix = "kraftsharp-finished-2:";
 
     [Fact]
     public void Metadata_OfTwoGaps_HasItsStoredForm() => Assert.Equal(
-        Prefix + "5,499,5572477062595332940,1,2,2,490",
-        FinishedOffsets.Between(5, At(499), [9, 5, 8, 500]).Format(5, 4096));
+        Prefix + "5,499,1993309423525649033,1,2,2,490",
+        FinishedOffsets.Between(5, At(499), [9, 5, 8, 500], "g").Format(5, 4096));
 
     [Theory]
     [InlineData("")]
     [InlineData("5,9,0,1,4")]
+    [InlineData("kraftsharp-finished-1:5,9,0,1,4")]
     [InlineData(Prefix + "4,9,0,1,4")]
     [InlineData(Prefix + "5,9,0,1,5")]
     [InlineData(Prefix + "5,9,0,1")]
@@ -84,7 +85,7 @@ public sealed class HandoverTests
 
             commit = unfinished.FirstOrDefault(position);
             metadata = handover.MetadataFor(
-                commit, last is null ? null : FinishedOffsets.Between(commit, last, unfinished), maxLength);
+                commit, last is null ? null : FinishedOffsets.Between(commit, last, unfinished, "g"), maxLength);
             Assert.InRange(metadata.Length, 0, maxLength);
         }
 
@@ -97,7 +98,7 @@ public sealed class HandoverTests
     public void Log_GoesBackOrHasALaterLeader_NothingMoreIsSkipped(long offset, int epoch)
     {
         Handover handover = new();
-        handover.Inherit(FinishedOffsets.Between(5, At(9), [5]), commit: 5, epoch: 0);
+        handover.Inherit(FinishedOffsets.Between(5, At(9), [5], "g"), commit: 5, epoch: 0);
         Assert.True(handover.Skips(At(6)));
 
         Assert.False(handover.Skips(At(offset, epoch)));
@@ -112,7 +113,7 @@ public sealed class HandoverTests
         handover.MarkTaken(At(9));
 
         Assert.False(handover.Skips(At(7)));
-        Assert.Empty(handover.MetadataFor(5, FinishedOffsets.Between(5, At(9), [5]), 4096));
+        Assert.Empty(handover.MetadataFor(5, FinishedOffsets.Between(5, At(9), [5], "g"), 4096));
     }
 
     private static ConsumerRecord At(long offset, int epoch = 0) =>

@@ -62,7 +62,7 @@ internal sealed class ModelWorker(int? batchSize) : TimeProvider
         await pending.WhenNotFull(maxBytes: 1).WaitAsync(runner.Halted)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         runner.ThrowIfFailed();
-        Assert.Null(pending.FirstOffset);
+        Assert.Null(pending.FirstUnfinished);
     }
 
     private async ValueTask HandleAsync(IReadOnlyList<ConsumerRecord> records)

@@ -1,4 +1,7 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
+using KRaftSharp.Protocol.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Client.Hosting;
@@ -17,7 +20,8 @@ public sealed class OvertakingTests : IDisposable
 
     public OvertakingTests()
     {
-        ResilientConsumerOptions options = new() { Consumer = new(), Topics = ["t"], MaxConcurrency = Slots };
+        ResilientConsumerOptions options =
+            new() { Consumer = new() { GroupId = "g" }, Topics = ["t"], MaxConcurrency = Slots };
         _runner = new(options, new(null!, null!, null!, _time, new(null!, NullLogger.Instance)), default, default);
         _pending = new(new(_runner, concurrency: 0, _time), new("t", null, "retry", "dlq"), options);
     }
@@ -34,20 +38,43 @@ public sealed class OvertakingTests : IDisposable
     [InlineData(2, 9000, 9000)]
     [InlineData(10, 1000, 1)]
     [InlineData(3, 4000, 10)]
-    public async Task Drain_OneKeyIsBusy_ClosesAllGapsInTime(int every, int busyMs, int otherMs)
+    public async Task Drain_OneKeyIsBusy_StartsNoCallAndItsCommitListsAllFinishedRecords(int every, int busyMs, int otherMs)
     {
         Fill(every);
         Run(busyMs, otherMs, untilMs: (200 * busyMs) + 1);
 
-        long stoppedAt = _time.NowMs;
+        int started = _handled.Count + _calls.Count;
         Task drain = _pending.DrainAsync(isLost: false);
-        Run(busyMs, otherMs, untilMs: stoppedAt + 9999);
-
-        Assert.Equal(0, _calls.Count);
-        Assert.Equal(_handled.Count, _pending.FirstOffset);
-        Assert.True(_handled.Count >= 199 * every, "the limit has slowed the busy key");
-        Assert.True(_pending.Closed.IsCancellationRequested);
+        Run(busyMs, otherMs, untilMs: long.MaxValue);
         await drain.WaitAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(started, _handled.Count);
+        long commit = _pending.FirstUnfinished!.Value.Offset;
+        string metadata = _pending.FinishedAbove(commit)?.Format(commit, maxLength: 4096) ?? "";
+        IEnumerable<int> listed = (FinishedOffsets.Parse(new(commit, metadata))?.Runs ?? [])
+            .SelectMany(run => Enumerable.Range((int)run.Start, (int)(run.End - run.Start)));
+        Assert.Equal(_handled.Order(), Enumerable.Range(0, (int)commit).Concat(listed).Select(it => (long)it));
+    }
+
+    [Fact]
+    public void Witness_HasSucceededBeforeItsTurn_IsListedAsFinished()
+    {
+        ConsumerRecord[] records = [new("t", 0, 0), new("t", 0, 1), new("t", 0, 2)];
+        Array.ForEach(records, record => _pending.Add(record));
+
+        _pending.MarkHandled(records[2]);
+
+        Assert.Equal([(2, 3)], _pending.FinishedAbove(0)!.Runs);
+    }
+
+    [Fact]
+    public void Log_IsTruncatedUnderPendingRecords_CommitHasTheOldEpoch()
+    {
+        _pending.Add(new(new("t", 0), new RecordView { Offset = 600 }, leaderEpoch: 0));
+        _pending.Add(new(new("t", 0), new RecordView { Offset = 400 }, leaderEpoch: 2));
+        _pending.TakeNext();
+
+        Assert.Equal(new OffsetAndMetadata(400, LeaderEpoch: 0), _pending.FirstUnfinished);
     }
 
     [Theory]
@@ -57,18 +84,18 @@ public sealed class OvertakingTests : IDisposable
     {
         Fill(every: 2);
         Run(busyMs: int.MaxValue, otherMs: 1, untilMs: 1000);
-        Assert.InRange(_handled.Count, 1, 10);
+        Assert.Equal(PendingRecords.MaxGaps + 1, _handled.Count);
 
         _calls.Peek().IsStuck = fails;
         _time.Advance(fails ? 0 : 10_000);
         Run(busyMs: int.MaxValue, otherMs: 1, untilMs: _time.NowMs + 1000);
 
-        Assert.Equal(2000, _handled.Count);
+        Assert.Equal(4000, _handled.Count);
     }
 
     private void Fill(int every)
     {
-        for (int offset = 0; offset < 4000; offset++)
+        for (int offset = 0; offset < 8000; offset++)
         {
             _pending.Add(new("t", 0, offset, BitConverter.GetBytes(offset % every == 0 ? 0 : offset)));
         }
@@ -92,7 +119,7 @@ public sealed class OvertakingTests : IDisposable
 
             _time.Advance(endMs - _time.NowMs);
             _handled.Add(lane.Records[0].Offset);
-            lane.Release(lane.Records);
+            _pending.Release(lane, lane.Records);
             lane.Running = null;
             _pending.End(_calls.Dequeue(), isFinished: true);
         }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using KRaftSharp.Client.Consumer;
@@ -6,7 +7,7 @@ using KRaftSharp.Client.Diagnostics;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Records the duration of a worker's calls, and what becomes of its records.</summary>
-internal sealed class WorkerMetrics(ConsumerOptions options)
+internal sealed class WorkerMetrics(ClientOptions options, string? group)
 {
     public const string Handled = "handled";
     public const string RetriedInPlace = "retry";
@@ -23,6 +24,8 @@ internal sealed class WorkerMetrics(ConsumerOptions options)
 
     private static readonly Counter<long> Outcomes = Meter.CreateCounter<long>(
         "kafka.worker.record.outcome", "{record}", "Records of a worker, by the outcome of their attempt");
+
+    private readonly ConcurrentDictionary<string, KeyValuePair<string, object?>[]> _tags = [];
 
     public void RecordCall(CallWatch.Entry call, Exception? error = null)
     {
@@ -48,12 +51,7 @@ internal sealed class WorkerMetrics(ConsumerOptions options)
         }
     }
 
-    private TagList TagsOf(ConsumerRecord record) => new()
-    {
-        { "messaging.system", "kafka" },
-        { "messaging.operation.name", "process" },
-        { "messaging.destination.name", record.Topic },
-        { "messaging.consumer.group.name", options.GroupId },
-        { "messaging.client.id", options.ClientId },
-    };
+    private TagList TagsOf(ConsumerRecord record) => new(_tags.TryGetValue(record.Topic, out var tags)
+        ? tags
+        : _tags[record.Topic] = [.. KafkaTracing.ProcessTags(options, group, record.Topic)]);
 }

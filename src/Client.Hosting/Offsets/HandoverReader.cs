@@ -86,8 +86,11 @@ internal sealed class HandoverReader(KafkaConsumer source, StartOffsets starts, 
         bool CheckFirst(ConsumerRecord record)
         {
             (FinishedOffsets finished, long commit, Handover handover) = claims[record.TopicPartition];
-            if (open.Remove(record.TopicPartition) && FinishedOffsets.FingerprintOf(record) == finished.Fingerprint)
+            if (open.Remove(record.TopicPartition)
+                && FinishedOffsets.FingerprintOf(record, source.Options.GroupId!) == finished.Fingerprint)
             {
+                long count = finished.Runs.Sum(run => run.End - run.Start);
+                ServiceLogMessages.HandoverFound(logger, record.TopicPartition, count, commit);
                 handover.Inherit(finished, commit, record.LeaderEpoch);
             }
 

@@ -6,9 +6,7 @@ namespace KRaftSharp.Client.Hosting;
 /// behind it are tried as witnesses. A witness overtakes good records if the outage ends just before its call, so
 /// witnesses are few. Without this proof, the outage of a database lasts, and any other ends after
 /// <paramref name="grace"/>.</remarks>
-/// <param name="alwaysNeedsProof">True if every outage lasts like that of a database. A queue needs this: its retries
-/// have no delay, so all its records would use up their attempts within seconds.</param>
-internal sealed class OutageJudge(TimeSpan grace, TimeProvider time, bool alwaysNeedsProof = false)
+internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
 {
     // The failed records in a row that look like an outage. More are needed for a kind that bad records have had.
     private const int ShortestRow = 2;
@@ -80,7 +78,7 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time, bool always
             suspect.Kind = error.GetBaseException().GetType();
             OutageSign sign = Outages.SignOf(error);
             suspect.IsTransient = sign >= OutageSign.Likely;
-            suspect.NeedsProof = alwaysNeedsProof || sign >= OutageSign.OfDatabase;
+            suspect.NeedsProof = sign >= OutageSign.OfDatabase;
 
             // Such records wait for their proof even if they are bad, and frequent ones must not slow the others.
             bool isFrequent = suspect.NeedsProof && !suspect.IsTransient && IsFamiliar(suspect);

@@ -10,7 +10,7 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>The finished offsets above a commit, and their text in the commit's metadata.</summary>
 /// <remarks>A commit cannot pass an unfinished record. If a drain cancels the call for offset 5 after other keys have
 /// finished 6 to 499, the next owner would repeat all of those. So the commit of 5 lists them, as
-/// <c>kraftsharp-finished-1:5,499,FINGERPRINT,1,494</c>. After the committed offset and the anchor, each pair of
+/// <c>kraftsharp-finished-2:5,499,FINGERPRINT,1,494</c>. After the committed offset and the anchor, each pair of
 /// numbers counts the offsets to handle and then the offsets to skip.</remarks>
 /// <param name="Anchor">The offset of the last finished record. After a truncation or a restore, other records can
 /// have the listed offsets, so the list is valid only while the log still has this record.</param>
@@ -18,11 +18,11 @@ namespace KRaftSharp.Client.Hosting;
 /// <param name="Runs">Ascending ranges that do not overlap and do not pass the anchor. An end is exclusive.</param>
 internal sealed record FinishedOffsets(long Anchor, long Fingerprint, IReadOnlyList<(long Start, long End)> Runs)
 {
-    private const string Prefix = "kraftsharp-finished-1:";
+    private const string Prefix = "kraftsharp-finished-2:";
     private const int HeadLength = 3;
 
     /// <summary>Lists the offsets from a commit to the last finished record, except the unfinished ones.</summary>
-    public static FinishedOffsets Between(long commit, ConsumerRecord last, IEnumerable<long> unfinished)
+    public static FinishedOffsets Between(long commit, ConsumerRecord last, IEnumerable<long> unfinished, string group)
     {
         List<(long, long)> runs = [];
         long start = commit;
@@ -36,7 +36,7 @@ internal sealed record FinishedOffsets(long Anchor, long Fingerprint, IReadOnlyL
             start = Math.Max(start, end + 1);
         }
 
-        return new(last.Offset, FingerprintOf(last), runs);
+        return new(last.Offset, FingerprintOf(last, group), runs);
     }
 
     /// <summary>Returns null for metadata that is foreign or invalid, or was written for another offset.</summary>
@@ -72,10 +72,12 @@ internal sealed record FinishedOffsets(long Anchor, long Fingerprint, IReadOnlyL
         return new(anchor, fingerprint, runs);
     }
 
-    /// <summary>Returns 63 bits of a hash of the record's offset, time and content.</summary>
-    public static long FingerprintOf(ConsumerRecord record)
+    /// <summary>Returns 63 bits of a hash of the record's offset, time and content, and of the group. A program can
+    /// copy a commit with its metadata to another group, which has not handled the listed records.</summary>
+    public static long FingerprintOf(ConsumerRecord record, string group)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        Append(Encoding.UTF8.GetBytes(group));
         AppendNumber(record.Offset);
         AppendNumber(record.TimestampMs);
         Append(record.Key);

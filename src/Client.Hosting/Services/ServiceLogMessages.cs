@@ -68,8 +68,8 @@ internal static partial class ServiceLogMessages
     public static partial void WaitAbandoned(ILogger logger, TopicPartition partition, long offset);
 
     [LoggerMessage(18, LogLevel.Warning, "The work on {Partition} offsets {First} to {Last} is abandoned, because it "
-        + "has not ended within the DrainTimeout of {Timeout}. These records are read again, perhaps while their "
-        + "handler still runs. Pass its cancellation token on, or raise DrainTimeout")]
+        + "has not ended within the DrainTimeout of {Timeout} and the host's ShutdownTimeout. These records are read "
+        + "again, perhaps while their handler still runs. Pass its cancellation token on, or raise these timeouts")]
     public static partial void WorkAbandoned(
         ILogger logger, TopicPartition partition, long first, long last, TimeSpan timeout);
 
@@ -86,13 +86,12 @@ internal static partial class ServiceLogMessages
         + "finished records above its commit, so such records are handled again: {Reason}")]
     public static partial void HandoverFailed(ILogger logger, string reason);
 
-    [LoggerMessage(30, LogLevel.Information, "Consuming {Topics} in share group {Group}")]
-    public static partial void QueueSubscribed(ILogger logger, IReadOnlyList<string> topics, string group);
+    [LoggerMessage(22, LogLevel.Information, "The last owner of {Partition} has finished {Count} records after its "
+        + "commit at offset {Offset}, so the service skips them")]
+    public static partial void HandoverFound(ILogger logger, TopicPartition partition, long count, long offset);
 
-    [LoggerMessage(31, LogLevel.Warning, "The record at {Partition} offset {Offset} failed (attempt {Attempt}), and "
-        + "goes back to the broker with the acknowledgement {Type}. After Reject, or if this was the last attempt "
-        + "that the group's share.delivery.count.limit allows, it does not come again: the broker writes it to the "
-        + "group's dead letter topic, or drops it if there is none")]
-    public static partial void GivenBack(
-        ILogger logger, TopicPartition partition, long offset, int attempt, string type, Exception error);
+    [LoggerMessage(23, LogLevel.Warning, "The DrainTimeout of {Timeout} does not fit into the host's ShutdownTimeout "
+        + "of {ShutdownTimeout}, so a stop cancels the handlers after {Limit}. Raise HostOptions.ShutdownTimeout, and "
+        + "in Kubernetes also terminationGracePeriodSeconds")]
+    public static partial void DrainTooLong(ILogger logger, TimeSpan timeout, TimeSpan shutdownTimeout, TimeSpan limit);
 }

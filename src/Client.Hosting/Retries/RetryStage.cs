@@ -29,11 +29,9 @@ internal sealed record RetryStage(string Source, TimeSpan? Delay, string Next, s
             ? record.WithTimestamp(original)
             : record;
 
-    /// <summary>Reads the count from the header of a retry. In a share group, the broker counts.</summary>
+    /// <summary>Reads the count from the header of a retry.</summary>
     public int EarlierAttempts(ConsumerRecord record) =>
-        ushort.TryParse(Inherited(record, DeadLetterHeaders.DeliveryCount), out ushort count)
-            ? count
-            : (record.DeliveryCount ?? 1) - 1;
+        ushort.TryParse(Inherited(record, DeadLetterHeaders.DeliveryCount), out ushort count) ? count : 0;
 
     /// <summary>Returns a header of an earlier failure. In a source topic, it belongs to another application.</summary>
     public string? Inherited(ConsumerRecord record, string name) =>

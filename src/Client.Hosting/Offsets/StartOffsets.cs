@@ -12,12 +12,12 @@ internal sealed class StartOffsets(KafkaConsumer consumer, RetryTopics topics, I
 {
     private readonly ConsumerOptions _options = topics.Options.Consumer;
     private readonly HashSet<string> _unstarted = [.. topics.Options.Topics];
-    private readonly Dictionary<string, Dictionary<TopicPartition, long>> _chosen = [];
+    private readonly Dictionary<string, Dictionary<TopicPartition, OffsetAndTimestamp>> _chosen = [];
 
     /// <summary>The offsets of a first start, also of other members' partitions. The next commit includes them.
     /// </summary>
-    public Dictionary<TopicPartition, OffsetAndMetadata> Uncommitted() =>
-        _chosen.Values.SelectMany(topic => topic).ToDictionary(it => it.Key, it => new OffsetAndMetadata(it.Value));
+    public Dictionary<TopicPartition, OffsetAndMetadata> Uncommitted() => _chosen.Values.SelectMany(topic => topic)
+        .ToDictionary(it => it.Key, it => new OffsetAndMetadata(it.Value.Offset, LeaderEpoch: it.Value.LeaderEpoch));
 
     public void MarkCommitted()
     {
@@ -54,18 +54,18 @@ internal sealed class StartOffsets(KafkaConsumer consumer, RetryTopics topics, I
             return;
         }
 
-        if (!_chosen.TryGetValue(topic, out Dictionary<TopicPartition, long>? offsets))
+        if (!_chosen.TryGetValue(topic, out Dictionary<TopicPartition, OffsetAndTimestamp>? offsets))
         {
             _chosen[topic] = offsets = await ChooseAsync(all, createdLater.Contains(topic), cancellation);
         }
 
         foreach (TopicPartition partition in own.Where(offsets.ContainsKey))
         {
-            consumer.Seek(partition, offsets[partition]);
+            consumer.Seek(partition, offsets[partition].Offset, offsets[partition].LeaderEpoch);
         }
     }
 
-    private async Task<Dictionary<TopicPartition, long>> ChooseAsync(
+    private async Task<Dictionary<TopicPartition, OffsetAndTimestamp>> ChooseAsync(
         TopicPartition[] partitions, bool isNew, CancellationToken cancellation)
     {
         var bounds = isNew
@@ -74,7 +74,7 @@ internal sealed class StartOffsets(KafkaConsumer consumer, RetryTopics topics, I
         var found = !isNew && _options is { OffsetReset: OffsetReset.ByDuration, OffsetResetDuration: { } back }
             ? await consumer.OffsetsForTimeAsync(partitions, Ago(back), cancellation)
             : bounds;
-        return partitions.ToDictionary(it => it, it => found[it].Offset < 0 ? bounds[it].Offset : found[it].Offset);
+        return partitions.ToDictionary(it => it, it => found[it].Offset < 0 ? bounds[it] : found[it]);
     }
 
     // A negative time would have a meaning of its own.

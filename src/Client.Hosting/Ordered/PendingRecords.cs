@@ -4,14 +4,18 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>The unfinished records of one assigned partition. The oldest record whose key is free starts first, and
 /// each batch starts after the previous batch.</summary>
-/// <remarks>An unfinished record before a handled one is a gap. A commit stops at the first gap, so a drain still runs
-/// the gaps: if 7 waits for its key and 8 is handled, it starts 7, but not 9. Records finish on any thread.</remarks>
+/// <remarks>An unfinished record before a finished one is a gap: 7 waits for its key, and 8 is handled. A commit stops
+/// at the first gap, and the <see cref="Handover"/> tells the next owner what is finished behind it. Records finish on
+/// any thread, so the public members take the dispatcher's lock. Only <see cref="TakeNext"/> and <see cref="End"/> are
+/// for the dispatcher itself, which holds it.</remarks>
 internal sealed class PendingRecords : IDisposable
 {
+    /// <summary>The most records that other keys overtake. The metadata of a commit can list so many gaps.</summary>
+    public const int MaxGaps = 500;
+
     private readonly Dispatcher _dispatcher;
     private readonly ResilientConsumerOptions _options;
     private readonly Lock _lock;
-    private readonly OvertakeLimit _overtaking;
     private readonly int _batchSize;
     private readonly bool _hasOneLane;
 
@@ -21,14 +25,13 @@ internal sealed class PendingRecords : IDisposable
     private readonly PriorityQueue<KeyLane, long> _ready = new();
     private readonly Stack<KeyLane> _spareLanes = [];
 
-    private readonly CancellationTokenSource _closed = new();
+    // The records that have succeeded before their turn, as witnesses of the outage rule.
+    private readonly HashSet<ConsumerRecord> _handledEarly = [];
+    private int _gaps;
+
+    private readonly CancellationTokenSource _closed;
     private readonly CancellationTokenSource _aborted = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly CancellationTokenRegistration _onHalt;
-    private volatile bool _isDraining;
-    private Task? _closing;
-    private long _lastStarted = -1;
-    private long _lastHandled = -1;
     private ConsumerRecord? _lastFinished;
     private int _busyLanes;
 
@@ -42,7 +45,7 @@ internal sealed class PendingRecords : IDisposable
     public PendingRecords(Dispatcher dispatcher, RetryStage stage, ResilientConsumerOptions options)
     {
         (_dispatcher, Stage, _options, _lock) = (dispatcher, stage, options, dispatcher.Lock);
-        _overtaking = new(options.DrainTimeout, Time);
+        _closed = CancellationTokenSource.CreateLinkedTokenSource(Runner.Halted);
         _hasOneLane = options.MaxConcurrency == 1 || Runner.Batching is not null;
 
         // A retry has failed before and has a time of its own, so it comes alone.
@@ -50,26 +53,20 @@ internal sealed class PendingRecords : IDisposable
 
         // An abandoned call outlives the sources of its tokens.
         (Closed, Aborted) = (_closed.Token, _aborted.Token);
-        _onHalt = Runner.Halted.Register(BeginDrain);
     }
 
     public RetryStage Stage { get; }
 
-    public TimeProvider Time => _dispatcher.Time;
-
-    /// <inheritdoc cref="IRecordJob.Closed"/>
+    /// <summary>Prevents further calls.</summary>
     public CancellationToken Closed { get; }
 
-    /// <inheritdoc cref="IRecordJob.Aborted"/>
+    /// <summary>Cancels the running calls.</summary>
     public CancellationToken Aborted { get; }
 
     /// <summary>True while the partition is in the queue of the dispatcher.</summary>
     public bool AwaitsTurn { get; set; }
 
-    /// <summary>True if the next record to start has been overtaken. The caller holds the lock.</summary>
-    public bool HasReadyGap => _ready.TryPeek(out _, out long offset) && offset < _lastStarted;
-
-    public long Committed { get; set; } = -1;
+    public OffsetAndMetadata? Committed { get; set; }
 
     public Handover Handover { get; } = new();
 
@@ -80,22 +77,26 @@ internal sealed class PendingRecords : IDisposable
 
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>The offset that commits must not pass; null if all records are finished.</summary>
-    public long? FirstOffset
+    /// <summary>The offset that commits must not pass, with its leader epoch; null if all records are finished.
+    /// </summary>
+    /// <remarks>After a truncation, old and new records can be pending together. The lowest epoch makes the next owner
+    /// go back to the point at which they diverge.</remarks>
+    public OffsetAndMetadata? FirstUnfinished
     {
         get
         {
             lock (_lock)
             {
-                return OldestLane?.FirstUnfinished?.Offset
-                    ?? (_backlog.TryPeek(out ConsumerRecord? next) ? next.Offset : null);
+                ConsumerRecord[] firsts =
+                    [.. _lanes.Values.Select(it => it.FirstUnfinished).OfType<ConsumerRecord>(), .. _backlog.Take(1)];
+                return firsts.Length == 0
+                    ? null
+                    : new(firsts.Min(record => record.Offset), LeaderEpoch: firsts.Min(record => record.LeaderEpoch));
             }
         }
     }
 
     private RecordRunner Runner => _dispatcher.Runner;
-
-    private KeyLane? OldestLane => _lanes.Values.MinBy(lane => lane.FirstUnfinished?.Offset ?? long.MaxValue);
 
     public bool IsFull(long maxBytes) =>
         Volatile.Read(ref _count) >= Math.Max(_options.MaxPendingRecords, _batchSize) || Bytes >= maxBytes;
@@ -107,8 +108,10 @@ internal sealed class PendingRecords : IDisposable
         {
             IEnumerable<long> unfinished = _lanes.Values
                 .SelectMany(lane => lane.Records.Skip(lane.Finished).Concat(lane.Behind))
-                .Concat(_backlog).Select(record => record.Offset);
-            return _lastFinished?.Offset > commit ? FinishedOffsets.Between(commit, _lastFinished, unfinished) : null;
+                .Concat(_backlog).Except(_handledEarly).Select(record => record.Offset);
+            return _lastFinished?.Offset > commit
+                ? FinishedOffsets.Between(commit, _lastFinished, unfinished, _options.Consumer.GroupId!)
+                : null;
         }
     }
 
@@ -145,8 +148,8 @@ internal sealed class PendingRecords : IDisposable
         return size;
     }
 
-    /// <summary>Starts the records that are ready. The poll loop calls this also without new records, because the
-    /// <see cref="OvertakeLimit"/> depends on the time.</summary>
+    /// <summary>Starts the records that are ready. The poll loop calls this also without new records, because a
+    /// call can have begun to hang.</summary>
     public void Dispatch()
     {
         if (Bytes > 0)
@@ -170,75 +173,54 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <summary>Starts only the gaps, and cancels the handlers that still run after the drain timeout.</summary>
+    /// <summary>Starts no further call, and cancels those that still run after the drain timeout.</summary>
     /// <param name="isLost">True if the partition may have another owner already, which leaves no time.</param>
     public async Task DrainAsync(bool isLost)
     {
-        if (!isLost)
-        {
-            BeginDrain();
-            await _drained.Task.WaitAsync(_options.DrainTimeout, Time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
+        await _closed.CancelAsync();
+        Task drained;
         lock (_lock)
         {
-            _closing ??= _closed.CancelAsync();
+            drained = _busyLanes == 0 || isLost ? Task.CompletedTask : _drained.Task;
         }
 
-        await _closing;
+        await Runner.State.DrainAsync(drained, _options.DrainTimeout);
         LogAbandoned(isLost);
         await _aborted.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    /// <summary>During a drain, ends all further attempts once they cannot save a repetition.</summary>
-    public void ReviewDrain()
-    {
-        if (!_isDraining)
-        {
-            return;
-        }
-
-        lock (_lock)
-        {
-            if (_closing is null && !HasGapToClose())
-            {
-                _closing = _closed.CancelAsync();
-            }
-
-            if (_closing is not null && _busyLanes == 0)
-            {
-                _drained.TrySetResult();
-            }
-        }
     }
 
     /// <summary>Returns the lane of the oldest record that may start, or null. The caller holds the lock, runs the
     /// lane's records, and then calls <see cref="End"/>.</summary>
     public KeyLane? TakeNext()
     {
-        if (_ready.TryPeek(out KeyLane? lane, out long offset))
+        if (Closed.IsCancellationRequested)
         {
-            return MayStart(offset) ? Start(_ready.Dequeue(), lane.Behind) : null;
+            return null;
         }
 
-        while (_backlog.TryPeek(out ConsumerRecord? record) && MayStart(record.Offset)
-            && (_backlog.Count >= _batchSize || _isBatchDue || _isDraining))
+        if (_ready.TryDequeue(out KeyLane? lane, out _))
+        {
+            _gaps--;
+            return Start(lane, lane.Behind);
+        }
+
+        while (_backlog.TryPeek(out ConsumerRecord? record) && (_backlog.Count >= _batchSize || _isBatchDue))
         {
             int key = KeyOf(record);
             if (!_lanes.TryGetValue(key, out lane))
             {
                 _lanes[key] = lane = _spareLanes.TryPop(out KeyLane? spare) ? spare : new(this);
-                (lane.Key, lane.CallTime) = (key, null);
+                lane.Key = key;
                 return Start(lane, _backlog);
             }
 
-            if (_hasOneLane || !_overtaking.Allows(lane))
+            if (_hasOneLane || (_gaps >= MaxGaps && !HasStalledLane()))
             {
                 break;
             }
 
             lane.Behind.Enqueue(_backlog.Dequeue());
+            _gaps++;
         }
 
         return null;
@@ -251,16 +233,7 @@ internal sealed class PendingRecords : IDisposable
         _busyLanes--;
         if (isFinished)
         {
-            _overtaking.Measure(lane);
             Array.Clear(lane.Records);
-
-            // If the limit has held back this key's next record, the lane goes on with it and keeps its measurement.
-            if (!_hasOneLane && lane.Behind.Count == 0 && _backlog.TryPeek(out ConsumerRecord? held)
-                && KeyOf(held) == lane.Key)
-            {
-                lane.Behind.Enqueue(_backlog.Dequeue());
-            }
-
             if (lane.FirstUnfinished is { } next)
             {
                 _ready.Enqueue(lane, next.Offset);
@@ -271,10 +244,13 @@ internal sealed class PendingRecords : IDisposable
             }
         }
 
-        ReviewDrain();
+        if (_busyLanes == 0 && Closed.IsCancellationRequested)
+        {
+            _drained.TrySetResult();
+        }
     }
 
-    /// <inheritdoc cref="IRecordJob.Release"/>
+    /// <summary>Takes the next records of a lane, which may now be committed.</summary>
     public void Release(KeyLane lane, ArraySegment<ConsumerRecord> part)
     {
         lock (_lock)
@@ -282,10 +258,10 @@ internal sealed class PendingRecords : IDisposable
             foreach (ConsumerRecord record in part)
             {
                 _bytes -= PendingLimit.SizeOf(record);
+                _handledEarly.Remove(record);
             }
 
             _count -= part.Count;
-            _lastHandled = Math.Max(_lastHandled, part[^1].Offset);
             ConsumerRecord last = _lastFinished?.Offset > part[^1].Offset ? _lastFinished : part[^1];
             _lastFinished = _count > 0 ? last : null; // an idle partition must not hold on to a record's bytes
             lane.Finished += part.Count;
@@ -298,7 +274,7 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <inheritdoc cref="IRecordJob.StepAside"/>
+    /// <summary>Notes that a lane's record has failed or is not due, so that others do not wait for its end.</summary>
     public void StepAside(KeyLane lane)
     {
         lock (_lock)
@@ -307,45 +283,41 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <inheritdoc cref="IRecordJob.MarkHandled"/>
+    /// <summary>Notes that one of the <see cref="Following"/> records has succeeded before its turn.</summary>
     public void MarkHandled(ConsumerRecord witness)
     {
         lock (_lock)
         {
-            _lastHandled = Math.Max(_lastHandled, witness.Offset);
+            _handledEarly.Add(witness);
+            _lastFinished = _lastFinished?.Offset > witness.Offset ? _lastFinished : witness;
         }
     }
 
-    /// <inheritdoc cref="IRecordJob.Following"/>
+    /// <summary>Returns the next records that cannot start before a lane's first unfinished one has ended.</summary>
     public ConsumerRecord[] Following(KeyLane lane, int count, Func<ConsumerRecord, bool> isWanted)
     {
         lock (_lock)
         {
             IEnumerable<ConsumerRecord> following = lane.Records.Skip(lane.Finished + 1).Concat(lane.Behind)
                 .Concat(_backlog.Where(record => KeyOf(record) == lane.Key));
-
-            // A witness from far ahead would open new gaps in a drain. After the close, no call starts anyway, and
-            // an empty result would make the failed record look like a lone bad one.
-            following = _closing is null ? following.TakeWhile(record => MayStart(record.Offset)) : following;
             return [.. following.Where(isWanted).Take(count)];
         }
     }
 
     public void Dispose()
     {
-        _onHalt.Dispose();
         _batchTimer?.Dispose();
         _closed.Dispose();
         _aborted.Dispose();
     }
 
-    private bool MayStart(long offset) =>
-        _closing is null && (!_isDraining || offset <= Math.Max(_lastStarted, _lastHandled));
+    // A key that fails or hangs may never catch up, and must not stop the others.
+    private bool HasStalledLane() => _lanes.Values.Any(lane => lane.Behind.Count > 0
+        && (lane.IsStuck || _dispatcher.Time.GetElapsedTime(lane.StartedAt) > _options.DrainTimeout));
 
     private KeyLane Start(KeyLane lane, Queue<ConsumerRecord> source)
     {
-        lane.Start(source, Math.Min(source.Count, _batchSize));
-        _lastStarted = Math.Max(_lastStarted, lane.Records[^1].Offset);
+        lane.Start(source, Math.Min(source.Count, _batchSize), _dispatcher.Time.GetTimestamp());
         _busyLanes++;
         return lane;
     }
@@ -357,22 +329,6 @@ internal sealed class PendingRecords : IDisposable
             _isBatchDue = true;
             _dispatcher.Offer(this);
         }
-    }
-
-    private void BeginDrain()
-    {
-        _isDraining = true;
-        ReviewDrain();
-        Dispatch();
-    }
-
-    private bool HasGapToClose()
-    {
-        // A record that has failed for so long would most likely only delay the drain.
-        bool isHopeless = Runner.HasFailed
-            || (OldestLane is { IsStuck: true } stuck && Time.GetElapsedTime(stuck.StartedAt) > _options.DrainTimeout);
-        return !isHopeless && FirstOffset is { } first
-            && (first <= _lastHandled || _lanes.Values.Any(lane => lane.Running?[0].Offset > first));
     }
 
     // A collision only makes two keys wait for each other.
@@ -405,7 +361,7 @@ internal sealed class PendingRecords : IDisposable
 
         if (stuck is not null)
         {
-            ServiceLogMessages.WaitAbandoned(Runner.Logger, stuck.TopicPartition, stuck.Offset);
+            ServiceLogMessages.WaitAbandoned(Runner.State.Logger, stuck.TopicPartition, stuck.Offset);
         }
 
         if (records is not [{ TopicPartition: var partition, Offset: long first }, ..])
@@ -415,12 +371,12 @@ internal sealed class PendingRecords : IDisposable
 
         if (isLost)
         {
-            ServiceLogMessages.WorkLost(Runner.Logger, partition, first, records[^1].Offset);
+            ServiceLogMessages.WorkLost(Runner.State.Logger, partition, first, records[^1].Offset);
         }
         else
         {
             ServiceLogMessages.WorkAbandoned(
-                Runner.Logger, partition, first, records[^1].Offset, _options.DrainTimeout);
+                Runner.State.Logger, partition, first, records[^1].Offset, _options.DrainTimeout);
         }
     }
 }

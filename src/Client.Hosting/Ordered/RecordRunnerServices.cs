@@ -4,9 +4,8 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>The objects that a <see cref="RecordRunner"/> works with.</summary>
 /// <param name="Move">See <see cref="RecordCopier.MoveAsync"/>.</param>
-/// <param name="IsQueue">True if a moved record goes back to a share group, which delivers it again at once.</param>
 internal sealed record RecordRunnerServices(
     Func<ConsumerRecord, CancellationToken, ValueTask> Handle,
     Func<ConsumerRecord, Exception, int, CancellationToken, ValueTask<RecordErrorAction>> OnError,
     Func<ConsumerRecord, string, Exception, int, CancellationToken, Task<RetryStage?>> Move,
-    TimeProvider Time, ServiceState State, bool IsQueue = false);
+    TimeProvider Time, ServiceState State);

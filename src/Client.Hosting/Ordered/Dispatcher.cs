@@ -1,10 +1,10 @@
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Runs the ready records of a worker's partitions in up to <paramref name="concurrency"/> loops. The
-/// partitions take turns, except that a partition with a gap keeps its loop until the gap is closed.</summary>
+/// partitions take turns.</summary>
 /// <remarks>A record is chosen only when a loop is free, so a backlog needs no tasks. Callers hold <see cref="Lock"/>.
 /// </remarks>
-/// <param name="time">The clock of the drain timeout and of the durations that are compared with it.</param>
+/// <param name="time">The clock that measures how long a call has run.</param>
 internal sealed class Dispatcher(RecordRunner runner, int concurrency, TimeProvider time)
 {
     private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(5);
@@ -82,7 +82,7 @@ internal sealed class Dispatcher(RecordRunner runner, int concurrency, TimeProvi
                 yieldedAt = time.GetTimestamp();
             }
 
-            lane = Continue(lane, await runner.RunAsync(lane.Records, lane));
+            lane = Continue(lane, await runner.RunAsync(lane));
         }
     }
 
@@ -91,13 +91,12 @@ internal sealed class Dispatcher(RecordRunner runner, int concurrency, TimeProvi
     {
         lock (Lock)
         {
-            PendingRecords partition = lane.Partition;
-            partition.End(lane, isFinished);
-            Enqueue(partition);
+            lane.Partition.End(lane, isFinished);
+            Enqueue(lane.Partition);
             KeyLane? next = null;
             if (!lane.IsAside)
             {
-                next = (partition.HasReadyGap ? partition.TakeNext() : null) ?? TakeNext();
+                next = TakeNext();
                 _loops -= next is null ? 1 : 0;
             }
 

@@ -9,8 +9,6 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>The options of a <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
 public sealed class ResilientConsumerOptions
 {
-    private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(24);
-
     private static readonly IReadOnlyList<TimeSpan> DefaultDelays =
         [TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10)];
 
@@ -59,14 +57,14 @@ public sealed class ResilientConsumerOptions
     /// last one can exceed the limit. Default: 64 MiB.</summary>
     public long MaxPendingBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>The time at a rebalance or stop for the running handlers, and for the records that other keys have
-    /// overtaken. A busy key falls behind only by the calls that fit into half of it. Default: 10 s.</summary>
-    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(10);
+    /// <summary>The time that running handlers get at a rebalance or stop before they are cancelled. At a stop, it ends
+    /// early enough for the host's <c>ShutdownTimeout</c>. Default: 10 s.</summary>
+    public TimeSpan DrainTimeout { get; init; } = WorkerRules.DrainTimeout;
 
     /// <summary>The time that records wait in their place when their failures look like an outage. After it, a record
     /// with a transient error of a database counts as bad if others succeed, and any other in any case. Default: 30 s.
     /// </summary>
-    public TimeSpan OutageGracePeriod { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan OutageGracePeriod { get; init; } = WorkerRules.OutageGracePeriod;
 
     internal IInbox? Inbox { get; private set; }
 
@@ -92,7 +90,7 @@ public sealed class ResilientConsumerOptions
     {
         Validate();
         var copy = (ResilientConsumerOptions)MemberwiseClone();
-        copy._consumer = KafkaServiceCollectionExtensions.Logged(Consumer, provider);
+        copy._consumer = HostLoggers.Logged(Consumer, provider);
         if (inbox is not null)
         {
             // In a transaction that an outbox's relay has aborted, an event can follow a refused one of its key.
@@ -108,22 +106,15 @@ public sealed class ResilientConsumerOptions
     internal string? FindError() => this switch
     {
         { Consumer: null or { GroupId: null or "" } } => "Consumer.GroupId must be set",
-        { Topics: null or [] } => "Topics must name at least one topic",
-        { MaxConcurrency: < 1 } => "MaxConcurrency must be at least 1",
         { Consumer: { OffsetReset: OffsetReset.ByDuration, OffsetResetDuration: not { Ticks: >= 0 } } } =>
             "OffsetReset.ByDuration needs an OffsetResetDuration of zero or more",
         { MaxBatchSize: < 1 } => "MaxBatchSize must be at least 1",
         { MaxBatchWait: { Ticks: < 0 } or { TotalHours: > 1 } } => "MaxBatchWait must be from zero to one hour",
         { MaxPendingRecords: < 1 } => "MaxPendingRecords must be at least 1",
         { MaxPendingBytes: < 1 } => "MaxPendingBytes must be at least 1",
-        _ when Topics.Any(string.IsNullOrWhiteSpace) => "Topics must not have an empty name",
-        _ when RetryDelays.Append(DrainTimeout).Any(delay => delay < TimeSpan.Zero || delay > MaxDelay) =>
-            "RetryDelays and DrainTimeout must be from zero to 24 days. In a .NET configuration, a plain number means "
-            + "days: write a duration as hh:mm:ss",
-        _ when OutageGracePeriod < TimeSpan.Zero || OutageGracePeriod > MaxDelay =>
-            "OutageGracePeriod must be from zero to 24 days. Write a duration as hh:mm:ss",
-        _ when Topics.Contains(DeadLetterTopic) => "DeadLetterTopic must not be one of Topics: records would loop",
-        _ => null,
+        _ when Topics?.Contains(DeadLetterTopic) == true && DeadLetterTopic is not null =>
+            "DeadLetterTopic must not be one of Topics: records would loop",
+        _ => WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod),
     };
 
     private void Validate()

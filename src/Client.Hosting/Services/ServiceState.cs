@@ -31,6 +31,9 @@ internal sealed class ServiceState(Func<string?> consumerWait, Func<bool> hasFet
     /// <summary>Cancelled when the host begins to stop.</summary>
     public CancellationToken HostStopping { get; set; }
 
+    /// <summary>Cancelled when a stopping host has only the time left that a consumer needs to close.</summary>
+    public CancellationToken DrainEnd { get; set; }
+
     /// <summary>The producer of the retries and dead letters, if the service has one.</summary>
     public KafkaProducer? Producer { get; set; }
 
@@ -43,6 +46,10 @@ internal sealed class ServiceState(Func<string?> consumerWait, Func<bool> hasFet
     /// after another, so with only their own tokens the last ones would have no time left to finish.</summary>
     public CancellationTokenSource LinkStop(CancellationToken own) =>
         CancellationTokenSource.CreateLinkedTokenSource(own, HostStopping);
+
+    /// <summary>Waits for the last calls of a handler, but no longer than the timeout and the host allow.</summary>
+    public async Task DrainAsync(Task calls, TimeSpan timeout) =>
+        await calls.WaitAsync(timeout, DrainEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>True if the service outlasts an error. A login that has never worked is a wrong option.</summary>
     public bool Outlasts(KafkaException error) =>

@@ -26,9 +26,9 @@ internal sealed class RecordRunner : IDisposable
         CancellationToken stopping)
     {
         (_services, _retryPause) = (services, retryPause);
-        _judge = new(options.OutageGracePeriod, services.Time, alwaysNeedsProof: services.IsQueue);
+        _judge = new(options.OutageGracePeriod, services.Time);
         _gate = new(options.MaxConcurrency, _judge, retryPause, services.Time, Logger);
-        _metrics = new(options.Consumer);
+        _metrics = new(options.Consumer, options.Consumer.GroupId);
 
         // A test that advances the host's clock does not make a call slow.
         _watch = new(options.Consumer.MaxPollInterval, TimeProvider.System, services.State);
@@ -41,29 +41,30 @@ internal sealed class RecordRunner : IDisposable
     /// <summary>Null for a handler of single records.</summary>
     public Batching? Batching { get; init; }
 
-    public ILogger Logger => _services.State.Logger;
+    public ServiceState State => _services.State;
 
-    public bool HasFailed => Volatile.Read(ref _failure) is not null;
+    private ILogger Logger => State.Logger;
 
     public void ThrowIfFailed() => Volatile.Read(ref _failure)?.Throw();
 
-    /// <summary>Returns true if all records are finished. Never throws.</summary>
-    public async Task<bool> RunAsync(ConsumerRecord[] records, IRecordJob job)
+    /// <summary>Returns true if all current records of a lane are finished. Never throws.</summary>
+    public async Task<bool> RunAsync(KeyLane lane)
     {
+        ConsumerRecord[] records = lane.Records;
         try
         {
-            await (records.Length == 1 ? FinishAsync(records, job) : FinishBatchAsync(records, job));
+            await (records.Length == 1 ? FinishAsync(records, lane) : FinishBatchAsync(records, lane));
             return true;
         }
         catch (Exception error)
         {
-            if (job.Running is { } running)
+            if (lane.Running is { } running)
             {
                 _metrics.Count(WorkerMetrics.Abandoned, running[0], running.Count);
             }
 
-            job.Running = null;
-            if (!IsInterruption(error, job))
+            lane.Running = null;
+            if (!IsInterruption(error, lane))
             {
                 Interlocked.CompareExchange(ref _failure, ExceptionDispatchInfo.Capture(error), null);
                 await _halt.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -80,20 +81,20 @@ internal sealed class RecordRunner : IDisposable
         _watch.Dispose();
     }
 
-    private static bool IsInterruption(Exception error, IRecordJob job) => job.Aborted.IsCancellationRequested
-        || (error is OperationCanceledException && job.Closed.IsCancellationRequested);
+    private static bool IsInterruption(Exception error, KeyLane lane) => lane.Aborted.IsCancellationRequested
+        || (error is OperationCanceledException && lane.Closed.IsCancellationRequested);
 
-    private static void Release(ArraySegment<ConsumerRecord> part, IRecordJob job)
+    private static void Release(ArraySegment<ConsumerRecord> part, KeyLane lane)
     {
-        job.Aborted.ThrowIfCancellationRequested();
-        job.Release(part);
-        job.Running = null;
+        lane.Aborted.ThrowIfCancellationRequested();
+        lane.Partition.Release(lane, part);
+        lane.Running = null;
     }
 
     private bool IsHandled(ConsumerRecord record) =>
         _suspects.TryGetValue(record, out Suspect? suspect) && suspect.IsHandled;
 
-    private async ValueTask FinishBatchAsync(ConsumerRecord[] records, IRecordJob job)
+    private async ValueTask FinishBatchAsync(ConsumerRecord[] records, KeyLane lane)
     {
         List<ArraySegment<ConsumerRecord>> parts = [records];
         while (parts is [var part, ..])
@@ -101,13 +102,13 @@ internal sealed class RecordRunner : IDisposable
             parts.RemoveAt(0);
             if (part is [var record])
             {
-                await FinishAsync([record], job);
+                await FinishAsync([record], lane);
             }
             else if (part.FirstOrDefault(IsHandled) is { } witness)
             {
                 parts.InsertRange(0, Batching.Split(part, witness));
             }
-            else if (await TryHandleBatchAsync(part, job) is { } error)
+            else if (await TryHandleBatchAsync(part, lane) is { } error)
             {
                 bool isWhole = part.Count == records.Length;
                 if (isWhole)
@@ -119,32 +120,32 @@ internal sealed class RecordRunner : IDisposable
             }
             else
             {
-                Release(part, job);
+                Release(part, lane);
             }
         }
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask FinishAsync(ConsumerRecord[] alone, IRecordJob job)
+    private async ValueTask FinishAsync(ConsumerRecord[] alone, KeyLane lane)
     {
         ConsumerRecord record = alone[0];
         bool hasFailed = false;
 
         // Only the record that began a pause probes the dependency. The others wait for it.
         TaskCompletionSource? pause = null;
-        RetryStage stage = job.Stage;
+        RetryStage stage = lane.Stage;
         TimeSpan delay = stage.RemainingDelay(record, _services.Time);
         try
         {
             for (int attempt = stage.EarlierAttempts(record) + 1; !IsHandled(record);)
             {
-                await EnterAsync(alone, job, delay, pause, hasTurn: pause is not null);
+                await EnterAsync(alone, lane, delay, pause, hasTurn: pause is not null);
                 Failure? failure;
                 try
                 {
-                    failure = await TryHandleAsync(record, attempt, job);
+                    failure = await TryHandleAsync(record, attempt, lane);
                     hasFailed |= failure is not null;
-                    Report(record, job, attempt, failure, isPaused: pause is not null);
+                    Report(record, lane, attempt, failure, isPaused: pause is not null);
                     if (failure?.Action == RecordErrorAction.Pause)
                     {
                         _gate.BeginPause(ref pause);
@@ -163,16 +164,16 @@ internal sealed class RecordRunner : IDisposable
                     break;
                 }
 
-                job.StepAside();
+                lane.Partition.StepAside(lane);
                 if (failure.Action == RecordErrorAction.WaitOrRetryLater
-                    && await JudgeAsync(record, job, failure) is { } wait)
+                    && await JudgeAsync(record, lane, failure) is { } wait)
                 {
                     delay = wait;
                     continue;
                 }
 
                 EndWait(record);
-                if (await ApplyAsync(record, stage, failure, attempt++, job.Aborted) is not { } next)
+                if (await ApplyAsync(record, stage, failure, attempt++, lane.Aborted) is not { } next)
                 {
                     break;
                 }
@@ -190,46 +191,44 @@ internal sealed class RecordRunner : IDisposable
             }
         }
 
-        Release(alone, job);
+        Release(alone, lane);
     }
 
     /// <summary>Takes a slot of the gate after a delay.</summary>
     private async ValueTask EnterAsync(
-        IReadOnlyList<ConsumerRecord> records, IRecordJob job, TimeSpan delay = default,
+        IReadOnlyList<ConsumerRecord> records, KeyLane lane, TimeSpan delay = default,
         TaskCompletionSource? pause = null, bool hasTurn = false)
     {
-        job.Running = null;
+        lane.Running = null;
         if (delay > TimeSpan.Zero)
         {
-            job.StepAside();
-            await Task.Delay(delay, _services.Time, job.Closed);
+            lane.Partition.StepAside(lane);
+            await Task.Delay(delay, _services.Time, lane.Closed);
         }
 
-        await _gate.EnterAsync(pause, hasTurn, job.Closed);
-
-        // A drain must know of this call before it decides that no earlier record needs to run.
-        job.Running = records;
-        if (job.Closed.IsCancellationRequested)
+        await _gate.EnterAsync(pause, hasTurn, lane.Closed);
+        if (lane.Closed.IsCancellationRequested)
         {
-            job.Running = null;
             _gate.Leave();
-            throw new OperationCanceledException(job.Closed);
+            throw new OperationCanceledException(lane.Closed);
         }
+
+        lane.Running = records;
     }
 
     /// <returns>Null if the batch is handled.</returns>
-    private async Task<Exception?> TryHandleBatchAsync(ArraySegment<ConsumerRecord> batch, IRecordJob job)
+    private async Task<Exception?> TryHandleBatchAsync(ArraySegment<ConsumerRecord> batch, KeyLane lane)
     {
-        await EnterAsync(batch, job);
+        await EnterAsync(batch, lane);
         using CallWatch.Entry watched = _watch.Begin(batch[0]);
         try
         {
             OutageJudge.Call call = _judge.Begin();
-            await Batching!.Handle(batch, job.Aborted);
+            await Batching!.Handle(batch, lane.Aborted);
             Succeed(call, watched, batch.Count);
             return null;
         }
-        catch (Exception error) when (!IsInterruption(error, job))
+        catch (Exception error) when (!IsInterruption(error, lane))
         {
             _metrics.RecordCall(watched, error);
             return error;
@@ -242,21 +241,21 @@ internal sealed class RecordRunner : IDisposable
 
     /// <returns>Null if the record is handled.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<Failure?> TryHandleAsync(ConsumerRecord record, int attempt, IRecordJob job)
+    private async ValueTask<Failure?> TryHandleAsync(ConsumerRecord record, int attempt, KeyLane lane)
     {
-        record = job.Stage.WithOriginalTime(record);
+        record = lane.Stage.WithOriginalTime(record);
         using CallWatch.Entry watched = _watch.Begin(record);
         OutageJudge.Call call = _judge.Begin();
         try
         {
-            await _services.Handle(record, job.Aborted);
+            await _services.Handle(record, lane.Aborted);
             Succeed(call, watched, records: 1);
             return null;
         }
-        catch (Exception error) when (!job.Aborted.IsCancellationRequested)
+        catch (Exception error) when (!lane.Aborted.IsCancellationRequested)
         {
             _metrics.RecordCall(watched, error);
-            return new(error, await _services.OnError(record, error, attempt, job.Aborted), call);
+            return new(error, await _services.OnError(record, error, attempt, lane.Aborted), call);
         }
     }
 
@@ -268,7 +267,7 @@ internal sealed class RecordRunner : IDisposable
     }
 
     /// <summary>Logs a failure that is not judged or moved, and throws it for a stop.</summary>
-    private void Report(ConsumerRecord record, IRecordJob job, int attempt, Failure? failure, bool isPaused)
+    private void Report(ConsumerRecord record, KeyLane lane, int attempt, Failure? failure, bool isPaused)
     {
         if (failure is not var (error, action, _) || failure.CanMove)
         {
@@ -277,7 +276,7 @@ internal sealed class RecordRunner : IDisposable
 
         if (action is RecordErrorAction.Pause or RecordErrorAction.Retry)
         {
-            ShowWait(record, job, error);
+            ShowWait(record, lane, error);
         }
         else if (action == RecordErrorAction.Skip)
         {
@@ -296,10 +295,10 @@ internal sealed class RecordRunner : IDisposable
     }
 
     /// <returns>The delay of the next attempt, or null if the record counts as bad.</returns>
-    private async Task<TimeSpan?> JudgeAsync(ConsumerRecord record, IRecordJob job, Failure failure)
+    private async Task<TimeSpan?> JudgeAsync(ConsumerRecord record, KeyLane lane, Failure failure)
     {
         Suspect suspect = _suspects.GetOrCreateValue(record);
-        bool isRetry = job.Stage.Delay is not null;
+        bool isRetry = lane.Stage.Delay is not null;
         bool isKnownAsBad = suspect.IsBlamed || (isRetry && (Outages.SignOf(failure.Error) < OutageSign.OfDatabase
             || RecordCopier.WasMovedFor(record, failure.Error)));
         if (isKnownAsBad)
@@ -312,12 +311,12 @@ internal sealed class RecordRunner : IDisposable
         _judge.Fail(suspect, failure.Call, failure.Error);
 
         // The records behind a retry may not be due.
-        if (!isRetry && await TryWitnessesAsync(suspect, job))
+        if (!isRetry && await TryWitnessesAsync(suspect, lane))
         {
             return TimeSpan.Zero;
         }
 
-        job.Running = [record];
+        lane.Running = [record];
         suspect.IsBlamed = _judge.Blames(suspect);
         if (suspect.IsBlamed)
         {
@@ -333,22 +332,22 @@ internal sealed class RecordRunner : IDisposable
 
         TimeSpan Wait()
         {
-            ShowWait(record, job, failure.Error);
+            ShowWait(record, lane, failure.Error);
             return _retryPause;
         }
     }
 
     /// <returns>True if a record behind the suspect has succeeded.</returns>
-    private async Task<bool> TryWitnessesAsync(Suspect suspect, IRecordJob job)
+    private async Task<bool> TryWitnessesAsync(Suspect suspect, KeyLane lane)
     {
         foreach (ConsumerRecord record in
-            _judge.ChooseWitnesses(suspect, count => job.Following(count, next => !IsHandled(next))))
+            _judge.ChooseWitnesses(suspect, count => lane.Partition.Following(lane, count, next => !IsHandled(next))))
         {
-            await EnterAsync([record], job, hasTurn: true);
+            await EnterAsync([record], lane, hasTurn: true);
             Failure? failure;
             try
             {
-                failure = await TryHandleAsync(record, attempt: 1, job);
+                failure = await TryHandleAsync(record, attempt: 1, lane);
             }
             finally
             {
@@ -359,7 +358,7 @@ internal sealed class RecordRunner : IDisposable
             if (failure is null)
             {
                 witness.IsHandled = true;
-                job.MarkHandled(record);
+                lane.Partition.MarkHandled(record);
                 return true;
             }
 
@@ -380,9 +379,9 @@ internal sealed class RecordRunner : IDisposable
         return false;
     }
 
-    private void ShowWait(ConsumerRecord record, IRecordJob job, Exception error)
+    private void ShowWait(ConsumerRecord record, KeyLane lane, Exception error)
     {
-        job.IsStuck = true;
+        lane.IsStuck = true;
         _metrics.Count(WorkerMetrics.RetriedInPlace, record);
         _services.State.BeginWait(record, record, error);
     }

@@ -9,7 +9,7 @@ internal interface IConsumerService
     ServiceState State { get; }
 
     /// <summary>Null for a service that subscribes by itself.</summary>
-    ResilientConsumerOptions? Options { get; }
+    WorkerPlan? Plan { get; }
 
     /// <summary>Sets the clock of the pauses between attempts, before the service starts.</summary>
     void UseClock(TimeProvider time);

@@ -158,9 +158,9 @@ internal sealed class RecordPump(
         foreach ((TopicPartition partition, OffsetAndMetadata position) in source.Positions())
         {
             PendingRecords pending = _partitions[partition];
-            OffsetAndMetadata next = pending.FirstOffset is { } first ? new(first) : position;
+            OffsetAndMetadata next = pending.FirstUnfinished ?? position;
             FinishedOffsets? finished = drained.Contains(partition) ? pending.FinishedAbove(next.Offset) : null;
-            if (next.Offset != pending.Committed || finished is not null)
+            if (next != pending.Committed || finished is not null)
             {
                 string metadata = pending.Handover.MetadataFor(next.Offset, finished, _maxMetadataLength);
                 offsets[partition] = next with { Metadata = metadata };
@@ -179,7 +179,7 @@ internal sealed class RecordPump(
             starts.MarkCommitted();
             foreach (TopicPartition partition in offsets.Keys.Where(_partitions.ContainsKey))
             {
-                _partitions[partition].Committed = offsets[partition].Offset;
+                _partitions[partition].Committed = offsets[partition] with { Metadata = "" };
             }
 
             _hasCommitFailed = false;

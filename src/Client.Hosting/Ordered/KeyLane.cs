@@ -1,0 +1,52 @@
+using KRaftSharp.Client.Consumer;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>The current record or batch of one key in one partition, and the records of that key that other keys may
+/// overtake. A worker that keeps the order of the whole partition has one lane for it.</summary>
+internal sealed class KeyLane(PendingRecords partition)
+{
+    public PendingRecords Partition => partition;
+
+    public int Key { get; set; }
+
+    public ConsumerRecord[] Records { get; private set; } = [];
+
+    /// <summary>The number of <see cref="Records"/> that may be committed.</summary>
+    public int Finished { get; set; }
+
+    public Queue<ConsumerRecord> Behind { get; } = [];
+
+    public ConsumerRecord? FirstUnfinished =>
+        Finished < Records.Length ? Records[Finished] : Behind.TryPeek(out ConsumerRecord? next) ? next : null;
+
+    /// <summary>The timestamp at which the current records were started.</summary>
+    public long StartedAt { get; private set; }
+
+    /// <summary>True if the current records no longer count against the loops of the dispatcher.</summary>
+    public bool IsAside { get; set; }
+
+    /// <summary>True once the first unfinished record has failed and waits in its place.</summary>
+    public bool IsStuck { get; set; }
+
+    /// <summary>The records that are being handled or copied; null during a wait.</summary>
+    public IReadOnlyList<ConsumerRecord>? Running { get; set; }
+
+    public RetryStage Stage => partition.Stage;
+
+    public CancellationToken Closed => partition.Closed;
+
+    public CancellationToken Aborted => partition.Aborted;
+
+    /// <summary>Takes the next records from a queue.</summary>
+    public void Start(Queue<ConsumerRecord> source, int count, long timestamp)
+    {
+        Records = Records.Length == count ? Records : new ConsumerRecord[count];
+        for (int i = 0; i < count; i++)
+        {
+            Records[i] = source.Dequeue();
+        }
+
+        (Finished, IsAside, StartedAt) = (0, false, timestamp);
+    }
+}

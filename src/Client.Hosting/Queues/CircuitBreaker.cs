@@ -1,0 +1,90 @@
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>Counts the different jobs that fail without a success in between, and paces the worker during such a
+/// streak. Not thread-safe.</summary>
+/// <remarks>If a mail server is down, each job fails, and a worker at full speed would use up the attempts of its whole
+/// queue. But 300 bad jobs in a row look the same, and only a job behind them can show the difference. So the open
+/// breaker admits new jobs in rounds, which double in size while the pauses between them grow.</remarks>
+/// <param name="maxPause">The longest pause between two rounds.</param>
+internal sealed class CircuitBreaker(TimeSpan maxPause)
+{
+    /// <summary>The streak that opens the breaker. Shorter ones are common in a queue with many bad jobs.</summary>
+    public const int OpeningStreak = 10;
+
+    private readonly TimeSpan _firstPause = TimeSpan.FromTicks(Math.Min(maxPause.Ticks, TimeSpan.TicksPerSecond));
+    private int _streak;
+    private long _lastCallBefore;
+    private bool _hasOutageSign;
+    private TimeSpan? _suspectedAt;
+    private TimeSpan _pause;
+    private TimeSpan _roundAt;
+    private int _admitted;
+
+    public bool HasStreak => _streak > 0;
+
+    /// <summary>True if the streak can be an outage: it has two jobs, or an exception that is typical of one.</summary>
+    public bool SuspectsOutage => _suspectedAt is not null;
+
+    public bool IsOpen => _streak >= OpeningStreak;
+
+    /// <summary>The number of new jobs that the open breaker still admits in this round.</summary>
+    public int Allowance { get; set; }
+
+    /// <summary>True if the suspicion has lasted for the first pause.</summary>
+    public bool IsOutage(TimeSpan now) => now - _suspectedAt >= _firstPause;
+
+    /// <summary>Adds a job to the streak.</summary>
+    /// <param name="lastCall">The number of the latest call that has started.</param>
+    public void Count(bool hasOutageSign, long lastCall, TimeSpan now)
+    {
+        _lastCallBefore = _streak++ == 0 ? lastCall : _lastCallBefore;
+        _hasOutageSign |= hasOutageSign;
+        if (_streak == OpeningStreak || (!SuspectsOutage && (_streak > 1 || hasOutageSign)))
+        {
+            _suspectedAt ??= now;
+            (_pause, Allowance, _admitted) = (_firstPause, 0, 0);
+        }
+    }
+
+    /// <summary>Begins the pause again, so that a round with slow failures ends before the next one begins.</summary>
+    public void Postpone(TimeSpan now) => _roundAt = now + _pause;
+
+    /// <summary>Ends the streak after a success, unless that call can have done its work before the outage.</summary>
+    public bool TryClose(long call)
+    {
+        if (!HasStreak || (call <= _lastCallBefore && (_hasOutageSign || IsOpen)))
+        {
+            return false;
+        }
+
+        (_streak, _hasOutageSign, _suspectedAt) = (0, false, null);
+        return true;
+    }
+
+    public void Admit()
+    {
+        if (IsOpen && Allowance > 0)
+        {
+            (Allowance, _admitted) = (Allowance - 1, _admitted + 1);
+        }
+    }
+
+    /// <summary>Makes the rounds small again.</summary>
+    public void Shrink() => (Allowance, _admitted) = (0, 0);
+
+    /// <summary>Begins a round if one is due.</summary>
+    /// <returns>The number of failed jobs to call again: one, or several if the queue has no new jobs to try.</returns>
+    public int BeginRound(TimeSpan now)
+    {
+        if (!SuspectsOutage || now < _roundAt)
+        {
+            return 0;
+        }
+
+        int repetitions = IsOpen && Allowance == 0 ? 1 : OpeningStreak;
+        Allowance = Math.Max(_admitted, 1);
+        _pause = 2 * _pause < maxPause ? 2 * _pause : maxPause;
+        Postpone(now);
+        return repetitions;
+    }
+}

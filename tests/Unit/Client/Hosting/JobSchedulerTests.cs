@@ -1,0 +1,187 @@
+using KRaftSharp.Client.Hosting;
+using static KRaftSharp.Tests.Unit.Client.Hosting.ModelQueue;
+
+namespace KRaftSharp.Tests.Unit.Client.Hosting;
+
+/// <summary>The rules of a queue worker with its default options, in simulated time.</summary>
+public sealed class JobSchedulerTests
+{
+    private const int Minute = 60;
+    private const int Hour = 3600;
+
+    public static TheoryData<int, bool> Workers => new() { { 1, false }, { 1, true }, { 8, false }, { 8, true } };
+
+    /// <summary>Only a later success shows that a job is bad, so the queue gets a good job every ten seconds.
+    /// All jobs must be finished within 20 minutes more than the outage lasts.</summary>
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void Queue_AnyMixOfBadJobsSlowJobsAndOutages_HandlesTheGoodAndGivesUpTheBad()
+    {
+        foreach (int seed in Enumerable.Range(GeneratedValues.First(1), 40))
+        {
+            Random random = new(seed);
+            ModelQueue queue = new(concurrency: 1 << random.Next(6), instances: random.Next(1, 4)) { End = 4500 };
+            (int runFrom, int runLength) = (random.Next(4000), random.Next(2) * random.Next(400));
+            int perThousand = ((int[])[0, 1, 20, 300])[random.Next(4)];
+            Outcome failure = random.Next(2) == 0 ? Outcome.Timeout : Outcome.Exception;
+            HashSet<int> bad =
+            [
+                .. Enumerable.Range(0, queue.End).Where(_ => random.Next(1000) < perThousand),
+                .. Enumerable.Range(runFrom, runLength),
+            ];
+            HashSet<int> slow = [.. Enumerable.Range(0, random.Next(4)).Select(_ => random.Next(queue.End))];
+            (int outageAt, long outageMs) = (random.Next(4000), random.Next(2) * random.Next(15 * Minute * 1000));
+            long? endMs = null;
+            queue.DurationMs = job => slow.Contains(job) && !bad.Contains(job) ? 40_000 : 1 + (job % 7);
+            queue.Call = (job, _) =>
+            {
+                endMs ??= job >= outageAt ? queue.NowMs + outageMs : null;
+                return queue.NowMs < endMs || bad.Contains(job) ? failure : Outcome.Success;
+            };
+
+            while (!queue.Run(10, () => queue.IsEmpty) && queue.NowMs < outageMs + (20 * Minute * 1000))
+            {
+                queue.End++;
+            }
+
+            // A slow job that fills the window and then meets the outage looks like one whose query times out.
+            int lost = queue.GivenUp.Except(bad).Except(outageMs > 0 ? slow : []).Count();
+            Assert.True(
+                queue.IsEmpty && lost == 0,
+                $"seed {seed}, {queue}: after {queue.NowMs / 1000} s, with {outageMs / 1000} s of outage, {lost} good "
+                + $"jobs are given up, and {queue.End - queue.Handled.Count - queue.GivenUp.Count} jobs are left");
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Workers))]
+    public void BadJob_InABacklog_IsGivenUpAfterAMinute(int concurrency, bool isTimeout)
+    {
+        ModelQueue queue = new(concurrency) { End = 5000, Call = (job, _) => Fails(job == 30, isTimeout) };
+
+        Assert.False(queue.Run(Minute, () => queue.GivenUp.Count > 0));
+        Assert.True(queue.Run(30, () => queue.IsEmpty));
+        Assert.Equal([30], queue.GivenUp);
+    }
+
+    [Fact]
+    public void BadJob_TimesOutAfterAllOthersHaveSucceeded_IsGivenUp()
+    {
+        ModelQueue queue = new(8) { End = 100, Call = (job, _) => Fails(job == 3, isTimeout: true) };
+        queue.DurationMs = job => job == 3 ? 30_000 : 5;
+
+        Assert.True(queue.Run(4 * Minute, () => queue.IsEmpty));
+    }
+
+    [Theory]
+    [MemberData(nameof(Workers))]
+    public void BadJobs_AtBothEndsOfTheWindow_DoNotStopTheQueue(int concurrency, bool isTimeout)
+    {
+        ModelQueue queue = new(concurrency) { End = 3000 };
+        queue.Call = (job, _) => Fails(job is < 20 or (>= 1950 and < 2050), isTimeout);
+
+        Assert.True(queue.Run(8 * Minute, () => queue.IsEmpty));
+        Assert.Equal(120, queue.GivenUp.Count);
+    }
+
+    [Theory]
+    [InlineData(20, 35)]
+    [InlineData(300, 200)]
+    [InlineData(1900, 270)]
+    public void BadJobs_InARow_HoldBackTheGoodOnesForMinutesAtMost(int count, int seconds)
+    {
+        ModelQueue queue = new(1) { End = count + 100, Call = (job, _) => Fails(job < count, isTimeout: true) };
+        queue.DurationMs = _ => 1;
+
+        Assert.True(queue.Run(seconds, () => queue.Handled.Count == 100));
+        Assert.True(queue.Run(2 * Minute, () => queue.IsEmpty));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    [InlineData(300, false)]
+    [InlineData(5000, false)]
+    public void Outage_LongAndWithARestart_CostsNoJobAndFewCalls(int jobs, bool isTimeout)
+    {
+        ModelQueue queue = new(8) { End = jobs, Call = (_, _) => Fails(true, isTimeout) };
+
+        queue.Run(Minute);
+        Assert.InRange(queue.Calls, 1, 60);
+        queue.Restart(0);
+        queue.Run(jobs > 100 ? 10 * Minute : 24 * Hour);
+        Assert.True(queue.IsDegraded);
+        queue.Call = (_, _) => Outcome.Success;
+
+        Assert.True(queue.Run(Minute, () => queue.IsEmpty));
+        Assert.Empty(queue.GivenUp);
+        Assert.False(queue.IsDegraded);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(40)]
+    public void Server_TakesOnlyAFewJobsEveryFiveMinutes_NoJobIsLost(int quota)
+    {
+        (long period, int used) = (0, 0);
+        ModelQueue queue = new(8) { End = 30 * quota };
+        queue.Call = (_, _) =>
+        {
+            (period, used) = (queue.NowMs / 300_000, queue.NowMs / 300_000 == period ? used + 1 : 1);
+            return Fails(used > quota, isTimeout: true);
+        };
+
+        Assert.True(queue.Run(4 * Hour, () => queue.IsEmpty));
+        Assert.Empty(queue.GivenUp);
+    }
+
+    [Fact]
+    public void Instance_FailsEveryJob_TheOthersGetItsJobs()
+    {
+        ModelQueue queue = new(8, instances: 2) { End = 8000, Call = (_, by) => Fails(by == 0, isTimeout: true) };
+
+        Assert.True(queue.Run(10 * Minute, () => queue.Handled.Count >= 6000));
+        Assert.Empty(queue.GivenUp);
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(1, 3)]
+    [InlineData(3, 3)]
+    [InlineData(3, 40)]
+    public void Job_EndsItsProcess_OnlyItIsGivenUp(int instances, int fatal)
+    {
+        ModelQueue queue = new(8, instances) { End = 100, DurationMs = job => job == fatal ? 500 : 1500 };
+        queue.Call = (job, _) => job == fatal ? Outcome.Crash : Outcome.Success;
+
+        Assert.True(queue.Run(2 * Minute, () => queue.IsEmpty));
+        Assert.Equal([fatal], queue.GivenUp);
+    }
+
+    [Fact]
+    public void Handler_BlamesEachJob_NoOutageIsAssumed()
+    {
+        ModelQueue queue = new(8) { End = 50, Call = (_, _) => Outcome.Exception };
+        queue.Action = RecordErrorAction.RetryLater;
+
+        Assert.True(queue.Run(5, () => queue.IsDegraded));
+        Assert.True(queue.Run(65, () => queue.GivenUp.Count == 50));
+    }
+
+    [Theory]
+    [InlineData(RecordErrorAction.Retry, 49)]
+    [InlineData(RecordErrorAction.Pause, 0)]
+    public void Handler_RetriesInPlace_UsesNoAttempt(RecordErrorAction action, int handledMeanwhile)
+    {
+        ModelQueue queue = new(1) { End = 50, Action = action, Call = (job, _) => Fails(job == 0, isTimeout: false) };
+
+        queue.Run(10 * Minute);
+        Assert.Equal((handledMeanwhile, true), (queue.Handled.Count, queue.IsDegraded));
+        queue.Call = (_, _) => Outcome.Success;
+
+        Assert.True(queue.Run(2, () => queue.Handled.Count == 50));
+    }
+
+    private static Outcome Fails(bool fails, bool isTimeout) =>
+        !fails ? Outcome.Success : isTimeout ? Outcome.Timeout : Outcome.Exception;
+}

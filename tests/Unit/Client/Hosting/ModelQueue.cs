@@ -1,0 +1,189 @@
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Hosting;
+
+namespace KRaftSharp.Tests.Unit.Client.Hosting;
+
+/// <summary>Runs the schedulers of queue workers on one partition of a model broker, in simulated time. The broker has
+/// Kafka's defaults: five attempts, and a window of 2,000 offsets. A job is its offset.</summary>
+internal sealed class ModelQueue
+{
+    private const int Attempts = 5;
+    private const int Window = 2000;
+    private const long StepMs = 500;
+    private const long CheckMs = 10_000;
+
+    private readonly QueueWorkerOptions _options;
+    private readonly Instance[] _instances;
+    private readonly PriorityQueue<(Instance By, Job Job), long> _calls = new();
+    private readonly SortedSet<int> _released = [];
+    private readonly Dictionary<int, int> _deliveries = [];
+    private readonly Random _turns = new(1);
+    private int _start;
+    private int _next;
+    private int _checkedStart = -1;
+
+    public ModelQueue(int concurrency, int instances = 1)
+    {
+        _options = new() { ShareConsumer = new() { GroupId = "g" }, Topics = ["t"], MaxConcurrency = concurrency };
+        _instances = [.. Enumerable.Range(0, instances).Select(index => new Instance(index, new(_options)))];
+    }
+
+    public enum Outcome
+    {
+        Success,
+        Exception,
+        Timeout,
+        Crash,
+    }
+
+    /// <summary>The number of jobs in the partition.</summary>
+    public int End { get; set; }
+
+    public long NowMs { get; private set; }
+
+    public Func<int, int> DurationMs { get; set; } = _ => 5;
+
+    /// <summary>Returns how the call for a job ends now, in the instance with the second number.</summary>
+    public Func<int, int, Outcome> Call { get; set; } = (_, _) => Outcome.Success;
+
+    public RecordErrorAction Action { get; set; } = RecordErrorAction.WaitOrRetryLater;
+
+    public int Calls { get; private set; }
+
+    public HashSet<int> Handled { get; } = [];
+
+    public HashSet<int> GivenUp { get; } = [];
+
+    public bool IsEmpty => _start == End;
+
+    public bool IsDegraded => _instances.Any(instance => instance.Jobs.FindObstacle(Now) is not null);
+
+    private TimeSpan Now => TimeSpan.FromMilliseconds(NowMs);
+
+    public override string ToString() => $"{_instances.Length} instances with {_options.MaxConcurrency} slots";
+
+    /// <returns>False if the condition has not come true in time.</returns>
+    public bool Run(double seconds, Func<bool>? until = null)
+    {
+        for (long endMs = NowMs + (long)(seconds * 1000); until?.Invoke() != true;)
+        {
+            if (NowMs >= endMs)
+            {
+                return false;
+            }
+
+            int turn = _turns.Next(_instances.Length);
+            for (int i = 0; i < _instances.Length; i++)
+            {
+                Advance(_instances[(turn + i) % _instances.Length]);
+            }
+
+            long stepMs = ((NowMs / StepMs) + 1) * StepMs;
+            if (_calls.TryPeek(out _, out long callEndMs) && callEndMs < stepMs)
+            {
+                NowMs = Math.Max(NowMs, callEndMs);
+                (Instance by, Job job) = _calls.Dequeue();
+                EndCall(by, job);
+            }
+            else if ((NowMs = stepMs) % CheckMs == 0)
+            {
+                CheckProgress();
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Replaces an instance. The broker releases its jobs.</summary>
+    public void Restart(int index)
+    {
+        Instance old = _instances[index];
+        _instances[index] = new(index, new(_options));
+        old.Held.ToList().ForEach(job => Release(old, job));
+    }
+
+    private void Advance(Instance instance)
+    {
+        instance.Jobs.EndWaits(Now).ToList().ForEach(job => Release(instance, (int)job.Record.Offset));
+        for (int room = instance.Jobs.Limit - instance.Held.Count; room > 0; room--)
+        {
+            int job = _released.Count > 0 ? _released.Min : _next;
+            if (!_released.Remove(job) && (job == End || job >= _start + Window))
+            {
+                break;
+            }
+
+            _next = Math.Max(_next, job + 1);
+            instance.Held.Add(job);
+            int count = _deliveries[job] = _deliveries.GetValueOrDefault(job) + 1;
+            instance.HasNewJob |= instance.Jobs.Add(new ConsumerRecord("t", 0, job, deliveryCount: count));
+        }
+
+        while (instance.Jobs.StartNext(Now) is { } job)
+        {
+            Assert.InRange(instance.Jobs.Running.Count, 1, _options.MaxConcurrency);
+            _calls.Enqueue((instance, job), NowMs + DurationMs((int)job.Record.Offset));
+            Calls++;
+        }
+    }
+
+    private void EndCall(Instance instance, Job job)
+    {
+        int offset = (int)job.Record.Offset;
+        switch (_instances[instance.Index] == instance ? Call(offset, instance.Index) : (Outcome?)null)
+        {
+            case Outcome.Success:
+                instance.Jobs.Succeed(job, Now);
+                instance.Held.Remove(offset);
+                Assert.True(Handled.Add(offset), $"job {offset} was handled twice");
+                MoveStart();
+                break;
+            case Outcome.Crash:
+                Restart(instance.Index);
+                break;
+            case { } failure:
+                job.Action = Action;
+                instance.Jobs.Fail(job, hasOutageSign: failure == Outcome.Timeout, Now);
+                break;
+        }
+    }
+
+    private void Release(Instance instance, int job)
+    {
+        instance.Held.Remove(job);
+        _ = _deliveries[job] < Attempts ? _released.Add(job) : GivenUp.Add(job);
+        MoveStart();
+    }
+
+    private void MoveStart()
+    {
+        while (Handled.Contains(_start) || GivenUp.Contains(_start))
+        {
+            _start++;
+        }
+    }
+
+    private void CheckProgress()
+    {
+        ShareProgress progress = new(new("t", 0), _start, End, Handled.Count + GivenUp.Count - _start);
+        foreach (Instance instance in _instances)
+        {
+            bool isBlocked = _start == _checkedStart && !instance.HasNewJob
+                && progress.FillsWindow(Window, instance.Jobs.HasRoom);
+            (instance.Jobs.Blocked, instance.HasNewJob) = (isBlocked ? [progress] : [], false);
+        }
+
+        _checkedStart = _start;
+    }
+
+    private sealed class Instance(int index, JobScheduler jobs)
+    {
+        public int Index => index;
+
+        public JobScheduler Jobs => jobs;
+
+        public HashSet<int> Held { get; } = [];
+
+        public bool HasNewJob { get; set; }
+    }
+}

@@ -17,8 +17,9 @@ internal sealed class KeyLane(PendingRecords partition)
 
     public Queue<ConsumerRecord> Behind { get; } = [];
 
-    public ConsumerRecord? FirstUnfinished =>
-        Finished < Records.Length ? Records[Finished] : Behind.TryPeek(out ConsumerRecord? next) ? next : null;
+    public ConsumerRecord? FirstUnfinished => Finished < Records.Length ? Records[Finished] : FirstBehind;
+
+    private ConsumerRecord? FirstBehind => Behind.TryPeek(out ConsumerRecord? next) ? next : null;
 
     /// <summary>The timestamp at which the current records were started.</summary>
     public long StartedAt { get; private set; }

@@ -38,7 +38,7 @@ public sealed class OvertakingTests : IDisposable
     [InlineData(2, 9000, 9000)]
     [InlineData(10, 1000, 1)]
     [InlineData(3, 4000, 10)]
-    public async Task Drain_OneKeyIsBusy_StartsNoCallAndItsCommitListsAllFinishedRecords(int every, int busyMs, int otherMs)
+    public async Task Drain_OneKeyIsBusy_StartsNoCallAndListsAllFinishedRecords(int every, int busyMs, int otherMs)
     {
         Fill(every);
         Run(busyMs, otherMs, untilMs: (200 * busyMs) + 1);

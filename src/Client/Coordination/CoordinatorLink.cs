@@ -14,6 +14,9 @@ internal sealed class CoordinatorLink(
     private CachedAddress? _cached;
     private Lazy<long>? _closeDeadlineMs;
 
+    /// <summary>The result of the last attempt of <see cref="CallAsync"/>.</summary>
+    public ErrorCode LastError { get; private set; }
+
     /// <summary>Returns the wait for a farewell. It is short, because brokers also notice a member that is gone.
     /// </summary>
     public static TimeSpan LeaveTimeout(ClientOptions options) =>
@@ -42,6 +45,7 @@ internal sealed class CoordinatorLink(
             cancellation.ThrowIfCancellationRequested();
             (ErrorCode error, string? message, T? response) =
                 await TryAsync(request, versions, errorOf, deadlineMs, cancellation).NoContext();
+            LastError = error;
             if (response is not null && error == ErrorCode.None)
             {
                 return response;

@@ -73,6 +73,13 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
 
     internal UnobservedSends? Unobserved => _accumulator.Unobserved;
 
+    internal ClusterClient Cluster => _cluster;
+
+    internal IEnumerable<PartitionQueue> Queues => _accumulator.Queues;
+
+    /// <summary>The result of the last request to the transaction coordinator.</summary>
+    internal ErrorCode CoordinatorError => Flow.CoordinatorError;
+
     /// <summary>The partition or the producer id for which batches wait, with the error; null if none do.</summary>
     public string? WaitReason => _cluster.Waits.Reason;
 

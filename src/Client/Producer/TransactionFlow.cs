@@ -32,6 +32,8 @@ internal sealed class TransactionFlow(
 
     public ProducerTransactionState State => state;
 
+    public ErrorCode CoordinatorError => _coordinator.LastError;
+
     /// <summary>Obtains the producer id, which fences earlier producers and ends their open transaction.</summary>
     public async Task InitAsync(CancellationToken cancellation)
     {

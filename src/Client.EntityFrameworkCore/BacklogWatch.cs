@@ -10,7 +10,7 @@ internal sealed class BacklogWatch(ContextSource contexts)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    private const double LateSeconds = 60;
+    public const double LateSeconds = 60;
 
     private ObservableGauge<long>? _size;
     private volatile Sample _sample = new(0, null, null);
@@ -28,20 +28,22 @@ internal sealed class BacklogWatch(ContextSource contexts)
     /// <summary>Creates the gauges, which end when the result is disposed.</summary>
     public IDisposable PublishMetrics()
     {
-        KeyValuePair<string, object?> tag = new("context", contexts.Type.Name);
+        KeyValuePair<string, object?>[] tags = contexts.Tenant is null
+            ? [new("context", contexts.Type.Name)]
+            : [new("context", contexts.Type.Name), new("tenant", contexts.Tenant)];
         Meter meter = new(KafkaTracing.Name);
         _size = meter.CreateObservableGauge(
-            "kafka.outbox.backlog", () => new Measurement<long>(_sample.Rows, tag), "{record}",
+            "kafka.outbox.backlog", () => new Measurement<long>(_sample.Rows, tags), "{record}",
             "Rows of an outbox that are not sent");
         meter.CreateObservableGauge(
-            "kafka.outbox.age", () => new Measurement<double>(AgeSeconds, tag), "s",
+            "kafka.outbox.age", () => new Measurement<double>(AgeSeconds, tags), "s",
             "Age of the oldest row of an outbox");
         return meter;
     }
 
     public async Task MeasureAsync(CancellationToken cancellation) => _sample = await contexts.UseAsync(async db =>
     {
-        IQueryable<KafkaOutboxRow> rows = db.Set<KafkaOutboxRow>();
+        IQueryable<KafkaOutboxRow> rows = OutboxTable.RowsOf(db);
         if (await FirstAsync(rows.OrderBy(row => row.Id), cancellation) is not { } oldest)
         {
             return new Sample(0, null, null);

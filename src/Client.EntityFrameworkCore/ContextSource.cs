@@ -8,11 +8,20 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
 /// <summary>Gives background work the application's context, and the host's clock and logger.</summary>
-internal sealed class ContextSource(Type type, IServiceProvider provider)
+/// <param name="tenant">The tenant for which each scope is prepared, or null.</param>
+internal sealed class ContextSource(Type type, IServiceProvider provider, string? tenant = null)
 {
     private readonly TimeProvider _time = provider.GetService<TimeProvider>() ?? TimeProvider.System;
 
     public Type Type => type;
+
+    public string? Tenant => tenant;
+
+    /// <summary>The type and the tenant, for messages.</summary>
+    public string Name => tenant is null or "" ? type.Name : $"{type.Name} for tenant '{tenant}'";
+
+    /// <summary>Null unless the application has named tenants for this type of context.</summary>
+    public Tenants? Tenants { get; } = provider.GetServices<Tenants>().LastOrDefault(one => one.Context == type);
 
     public IServiceProvider Services => provider;
 
@@ -23,10 +32,41 @@ internal sealed class ContextSource(Type type, IServiceProvider provider)
 
     public DbContext ContextOf(IServiceProvider scope) => (DbContext)scope.GetRequiredService(type);
 
+    public ContextSource For(string name) => new(type, provider, name);
+
+    /// <summary>Returns a source for each tenant, or this one if there are no tenants.</summary>
+    public async Task<ContextSource[]> ForEachTenantAsync(CancellationToken cancellation) =>
+        Tenants is null ? [this] : [.. (await Tenants.ListAsync(cancellation)).Select(For)];
+
+    public AsyncServiceScope CreateScope()
+    {
+        AsyncServiceScope scope = provider.CreateAsyncScope();
+        try
+        {
+            if (tenant is not null)
+            {
+                Tenants!.Enter(scope.ServiceProvider, tenant);
+            }
+
+            return scope;
+        }
+        catch
+        {
+            scope.Dispose();
+            throw;
+        }
+    }
+
+    public OutboxPlace Locate()
+    {
+        using IServiceScope scope = CreateScope();
+        return OutboxPlace.Of(ContextOf(scope.ServiceProvider));
+    }
+
     /// <summary>Runs a step with a context of its own.</summary>
     public async Task<T> UseAsync<T>(Func<DbContext, Task<T>> step)
     {
-        await using AsyncServiceScope scope = provider.CreateAsyncScope();
+        await using AsyncServiceScope scope = CreateScope();
         return await step(ContextOf(scope.ServiceProvider));
     }
 
@@ -57,11 +97,20 @@ internal sealed class ContextSource(Type type, IServiceProvider provider)
         }
 
         // With HiLo, each instance numbers its rows from a block of its own. Only the providers know that strategy.
-        IProperty id = db.Model.FindEntityType(typeof(KafkaOutboxRow))!.GetProperty(nameof(KafkaOutboxRow.Id));
+        IEntityType rows = db.Model.FindEntityType(typeof(KafkaOutboxRow))!;
+        IProperty id = rows.GetProperty(nameof(KafkaOutboxRow.Id));
         if (id.GetAnnotations().Any(annotation => $"{annotation.Value}" == "SequenceHiLo"))
         {
             throw new KafkaConfigException($"{type.Name} numbers the outbox with HiLo, which would reorder events. Add "
                 + "'modelBuilder.Entity<KafkaOutboxRow>().Property(row => row.Id).UseIdentityColumn();'");
+        }
+
+        if (db.Database.ProviderName == SqlTable.OraclesMySqlProvider
+            && rows.GetProperties().FirstOrDefault(column => column.GetMaxLength() < 0) is { } emptied)
+        {
+            throw new KafkaConfigException($"{type.Name} gives KafkaOutboxRow.{emptied.Name} the maximum length -1, "
+                + $"for which {SqlTable.OraclesMySqlProvider} stores empty values. Remove that length, and generate "
+                + "a compiled model again if you have one");
         }
     }
 }

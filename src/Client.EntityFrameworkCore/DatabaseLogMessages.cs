@@ -15,9 +15,38 @@ internal static partial class DatabaseLogMessages
     public static partial void Relaying(ILogger logger, string name, string id);
 
     [LoggerMessage(
-        904, LogLevel.Error, "Kafka refuses row {Row} of the outbox, for topic {Topic}. Its key waits: {Reason}")]
-    public static partial void Refused(ILogger logger, long row, string topic, string reason);
+        EventId = 904, Message = "Kafka refuses row {Row} of the outbox, for topic {Topic}. Its key waits: {Reason}")]
+    public static partial void Refused(ILogger logger, LogLevel level, long row, string topic, string reason);
 
     [LoggerMessage(905, LogLevel.Debug, "The lease of the outbox was not released, and expires instead")]
     public static partial void NotReleased(ILogger logger, Exception error);
+
+    [LoggerMessage(
+        906, LogLevel.Warning, "A {Context} has ended with an event for topic {Topic} that was never saved, so it is "
+        + "not sent. Call SaveChanges on that context after Add, or use AddTo for a context from a factory")]
+    public static partial void NeverSaved(ILogger logger, string context, string topic);
+
+    [LoggerMessage(
+        907, LogLevel.Warning, "The change tracker of {Context} was cleared with an unsaved event for topic {Topic}, "
+        + "so it is not sent. If it belongs to changes that were saved before, call SaveChanges before Clear")]
+    public static partial void Cleared(ILogger logger, string context, string topic);
+
+    [LoggerMessage(
+        908, LogLevel.Warning, "A {Context} does not use the options of its registration, or has an internal service "
+        + "provider. The outbox cannot save its events at a commit, or write them last. Pass DbContextOptions from "
+        + "AddDbContext to its constructor")]
+    public static partial void WithoutHooks(ILogger logger, string context);
+
+    [LoggerMessage(909, LogLevel.Error, "Saved events are not sent: {Problem}")]
+    public static partial void NotRelayed(ILogger logger, string problem);
+
+    [LoggerMessage(
+        910, LogLevel.Warning, "A {Context} has saved events to a database that no relay of this process reads. "
+        + "That database cannot be reached, so it is unknown whether another process has sent them")]
+    public static partial void NotWatched(ILogger logger, string context, Exception error);
+
+    [LoggerMessage(
+        911, LogLevel.Warning, "For now, {Name} holds back the rows for partition {Partition}, which takes no writes: "
+        + "{Cause}")]
+    public static partial void PartitionPaused(ILogger logger, string name, string partition, string cause);
 }

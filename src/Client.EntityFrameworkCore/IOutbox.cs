@@ -17,4 +17,14 @@ public interface IOutbox<TKey, TValue>
 
     /// <summary>Like <see cref="Add"/>, for a context from a factory, or for one of several with an outbox.</summary>
     Guid AddTo(DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null);
+
+    /// <summary>Takes back an unsaved event of this scope's context, for example that of an order which the database
+    /// has refused. After a failed save, the next save stores the events that you leave.</summary>
+    /// <param name="id">The result of <see cref="Add"/>.</param>
+    /// <returns>False if the context has no such event, or has saved it.</returns>
+    bool Remove(Guid id) => throw new NotSupportedException($"{GetType().Name} cannot take back an event");
+
+    /// <summary>Like <see cref="Remove"/>, for an event of <see cref="AddTo"/>.</summary>
+    bool RemoveFrom(DbContext context, Guid id) =>
+        throw new NotSupportedException($"{GetType().Name} cannot take back an event");
 }

@@ -1,7 +1,9 @@
 using System.Data;
+using System.Data.Common;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -14,58 +16,75 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// </remarks>
 internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
 {
+    // The reaction to a save can add changes and events, whose save has a reaction too.
+    private const int MaxSaves = 10;
+
     public async Task HandleOnceAsync<TKey, TValue>(
         IReadOnlyList<TypedRecord<TKey, TValue>> records, RetryTopics topics,
         Func<AsyncServiceScope, IReadOnlyList<TypedRecord<TKey, TValue>>, ValueTask> handle,
         CancellationToken cancellation)
     {
-        string group = topics.Options.Consumer.GroupId!;
-        OrderedDictionary<Guid, TypedRecord<TKey, TValue>> byId = [];
-        foreach (TypedRecord<TKey, TValue> record in records)
+        if (contexts.Tenants is not { } tenants)
         {
-            byId.TryAdd(MarkIds.Of(record.Raw, group, topics.Stages[record.Raw.Topic]), record);
+            await HandleInAsync(contexts, records, topics, handle, cancellation);
+            return;
         }
 
-        // A strategy without retries would only wrap the handler's timeouts, and so hide them from its OnErrorAsync.
-        await using AsyncServiceScope first = contexts.Services.CreateAsyncScope();
-        IExecutionStrategy strategy = contexts.ContextOf(first.ServiceProvider).Database.CreateExecutionStrategy();
-        int attempts = 0;
-        await (strategy.RetriesOnFailure ? strategy.ExecuteAsync(_ => RunAsync(), cancellation) : RunAsync());
-
-        // Each repetition gets a new scope, because the old context and the old handler still have the changes that
-        // were rolled back.
-        async Task RunAsync()
+        foreach (var ofTenant in tenants.Group(records))
         {
-            await using AsyncServiceScope? later = attempts++ == 0 ? null : contexts.Services.CreateAsyncScope();
-            AsyncServiceScope scope = later ?? first;
-            await AttemptAsync(
-                contexts.ContextOf(scope.ServiceProvider), group, [.. byId.Keys],
-                fresh => handle(scope, fresh.ConvertAll(id => byId[id])), cancellation);
+            string tenant = await tenants.RequireAsync(ofTenant.Key, cancellation);
+            await HandleInAsync(contexts.For(tenant), [.. ofTenant], topics, handle, cancellation);
         }
     }
 
-    private static async Task<List<Guid>> WithoutMarkedAsync(
-        DbContext db, List<Guid> ids, CancellationToken cancellation) =>
-    [
-        .. ids.Except(await db.Set<KafkaInboxMark>().Select(mark => mark.Id).Where(id => ids.Contains(id))
-            .ToListAsync(cancellation)),
-    ];
+    /// <summary>Saves where a failure ends the whole transaction, so that a savepoint would only cost two round trips.
+    /// </summary>
+    public static async Task SaveWithoutSavepointAsync(DbContext db, CancellationToken cancellation)
+    {
+        bool usesSavepoints = db.Database.AutoSavepointsEnabled;
+        db.Database.AutoSavepointsEnabled = false;
+        try
+        {
+            await db.SaveChangesAsync(cancellation);
+        }
+        finally
+        {
+            db.Database.AutoSavepointsEnabled = usesSavepoints;
+        }
+    }
 
     /// <summary>Runs the handler and saves its changes. No save may run once the transaction has ended: EF Core would
     /// commit it by itself, even on a new connection, so it would lack the marks and be repeated at the retry.
     /// </summary>
-    private static async Task<int> HandleAndSaveAsync(
-        DbContext db, Func<ValueTask> handle, CancellationToken cancellation)
+    private static async Task HandleAndSaveAsync(
+        DbContext db, IQueryable<KafkaInboxMark> mark, Func<ValueTask> handle, CancellationToken cancellation)
     {
+        // PostgreSQL and SQLite refuse each statement of a transaction that they have ended.
+        MarkGuard? guard = SqlTable.DialectOf(db) is SqlDialect.PostgreSql or SqlDialect.Sqlite
+            ? null
+            : db.GetInfrastructure().GetService<MarkGuard>();
         IDbContextTransaction? transaction = db.Database.CurrentTransaction;
         db.SavingChanges += RequireTransaction;
+        guard?.Mark = mark;
         try
         {
             await handle();
-            return await db.SaveChangesAsync(cancellation);
+            for (int saves = 0; saves == 0 || (saves < MaxSaves && ContextEvents.Of(db).HasUnsaved); saves++)
+            {
+                await SaveWithoutSavepointAsync(db, cancellation);
+            }
+
+            await MarkGuard.RequireAsync(mark, cancellation);
+        }
+        catch
+        {
+            // The events of a failed call are void, so the end of the scope must not warn that they are unsaved.
+            db.ChangeTracker.Clear();
+            throw;
         }
         finally
         {
+            guard?.Mark = null;
             db.SavingChanges -= RequireTransaction;
         }
 
@@ -80,58 +99,67 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
         }
     }
 
+    private async Task HandleInAsync<TKey, TValue>(
+        ContextSource source, IReadOnlyList<TypedRecord<TKey, TValue>> records, RetryTopics topics,
+        Func<AsyncServiceScope, IReadOnlyList<TypedRecord<TKey, TValue>>, ValueTask> handle,
+        CancellationToken cancellation)
+    {
+        string group = topics.Options.Consumer.GroupId!;
+        OrderedDictionary<Guid, TypedRecord<TKey, TValue>> byId = [];
+        foreach (TypedRecord<TKey, TValue> record in records)
+        {
+            byId.TryAdd(MarkIds.Of(record.Raw, group, topics.Stages[record.Raw.Topic]), record);
+        }
+
+        // A strategy without retries would only wrap the handler's timeouts, and so hide them from its OnErrorAsync.
+        await using AsyncServiceScope first = source.CreateScope();
+        IExecutionStrategy strategy = source.ContextOf(first.ServiceProvider).Database.CreateExecutionStrategy();
+        int attempts = 0;
+        await (strategy.RetriesOnFailure ? strategy.ExecuteAsync(_ => RunAsync(), cancellation) : RunAsync());
+
+        // Each repetition gets a new scope, because the old context and the old handler still have the changes that
+        // were rolled back.
+        async Task RunAsync()
+        {
+            await using AsyncServiceScope? later = attempts++ == 0 ? null : source.CreateScope();
+            AsyncServiceScope scope = later ?? first;
+            await AttemptAsync(
+                source.ContextOf(scope.ServiceProvider), group, [.. byId.Keys],
+                fresh => handle(scope, fresh.ConvertAll(id => byId[id])), cancellation);
+        }
+    }
+
     private async Task AttemptAsync(
         DbContext db, string group, List<Guid> ids, Func<List<Guid>, ValueTask> handle, CancellationToken cancellation)
     {
-        for (List<Guid> fresh = await WithoutMarkedAsync(db, ids, cancellation); fresh.Count > 0;)
+        InboxMarks marks = new(db, group, contexts.NowMs + (long)retention.TotalMilliseconds);
+        for (List<Guid> fresh = await marks.CandidatesAsync(ids, cancellation); fresh.Count > 0;)
         {
-            bool isMarked = false;
+            bool isMarking = false;
             try
             {
                 await using IDbContextTransaction transaction = await db.Database.BeginTransactionAsync(cancellation);
-                await MarkAsync(db, group, fresh, cancellation);
-                isMarked = true;
-
-                // If the handler has swallowed the error of a statement, PostgreSQL turns the commit into a silent
-                // rollback. Any further statement fails instead.
-                if (await HandleAndSaveAsync(db, () => handle(fresh), cancellation) == 0)
+                isMarking = true;
+                fresh = await marks.InsertAsync(fresh, cancellation);
+                isMarking = false;
+                if (fresh.Count > 0)
                 {
-                    await WithoutMarkedAsync(db, fresh[..1], cancellation);
+                    await HandleAndSaveAsync(db, marks.Own(fresh[0]), () => handle(fresh), cancellation);
+                    await transaction.CommitAsync(cancellation);
                 }
 
-                await transaction.CommitAsync(cancellation);
                 return;
             }
-            catch (DbUpdateException) when (!isMarked)
+            catch (Exception error) when (isMarking && error is DbUpdateException or DbException)
             {
                 // Each provider has its own error for a duplicate key, so we look whether another instance has won.
                 int tried = fresh.Count;
-                fresh = await WithoutMarkedAsync(db, fresh, cancellation);
+                fresh = await marks.WithoutMarkedAsync(fresh, cancellation);
                 if (fresh.Count == tried)
                 {
                     throw;
                 }
             }
-        }
-    }
-
-    private async Task MarkAsync(DbContext db, string group, List<Guid> ids, CancellationToken cancellation)
-    {
-        string name = group[..Math.Min(group.Length, KafkaModelBuilderExtensions.MaxNameLength)];
-        long expiresAtMs = contexts.NowMs + (long)retention.TotalMilliseconds;
-        db.AddRange(ids.Select(id => new KafkaInboxMark { Id = id, GroupId = name, ExpiresAtMs = expiresAtMs }));
-
-        // A failure ends the whole transaction, so a savepoint would only cost two round trips.
-        bool usesSavepoints = db.Database.AutoSavepointsEnabled;
-        db.Database.AutoSavepointsEnabled = false;
-        try
-        {
-            await db.SaveChangesAsync(cancellation);
-        }
-        finally
-        {
-            db.Database.AutoSavepointsEnabled = usesSavepoints;
-            db.ChangeTracker.Clear();
         }
     }
 }

@@ -27,11 +27,20 @@ public static class KafkaDatabaseExtensions
         services.TryAddScoped(typeof(IOutbox<,>), typeof(Outbox<,>));
         services.TryAddKeyedScoped(typeof(IOutbox<,>), KeyedService.AnyKey, typeof(KeyedOutbox<,>));
         services.TryAddSingleton<OutboxRelays>();
-        services.AddSingleton(provider => new OutboxRelay(new(typeof(TContext), provider), options ?? new()));
+        services.AddSingleton(provider => new ContextOutbox(new(typeof(TContext), provider), options ?? new()));
         services.AddHostedService(provider => provider.GetRequiredService<OutboxRelays>());
-        services.ConfigureDbContext<TContext>(
-            context => context.AddInterceptors(OutboxInterceptor.Instance), ServiceLifetime.Singleton);
+        ContextHooks.AddTo<TContext>(services);
         return HostStart.Add(services, provider => new ContextSource(typeof(TContext), provider).Check());
+    }
+
+    /// <summary>Names the tenants of a context that has a database or a schema for each. Its outbox then relays the
+    /// events of each tenant, and its inboxes handle each record in the database of the record's tenant.</summary>
+    public static IServiceCollection AddKafkaTenants<TContext, TTenants>(this IServiceCollection services)
+        where TContext : DbContext
+        where TTenants : class, IKafkaTenants
+    {
+        services.TryAddScoped<TTenants>();
+        return services.AddSingleton(provider => new Tenants(typeof(TContext), typeof(TTenants), provider));
     }
 
     /// <summary>Makes the worker that was registered last handle each record once. Each call of its handler runs in a
@@ -52,6 +61,7 @@ public static class KafkaDatabaseExtensions
 
         worker.CreateInbox = provider => new Inbox(new(typeof(TContext), provider), keep);
         services.AddSingleton<IHostedService>(provider => new InboxCleaner(new(typeof(TContext), provider), keep));
+        ContextHooks.AddTo<TContext>(services);
         return HostStart.Add(services, provider => new ContextSource(typeof(TContext), provider).Check());
     }
 }

@@ -7,7 +7,10 @@ public static class KafkaModelBuilderExtensions
 {
     internal const int MaxNameLength = 255;
     internal const int MaxErrorLength = 1000;
-    private const int Unlimited = -1;
+
+    // Each provider maps this length to its largest type. Oracle's provider for MySQL would store nothing for -1, and
+    // without any length, a team's default for strings and arrays would apply.
+    private const int Unlimited = int.MaxValue;
 
     /// <summary>Maps <c>KafkaOutbox</c>, <c>KafkaOutboxLease</c> and <c>KafkaInbox</c> as ordinary entities, so that
     /// the next migration creates them.</summary>

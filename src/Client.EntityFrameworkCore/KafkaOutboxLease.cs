@@ -5,7 +5,8 @@ public class KafkaOutboxLease
 {
     public int Id { get; set; }
 
-    /// <summary>Identifies this outbox in the default transactional id.</summary>
+    /// <summary>Identifies this outbox in the default transactional id. The relay replaces it if a transaction of
+    /// that id cannot end.</summary>
     public Guid OutboxId { get; set; }
 
     /// <summary>The relay that holds the lease, or null.</summary>

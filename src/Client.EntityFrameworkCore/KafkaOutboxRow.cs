@@ -28,7 +28,8 @@ public class KafkaOutboxRow
     /// <summary>The <see cref="KeyHash"/> if Kafka has refused this row. Later rows with that hash wait.</summary>
     public long? BlockedKeyHash { get; set; }
 
-    /// <summary>The time from which a refused row is tried again, in Unix milliseconds.</summary>
+    /// <summary>The time from which a refused row is tried again, in Unix milliseconds. A negative value
+    /// stands for the row's partition, which took no writes when the relay came to the row.</summary>
     public long RetryAtMs { get; set; }
 
     /// <summary>The reason why Kafka has refused this row, or null.</summary>

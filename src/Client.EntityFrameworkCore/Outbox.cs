@@ -24,14 +24,18 @@ internal class Outbox<TKey, TValue>(IServiceProvider scope, OutboxRelays relays)
 
     public Guid AddTo(DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null)
     {
-        OutboxRelay relay = relays.Of(context);
+        ContextOutbox outbox = relays.Of(context);
         RequireFinalKey(context, value);
         TopicProducer<TKey, TValue> producer = Producer;
         OutgoingRecord<TKey, TValue> record = new(key, value) { Headers = OutboxRecords.WithCurrentTrace(headers) };
-        KafkaOutboxRow row = new() { EventId = Guid.CreateVersion7(), TimestampMs = relay.Contexts.NowMs };
-        return UnsavedEvents.Of(context).Add(
-            row, relay, async () => OutboxRecords.Fill(row, await producer.SerializeAsync(record).NoContext()));
+        KafkaOutboxRow row = new() { EventId = Guid.CreateVersion7(), TimestampMs = outbox.Contexts.NowMs };
+        return ContextEvents.Of(context).Add(
+            new(row, async () => OutboxRecords.Fill(row, await producer.SerializeAsync(record).NoContext())), outbox);
     }
+
+    public bool Remove(Guid id) => RemoveFrom(relays.Only.Contexts.ContextOf(scope), id);
+
+    public bool RemoveFrom(DbContext context, Guid id) => ContextEvents.Of(context).Remove(id);
 
     // A new order whose id the database generates would be sent with the id 0.
     private static void RequireFinalKey(DbContext context, TValue value)

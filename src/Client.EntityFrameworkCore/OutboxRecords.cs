@@ -13,6 +13,9 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 internal static class OutboxRecords
 {
     public const string IdHeader = "outbox-id";
+    public const string TenantHeader = "outbox-tenant";
+
+    private const int GuidLength = 36;
 
     private static readonly byte[] IdHeaderBytes = Encoding.UTF8.GetBytes(IdHeader);
 
@@ -35,20 +38,20 @@ internal static class OutboxRecords
         row.Headers = headers is [] ? null : JsonSerializer.Serialize(headers);
     }
 
-    public static ProducerRecord ToRecord(KafkaOutboxRow row)
+    /// <param name="tenant">The tenant that the record names, or null to leave its headers as they are.</param>
+    public static ProducerRecord ToRecord(KafkaOutboxRow row, string? tenant)
     {
-        StoredHeader[] stored = row.Headers is null ? [] : JsonSerializer.Deserialize<StoredHeader[]>(row.Headers)!;
+        byte[] id = new byte[GuidLength];
+        row.EventId.TryFormat(id, out _);
         return new()
         {
             Topic = row.Topic,
             Key = row.Key,
             Value = row.Value,
             TimestampMs = row.TimestampMs,
-            Headers =
-            [
-                .. stored.Select(header => new RecordHeader(header.Name, header.Value)),
-                new(IdHeaderBytes, Encoding.UTF8.GetBytes(row.EventId.ToString())),
-            ],
+            Headers = row.Headers is null && tenant is null
+                ? [new(IdHeaderBytes, id)]
+                : [.. HeadersOf(row, tenant), new(IdHeaderBytes, id)],
         };
     }
 
@@ -59,6 +62,17 @@ internal static class OutboxRecords
             HeaderOf(record, "traceparent"), HeaderOf(record, "tracestate"), isRemote: true, out ActivityContext saved)
             ? KafkaTracing.Source.StartActivity($"relay {record.Topic}", ActivityKind.Internal, saved)
             : null;
+
+    private static IEnumerable<RecordHeader> HeadersOf(KafkaOutboxRow row, string? tenant)
+    {
+        IEnumerable<StoredHeader> all = row.Headers is null
+            ? []
+            : JsonSerializer.Deserialize<StoredHeader[]>(row.Headers)!;
+        all = tenant is null
+            ? all
+            : all.Where(one => one.Name != TenantHeader).Append(new(TenantHeader, Encoding.UTF8.GetBytes(tenant)));
+        return all.Select(header => new RecordHeader(header.Name, header.Value));
+    }
 
     private static string? HeaderOf(ProducerRecord record, string name) =>
         record.Headers!.LastOrDefault(header => Ascii.Equals(header.Key.Span, name)).Value is { } value

@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Producer;
-using Microsoft.Extensions.DependencyInjection;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
@@ -14,25 +13,36 @@ internal sealed class OutboxRelay
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KafkaTimeout = TimeSpan.FromSeconds(20);
 
+    // How long the last transaction of an id may take to end: one of this relay, and one of its predecessor.
+    private static readonly TimeSpan OwnEndTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ForeignEndTimeout = TimeSpan.FromSeconds(10);
+
     private readonly SemaphoreSlim _wakes = new(0);
     private readonly OutboxOptions _options;
     private readonly ProducerOptions _producer;
+    private readonly Func<OutboxPlace?, bool> _isShared;
     private readonly string _name;
     private readonly RelayLease _lease;
     private readonly BacklogWatch _backlog;
+    private readonly OutboxTable _table;
+    private readonly PausedPartitions _partitions;
     private readonly RepeatedWork _leasing;
     private readonly RepeatedWork _sending;
     private readonly RepeatedWork _watching;
     private volatile RelaySession? _session;
+    private volatile object? _place;
+    private volatile bool _hasOwnRows;
 
-    public OutboxRelay(ContextSource contexts, OutboxOptions options)
+    /// <param name="isShared">Returns true if several tenants have their events in that table.</param>
+    public OutboxRelay(
+        ContextSource contexts, OutboxOptions options, ProducerOptions producer, Func<OutboxPlace?, bool> isShared)
     {
-        options.Validate();
-        (Contexts, _options, _name) = (contexts, options, $"the outbox of {contexts.Type.Name}");
-        _producer = contexts.Services.GetService<KafkaProducer>()?.Options
-            ?? throw new KafkaConfigException("The outbox has no cluster. Call AddKafka or AddKafkaProducer");
+        (Contexts, _options, _producer, _isShared) = (contexts, options, producer, isShared);
+        _name = $"the outbox of {contexts.Name}";
         _lease = new(contexts, options.LeaseDuration);
         _backlog = new(contexts);
+        _table = new(contexts, options);
+        _partitions = new(options.RetryInterval, _name, contexts.Logger);
         _leasing = new(_name, "use its lease", contexts.Logger);
         _sending = new(_name, "send", contexts.Logger);
         _watching = new(_name, "measure its backlog", contexts.Logger);
@@ -40,14 +50,58 @@ internal sealed class OutboxRelay
 
     public ContextSource Contexts { get; }
 
+    /// <summary>The table that this relay reads, once it is known.</summary>
+    public OutboxPlace? Place => (OutboxPlace?)_place;
+
     public IEnumerable<string> Problems => new[] { _backlog.Problem, _session?.WaitReason }.OfType<string>()
         .Select(reason => $"{_name} waits: {reason}")
         .Append(_leasing.Problem ?? _sending.Problem ?? _watching.Problem).OfType<string>();
 
     public bool IsWoken => _wakes.CurrentCount > 0;
 
-    /// <summary>Starts the next round at once. Any thread.</summary>
-    public void Wake()
+    /// <summary>The tenant to which all rows belong, or null.</summary>
+    private string? OnlyTenant => Contexts.Tenant is not (null or "") && !_isShared(Place) ? Contexts.Tenant : null;
+
+    /// <summary>Starts the next round at once, because this instance has committed events. Any thread.</summary>
+    public void OnCommitted()
+    {
+        _hasOwnRows = true;
+        Wake();
+    }
+
+    /// <summary>Finds the <see cref="Place"/>, if a context can be created. The lease reports it if none can.</summary>
+    public void TryLocate()
+    {
+        try
+        {
+            _place ??= Contexts.Locate();
+        }
+        catch (Exception)
+        {
+            _place = null;
+        }
+    }
+
+    /// <param name="stopping">Lets the relay send what is saved, for a few seconds, and then end.</param>
+    /// <param name="ended">Ends it at once.</param>
+    public async Task RunAsync(CancellationToken stopping, CancellationToken ended)
+    {
+        using IDisposable metrics = _backlog.PublishMetrics();
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(ended);
+        await using CancellationTokenRegistration onStop = stopping.Register(() => over.CancelAfter(StopTimeout));
+        Task upkeep = Task.WhenAll(
+            _leasing.RunAsync(KeepLeaseAsync, _lease.RenewalInterval, over.Token),
+            _watching.RunAsync(_backlog.MeasureAsync, BacklogWatch.Interval, stopping));
+        await _sending.RunAsync(_ => SendWhileHolderAsync(stopping, over.Token), ErrorPause, stopping, runsOnce: true);
+        await over.CancelAsync();
+        await upkeep;
+        if (_lease.IsHeld)
+        {
+            await _lease.ReleaseAsync();
+        }
+    }
+
+    private void Wake()
     {
         if (!IsWoken)
         {
@@ -55,55 +109,55 @@ internal sealed class OutboxRelay
         }
     }
 
-    public async Task RunAsync(CancellationToken stopping)
+    private async Task KeepLeaseAsync(CancellationToken cancellation)
     {
-        using IDisposable metrics = _backlog.PublishMetrics();
-        await Task.WhenAll(
-            _leasing.RunAsync(KeepLeaseAsync, _lease.RenewalInterval, stopping),
-            _sending.RunAsync(SendWhileHolderAsync, ErrorPause, stopping),
-            _watching.RunAsync(_backlog.MeasureAsync, BacklogWatch.Interval, stopping));
+        TryLocate();
         if (_lease.IsHeld)
         {
-            await _lease.ReleaseAsync();
+            await _lease.TryRenewAsync(cancellation);
         }
-    }
-
-    private async Task KeepLeaseAsync(CancellationToken stopping)
-    {
-        if (_lease.IsHeld)
-        {
-            await _lease.TryRenewAsync(stopping);
-        }
-        else if (await _lease.TryAcquireAsync(stopping))
+        else if (await _lease.TryAcquireAsync(cancellation))
         {
             Wake();
         }
         else if (_lease.IsHeldByAnother)
         {
             _sending.Succeed();
+            Wake();
         }
     }
 
-    private async Task SendWhileHolderAsync(CancellationToken stopping)
+    private async Task SendWhileHolderAsync(CancellationToken stopping, CancellationToken over)
     {
         // The database must confirm the lease, because a new producer fences that of the true holder.
-        while (!_lease.IsHeld || !await _lease.TryRenewAsync(stopping))
+        while (!_lease.IsHeld || !await _lease.TryRenewAsync(over))
         {
-            await _wakes.WaitAsync(stopping);
+            // An instance that stops with unsent events of its own waits for the lease, unless another one relays.
+            bool isStopping = stopping.IsCancellationRequested;
+            if (isStopping && (!_hasOwnRows || _lease.IsHeldByAnother))
+            {
+                return;
+            }
+
+            await ((Task)_wakes.WaitAsync(isStopping ? over : stopping))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            over.ThrowIfCancellationRequested();
         }
 
-        KafkaProducer producer = CreateProducer();
         try
         {
-            // This also aborts the open transaction of the previous relay. No row may be read before it.
-            await producer.InitTransactionsAsync(stopping);
-            DatabaseLogMessages.Relaying(Contexts.Logger, _name, producer.Options.TransactionalId!);
-            await RunRoundsAsync(_session = new(producer, new(Contexts, _options), _options.RetryInterval), stopping);
+            bool isFirst = true;
+            while (await RunProducerAsync(isFirst, stopping, over) && await _lease.TryRenewAsync(over))
+            {
+                isFirst = false;
+            }
         }
         catch (KafkaException)
         {
             // Another instance may reach Kafka. If one has taken over already, its fencing is no failure.
-            if (await _lease.TryRenewAsync(stopping))
+            _table.Size.OnFailed();
+            _partitions.RetryAll();
+            if (await _lease.TryRenewAsync(over))
             {
                 await _lease.ReleaseAsync();
                 throw;
@@ -112,21 +166,97 @@ internal sealed class OutboxRelay
         finally
         {
             _session = null;
+        }
+    }
+
+    /// <param name="isFirst">False if this relay has already fenced its predecessor.</param>
+    /// <returns>True if the relay goes on with a new producer.</returns>
+    private async Task<bool> RunProducerAsync(bool isFirst, CancellationToken stopping, CancellationToken over)
+    {
+        if (await _lease.ReadOutboxIdAsync(over) is not { } outboxId)
+        {
+            return false;
+        }
+
+        KafkaProducer producer = CreateProducer(outboxId);
+        try
+        {
+            // This also aborts the open transaction of the previous producer. No row may be read before it.
+            if (!await TryInitAsync(producer, isFirst ? ForeignEndTimeout : OwnEndTimeout, stopping, over))
+            {
+                return !IsFreeToStop(stopping) && await _lease.TryReplaceOutboxIdAsync(over);
+            }
+
+            if (isFirst)
+            {
+                DatabaseLogMessages.Relaying(Contexts.Logger, _name, producer.Options.TransactionalId!);
+            }
+
+            _session = new(producer, _table, _partitions, _options.RetryInterval, () => OnlyTenant);
+            await RunRoundsAsync(_session, stopping, over);
+            return false;
+        }
+        catch (StalledTransactionException)
+        {
+            return true;
+        }
+        finally
+        {
             await producer.CloseAsync(ErrorPause);
         }
     }
 
-    private async Task RunRoundsAsync(RelaySession session, CancellationToken stopping)
+    private bool IsFreeToStop(CancellationToken stopping) => stopping.IsCancellationRequested && !_hasOwnRows;
+
+    /// <summary>Returns false if the transactional id is blocked, or if a stop makes the wait pointless.</summary>
+    /// <remarks>A transaction ends only when all its partitions have written its marker. If one of them takes no
+    /// writes, the id can begin no other transaction. The relay then goes on under a new id.</remarks>
+    private async Task<bool> TryInitAsync(
+        KafkaProducer producer, TimeSpan patience, CancellationToken stopping, CancellationToken over)
     {
-        // A stop lets the current round end, so that the next relay does not send its rows again.
-        using CancellationTokenSource ended = new();
-        await using CancellationTokenRegistration onStop = stopping.Register(() => ended.CancelAfter(StopTimeout));
+        bool canChangeId = _options.TransactionalId is null || Contexts.Tenant is not null;
+        Task init = producer.InitTransactionsAsync(over);
+        for (Stopwatch waited = Stopwatch.StartNew(); !await init.EndsWithinAsync();)
+        {
+            if (IsFreeToStop(stopping))
+            {
+                return false;
+            }
+
+            if (producer.CoordinatorError == ErrorCode.ConcurrentTransactions)
+            {
+                if (canChangeId && waited.Elapsed > patience)
+                {
+                    return false;
+                }
+            }
+            else if (producer.CoordinatorError != ErrorCode.None)
+            {
+                // The whole cluster was away, so the partitions that were paused meanwhile are not at fault.
+                _partitions.RetryAll();
+            }
+        }
+
+        await init;
+        return true;
+    }
+
+    private async Task RunRoundsAsync(RelaySession session, CancellationToken stopping, CancellationToken over)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(over);
         try
         {
-            for (Stopwatch idle = Stopwatch.StartNew(); _lease.IsHeld && !stopping.IsCancellationRequested;)
+            for (Stopwatch idle = Stopwatch.StartNew(); _lease.IsHeld;)
             {
+                // The last round begins after the stop, so it finds all that this instance has saved.
+                bool isLast = stopping.IsCancellationRequested;
                 (bool hadRows, bool hasMore) = await session.RunRoundAsync(ended.Token);
                 _sending.Succeed();
+                if (isLast && !hasMore)
+                {
+                    return;
+                }
+
                 if (hadRows)
                 {
                     idle.Restart();
@@ -134,7 +264,8 @@ internal sealed class OutboxRelay
 
                 // The saves of other instances cannot wake this relay, so it polls often while rows keep coming.
                 long pollTicks = Math.Clamp(idle.Elapsed.Ticks / 2, BusyPoll.Ticks, _options.PollInterval.Ticks);
-                await _wakes.WaitAsync(new TimeSpan(hasMore ? 0 : pollTicks), stopping);
+                await ((Task)_wakes.WaitAsync(new TimeSpan(hasMore ? 0 : pollTicks), stopping))
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
         finally
@@ -144,14 +275,21 @@ internal sealed class OutboxRelay
     }
 
     // The relay keeps the application's login, partitioner and compression, but not any weaker guarantee.
-    private KafkaProducer CreateProducer() => KafkaProducer.Create(_producer with
+    private KafkaProducer CreateProducer(Guid outboxId) => KafkaProducer.Create(_producer with
     {
-        TransactionalId = _options.TransactionalId ?? $"outbox-{_lease.OutboxId}",
+        TransactionalId = TransactionalId(outboxId),
         Acks = Acks.All,
         EnableIdempotence = true,
         IgnoreKeys = false,
         Retries = int.MaxValue,
         MaxInFlight = Math.Min(_producer.MaxInFlight, 5),
         MaxBlock = KafkaTimeout,
+        Loggers = new RelayLoggers(_producer.Loggers),
     });
+
+    // The databases of tenants are often copies of one template, with the same id. Their relays must not fence each
+    // other, so their ids include the tenant.
+    private string TransactionalId(Guid outboxId) => Contexts.Tenant is null
+        ? _options.TransactionalId ?? $"outbox-{outboxId}"
+        : $"{_options.TransactionalId ?? "outbox"}-{outboxId}{(OnlyTenant is { } name ? $"-{name}" : "")}";
 }

@@ -1,71 +1,127 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
 /// <summary>The relay's statements on the rows of an outbox.</summary>
 /// <remarks>There is no cursor, because row 8 can commit before row 7. The relay always reads from the lowest row, and
-/// deletes exactly the rows that Kafka has committed.</remarks>
+/// deletes exactly the rows that Kafka has committed. After a failover or a restore, the database gives their numbers
+/// to other events, so each change of a row also names its event.</remarks>
 internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
 {
-    private const long MaxRoundBytes = 8 << 20;
-    private const int FirstRoundRows = 16;
+    private const long RefusalLogIntervalMs = 60_000;
 
-    // Some providers buffer a whole result, so the number of rows follows their size.
-    private int _limit = Math.Min(FirstRoundRows, options.MaxBatchSize);
+    private readonly Dictionary<string, long> _refusalsLoggedAtMs = [];
     private bool _hasBacklog;
 
+    public RoundSize Size { get; } = new(options.MaxBatchSize);
+
+    /// <summary>Returns all rows. A query filter that the application has put on each entity must not hide any.
+    /// </summary>
+    public static IQueryable<KafkaOutboxRow> RowsOf(DbContext db) =>
+        db.Set<KafkaOutboxRow>().AsNoTracking().IgnoreQueryFilters();
+
     /// <summary>Returns the oldest rows that do not wait behind a refused row of their key.</summary>
+    /// <param name="skippedTags">See <see cref="TagAsync"/>.</param>
     /// <param name="withRefused">True to include the refused rows whose retry is due.</param>
     public Task<(List<KafkaOutboxRow> Rows, bool HasMore)> ReadAsync(
-        List<string> skippedTopics, bool withRefused, CancellationToken cancellation) => contexts.UseAsync(async db =>
-    {
-        // A scan of SQL Server is no snapshot: it can pass the place of a row, and then meet one that was added after
-        // that row committed. Such a later row is above this limit.
-        IQueryable<KafkaOutboxRow> all = db.Set<KafkaOutboxRow>().AsNoTracking();
-        if (await all.MaxAsync(row => (long?)row.Id, cancellation) is not { } lastId)
+        List<string> skippedTopics, List<long> skippedTags, bool withRefused, CancellationToken cancellation) =>
+        contexts.UseAsync(async db =>
         {
-            return ([], false);
-        }
+            // A scan of SQL Server is no snapshot: it can pass the place of a row, and then meet one that was added
+            // after that row committed. Such a later row is above this limit.
+            IQueryable<KafkaOutboxRow> all = RowsOf(db);
+            bool readsHead = _hasBacklog && skippedTopics is [] && skippedTags is [];
+            bool needsLimit = readsHead || SqlTable.DialectOf(db) == SqlDialect.Other;
+            if ((needsLimit ? await all.MaxAsync(row => (long?)row.Id, cancellation) : long.MaxValue) is not { } lastId)
+            {
+                return ([], _hasBacklog = false);
+            }
 
-        if (_hasBacklog && skippedTopics is [] && await TryReadHeadAsync(all, lastId, cancellation) is { } head)
-        {
-            return (head, _hasBacklog = head[^1].Id < lastId);
-        }
+            if (readsHead && await TryReadHeadAsync(all, lastId, cancellation) is { } head)
+            {
+                return (head, _hasBacklog = head[^1].Id < lastId);
+            }
 
-        long dueMs = withRefused ? contexts.NowMs : long.MinValue;
-        IQueryable<KafkaOutboxRow> ready = all.Where(row =>
-            row.Id <= lastId && (row.BlockedKeyHash == null || row.RetryAtMs <= dueMs)
-            && !all.Any(other =>
-                other.BlockedKeyHash != null && other.BlockedKeyHash == row.KeyHash && other.Id < row.Id));
-        ready = skippedTopics is [] ? ready : ready.Where(row => !skippedTopics.Contains(row.Topic));
-        (List<KafkaOutboxRow> rows, _hasBacklog) =
-            await TakeAsync(ready.OrderBy(row => row.Id).Take(_limit), cancellation);
-        return (rows, _hasBacklog);
-    });
+            long dueMs = withRefused ? contexts.NowMs : long.MinValue;
+            IQueryable<KafkaOutboxRow> ready = all.Where(row =>
+                row.Id <= lastId && (row.BlockedKeyHash == null || row.RetryAtMs <= dueMs)
+                && !all.Any(other =>
+                    other.BlockedKeyHash != null && other.BlockedKeyHash == row.KeyHash && other.Id < row.Id));
+            ready = skippedTopics is [] ? ready : ready.Where(row => !skippedTopics.Contains(row.Topic));
+            ready = skippedTags is [] ? ready : ready.Where(row => !skippedTags.Contains(row.RetryAtMs));
+            (List<KafkaOutboxRow> rows, _hasBacklog) =
+                await TakeAsync(ready.OrderBy(row => row.Id).Take(Size.Rows), cancellation);
+            return (rows, _hasBacklog);
+        });
 
-    public Task DeleteAsync(List<KafkaOutboxRow> sent, CancellationToken cancellation) => contexts.UseAsync(db =>
+    public Task DeleteAsync(List<KafkaOutboxRow> sent, CancellationToken cancellation) => ChangeAsync(
+        sent, rows => rows.ExecuteDeleteAsync(cancellation), table => $"DELETE t FROM {table.ByPrimaryKey}",
+        cancellation);
+
+    /// <summary>Notes in rows that they belong to a paused partition, which the database cannot compute from their
+    /// keys. A tag has an effect only while a read skips it, so nothing has to remove it.</summary>
+    public Task TagAsync(List<KafkaOutboxRow> waiting, long tag, CancellationToken cancellation)
     {
-        List<long> ids = sent.ConvertAll(row => row.Id);
-        (long first, long last) = (ids.Min(), ids.Max());
-        IQueryable<KafkaOutboxRow> range = db.Set<KafkaOutboxRow>().Where(row => row.Id >= first && row.Id <= last);
-        bool hasGaps = last - first >= ids.Count;
-        return (hasGaps ? range.Where(row => ids.Contains(row.Id)) : range).ExecuteDeleteAsync(cancellation);
-    });
+        const string Column = nameof(KafkaOutboxRow.RetryAtMs);
+        return ChangeAsync(
+            waiting, rows => rows.ExecuteUpdateAsync(set => set.SetProperty(row => row.RetryAtMs, tag), cancellation),
+            table => $"UPDATE {table.ByPrimaryKey} SET {table.Column(Column)} = {table.Value(Column, tag)}",
+            cancellation);
+    }
 
     public Task MarkRefusedAsync(KafkaOutboxRow refused, string reason, CancellationToken cancellation)
     {
+        // The rows of a topic are usually refused for one reason, and the table has the reason of each.
+        long nowMs = contexts.NowMs;
         if (refused.Error is null)
         {
-            DatabaseLogMessages.Refused(contexts.Logger, refused.Id, refused.Topic, reason);
+            bool isNews = nowMs - _refusalsLoggedAtMs.GetValueOrDefault(refused.Topic) > RefusalLogIntervalMs;
+            _refusalsLoggedAtMs[refused.Topic] = isNews ? nowMs : _refusalsLoggedAtMs[refused.Topic];
+            LogLevel level = isNews ? LogLevel.Error : LogLevel.Debug;
+            DatabaseLogMessages.Refused(contexts.Logger, level, refused.Id, refused.Topic, reason);
         }
 
         string error = reason[..Math.Min(reason.Length, KafkaModelBuilderExtensions.MaxErrorLength)];
-        long retryAtMs = contexts.NowMs + (long)options.RetryInterval.TotalMilliseconds;
-        return contexts.UseAsync(db => db.Set<KafkaOutboxRow>().Where(row => row.Id == refused.Id).ExecuteUpdateAsync(
-            set => set.SetProperty(row => row.BlockedKeyHash, refused.KeyHash)
-                .SetProperty(row => row.Error, error).SetProperty(row => row.RetryAtMs, retryAtMs),
-            cancellation));
+        long retryAtMs = nowMs + (long)options.RetryInterval.TotalMilliseconds;
+        return contexts.UseAsync(db => RowsOf(db).Where(row => row.Id == refused.Id && row.EventId == refused.EventId)
+            .ExecuteUpdateAsync(
+                set => set.SetProperty(row => row.BlockedKeyHash, refused.KeyHash)
+                    .SetProperty(row => row.Error, error).SetProperty(row => row.RetryAtMs, retryAtMs),
+                cancellation));
     }
+
+    /// <summary>Deletes or updates rows that were read, if they still hold the same events.</summary>
+    /// <param name="onMariaDb">Returns the same statement as text, up to its condition.</param>
+    private Task<bool> ChangeAsync(
+        List<KafkaOutboxRow> rows, Func<IQueryable<KafkaOutboxRow>, Task> change, Func<SqlTable, string> onMariaDb,
+        CancellationToken cancellation) => contexts.UseAsync(async db =>
+    {
+        // PostgreSQL takes a list of any length as one array.
+        SqlDialect dialect = SqlTable.DialectOf(db);
+        foreach (KafkaOutboxRow[] part in rows.Chunk(dialect == SqlDialect.PostgreSql ? rows.Count : SqlTable.MaxKeys))
+        {
+            long[] ids = Array.ConvertAll(part, row => row.Id);
+            Guid[] events = Array.ConvertAll(part, row => row.EventId);
+            if (dialect == SqlDialect.MySql)
+            {
+                SqlTable table = new(db, typeof(KafkaOutboxRow));
+                await table.ExecuteAsync(
+                    $"{onMariaDb(table)} WHERE {table.IsIn(nameof(KafkaOutboxRow.Id), ids)} "
+                    + $"AND {table.IsIn(nameof(KafkaOutboxRow.EventId), events)}",
+                    cancellation);
+                continue;
+            }
+
+            (long first, long last) = (ids.Min(), ids.Max());
+            IQueryable<KafkaOutboxRow> range =
+                RowsOf(db).Where(row => row.Id >= first && row.Id <= last && events.Contains(row.EventId));
+            bool hasGaps = last - first >= ids.Length;
+            await change(hasGaps ? range.Where(row => ids.Contains(row.Id)) : range);
+        }
+
+        return true;
+    });
 
     /// <summary>Reads the lowest rows by a range of ids. Returns null if one of them is refused, or if gaps in the ids
     /// leave less than half a round.</summary>
@@ -75,29 +131,33 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
         IQueryable<KafkaOutboxRow> all, long lastId, CancellationToken cancellation)
     {
         long firstId = await all.MinAsync(row => (long?)row.Id, cancellation) ?? lastId;
-        long endId = Math.Min(lastId, firstId + _limit - 1);
+        (int limit, long endId) = (Size.Rows, Math.Min(lastId, firstId + Size.Rows - 1));
         (List<KafkaOutboxRow> rows, bool isFull) = await TakeAsync(
             all.Where(row => row.Id >= firstId && row.Id <= endId).OrderBy(row => row.Id), cancellation);
-        return (isFull || rows.Count > _limit / 2) && rows.TrueForAll(row => row.BlockedKeyHash is null) ? rows : null;
+        return (isFull || rows.Count > limit / 2) && rows.TrueForAll(row => row.BlockedKeyHash is null) ? rows : null;
     }
 
     private async Task<(List<KafkaOutboxRow> Rows, bool HasMore)> TakeAsync(
         IQueryable<KafkaOutboxRow> query, CancellationToken cancellation)
     {
         List<KafkaOutboxRow> rows = [];
-        long bytes = 1;
+        long bytes = 0;
         await foreach (KafkaOutboxRow row in query.AsAsyncEnumerable().WithCancellation(cancellation))
         {
             rows.Add(row);
-            bytes += (row.Key?.Length ?? 0) + (row.Value?.Length ?? 0) + (row.Headers?.Length ?? 0);
-            if (bytes >= MaxRoundBytes)
+            bytes += RoundSize.Of(row);
+            if (bytes >= Size.Bytes)
             {
                 break;
             }
         }
 
-        bool hasMore = rows.Count == _limit || bytes >= MaxRoundBytes;
-        _limit = hasMore ? (int)Math.Clamp(rows.Count * MaxRoundBytes / bytes, 1, options.MaxBatchSize) : _limit;
+        bool hasMore = rows.Count == Size.Rows || bytes >= Size.Bytes;
+        if (hasMore)
+        {
+            Size.OnFull(rows.Count, bytes);
+        }
+
         return (rows, hasMore);
     }
 }

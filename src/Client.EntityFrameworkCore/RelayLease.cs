@@ -23,15 +23,15 @@ internal sealed class RelayLease(ContextSource contexts, TimeSpan duration)
 
     public bool IsHeldByAnother => _isHeldByAnother;
 
-    /// <summary>Known once the lease is held.</summary>
-    public Guid OutboxId { get; private set; }
+    public static IQueryable<KafkaOutboxLease> RowOf(DbContext db) =>
+        db.Set<KafkaOutboxLease>().AsNoTracking().IgnoreQueryFilters().Where(row => row.Id == RowId);
 
     /// <summary>Takes the lease if it is free, or if its holder is silent. Returns true if it is held.</summary>
     public Task<bool> TryAcquireAsync(CancellationToken cancellation) => contexts.UseAsync(async db =>
     {
         KafkaOutboxLease lease = await ReadOrCreateAsync(db, cancellation);
         _seen = lease.Version == _seen.Version ? _seen : (lease.Version, Stopwatch.GetTimestamp());
-        (OutboxId, _isHeldByAnother) = (lease.OutboxId, lease.Owner is not null && lease.Owner != _self);
+        _isHeldByAnother = lease.Owner is not null && lease.Owner != _self;
         bool isFree = !_isHeldByAnother || Stopwatch.GetElapsedTime(_seen.Since) >= duration;
         return _isHeld = isFree && _backOff.IsCompleted
             && await SetOwnerAsync(RowOf(db).Where(row => row.Version == lease.Version), _self, cancellation);
@@ -40,6 +40,20 @@ internal sealed class RelayLease(ContextSource contexts, TimeSpan duration)
     /// <summary>Returns false if another instance has taken the lease.</summary>
     public async Task<bool> TryRenewAsync(CancellationToken cancellation) =>
         _isHeld = await ReplaceSelfAsync(_self, cancellation);
+
+    /// <summary>Gives the outbox a new id, which each successor reads with the lease. Returns false if another instance
+    /// has taken the lease.</summary>
+    public async Task<bool> TryReplaceOutboxIdAsync(CancellationToken cancellation)
+    {
+        Guid id = Guid.NewGuid();
+        return await contexts.UseAsync(db => RowOf(db).Where(row => row.Owner == _self).ExecuteUpdateAsync(
+            set => set.SetProperty(it => it.OutboxId, id).SetProperty(it => it.Version, it => it.Version + 1),
+            cancellation)) > 0;
+    }
+
+    /// <summary>Returns the current id of the outbox, or null if another instance has taken the lease.</summary>
+    public Task<Guid?> ReadOutboxIdAsync(CancellationToken cancellation) => contexts.UseAsync(db => RowOf(db)
+        .Where(row => row.Owner == _self).Select(row => (Guid?)row.OutboxId).SingleOrDefaultAsync(cancellation));
 
     /// <summary>Frees the lease, and leaves the other instances time to take it. Never throws.</summary>
     public async Task ReleaseAsync()
@@ -56,14 +70,28 @@ internal sealed class RelayLease(ContextSource contexts, TimeSpan duration)
         }
     }
 
-    private static IQueryable<KafkaOutboxLease> RowOf(DbContext db) =>
-        db.Set<KafkaOutboxLease>().AsNoTracking().Where(row => row.Id == RowId);
-
     private static async Task<KafkaOutboxLease> ReadOrCreateAsync(DbContext db, CancellationToken cancellation)
     {
         if (await RowOf(db).SingleOrDefaultAsync(cancellation) is { } stored)
         {
             return stored;
+        }
+
+        // EF Core would log an error if another instance creates the row at the same moment.
+        (SqlTable table, SqlDialect dialect) = (new(db, typeof(KafkaOutboxLease)), SqlTable.DialectOf(db));
+        if (dialect != SqlDialect.Other && table.HasOnlyOwnColumns)
+        {
+            (string Name, object Value)[] values =
+            [
+                (nameof(KafkaOutboxLease.Id), RowId), (nameof(KafkaOutboxLease.OutboxId), Guid.NewGuid()),
+                (nameof(KafkaOutboxLease.Version), 0L),
+            ];
+            string into = $"INTO {table.Name} ({string.Join(", ", values.Select(one => table.Column(one.Name)))}) "
+                + $"VALUES ({string.Join(", ", values.Select(one => table.Value(one.Name, one.Value)))})";
+            await table.ExecuteAsync(
+                dialect == SqlDialect.MySql ? $"INSERT IGNORE {into}" : $"INSERT {into} ON CONFLICT DO NOTHING",
+                cancellation);
+            return await RowOf(db).SingleAsync(cancellation);
         }
 
         KafkaOutboxLease created = db.Add(new KafkaOutboxLease { Id = RowId, OutboxId = Guid.NewGuid() }).Entity;

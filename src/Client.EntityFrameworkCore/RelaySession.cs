@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
+using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 
@@ -9,44 +10,58 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <summary>Sends the rows of an outbox through one transactional producer, round by round.</summary>
 /// <remarks>A round commits in Kafka before it deletes its rows. If the relay dies in between, its successor sends them
 /// again with the same ids, and an inbox skips them. One refused row fails its whole transaction, so the round splits
-/// its rows into halves until that row fails alone.</remarks>
-internal sealed class RelaySession(KafkaProducer producer, OutboxTable table, TimeSpan retryInterval)
+/// its rows, by topic and then into halves, until that row fails alone.</remarks>
+/// <param name="tenant">Returns the tenant that the records name, or null.</param>
+internal sealed class RelaySession(
+    KafkaProducer producer, OutboxTable table, PausedPartitions partitions, TimeSpan retryInterval,
+    Func<string?> tenant)
 {
-    // The longest time for which a missing topic, or the retries of refused rows, may delay the other rows.
+    public const string NoLeader = "it has no leader";
+
+    // The longest time for which a missing topic, refused rows, or the trial of a paused partition may delay the other
+    // rows.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, (Task End, string Reason)> _pausedTopics = [];
-    private readonly HashSet<long> _keysRefusedInRound = [];
-    private Task _retryPause = Task.CompletedTask;
+    // An orderly change of a partition's leader takes less.
+    private static readonly TimeSpan ErrorPatience = TimeSpan.FromSeconds(3);
 
-    public string? WaitReason =>
-        _pausedTopics.Values.Select(pause => pause.Reason).Min(StringComparer.Ordinal) ?? producer.WaitReason;
+    private readonly ConcurrentDictionary<string, (Task End, string? Reason)> _pausedTopics = [];
+    private readonly HashSet<long> _keysRefusedInRound = [];
+    private readonly Dictionary<string, long> _firstRefusalsInRound = [];
+    private readonly Dictionary<KafkaOutboxRow, int> _partitionsInRound = [];
+    private Task _retryPause = Task.CompletedTask;
+    private Task _refresh = Task.CompletedTask;
+
+    public string? WaitReason => _pausedTopics.Values.Select(pause => pause.Reason).Min(StringComparer.Ordinal)
+        ?? partitions.Reason ?? producer.WaitReason;
 
     public async Task<(bool HadRows, bool HasMore)> RunRoundAsync(CancellationToken cancellation)
     {
-        // A pause ends only between rounds. Otherwise a row could overtake one that its round has skipped.
-        foreach (var pause in _pausedTopics.Where(pause => pause.Value.End.IsCompleted))
+        BeginRound(cancellation);
+        (List<KafkaOutboxRow> rows, bool hasMore) = await table.ReadAsync(
+            [.. _pausedTopics.Keys], partitions.SkippedTags, withRefused: _retryPause.IsCompleted, cancellation);
+        bool hadRows = rows.Count > 0;
+        TopicView?[] topics =
+            await Task.WhenAll(rows.DistinctBy(row => row.Topic).Select(row => FindOrPauseAsync(row, cancellation)));
+        foreach (TopicView topic in topics.OfType<TopicView>().Where(partitions.Affects))
         {
-            _pausedTopics.TryRemove(pause);
+            await SetAsideAsync(rows, topic, cancellation);
         }
 
-        _keysRefusedInRound.Clear();
-        (List<KafkaOutboxRow> rows, bool hasMore) =
-            await table.ReadAsync([.. _pausedTopics.Keys], withRefused: _retryPause.IsCompleted, cancellation);
-        await Task.WhenAll(rows.DistinctBy(row => row.Topic).Select(row => PauseIfMissingAsync(row, cancellation)));
-
-        // No row of this round comes after a refused one of its key, so the retries can go last.
-        await SendAsync(rows.FindAll(row => row.BlockedKeyHash is null), retriesSince: null, cancellation);
+        // No row of this round comes after a refused one of its key, so the retries can go after the new rows.
+        ILookup<bool, KafkaOutboxRow> byTrial = rows.Where(row => row.BlockedKeyHash is null).ToLookup(IsOnTrial);
+        await SendAsync([.. byTrial[false]], cancellation);
+        await SendAsync([.. byTrial[true]], cancellation);
         if (rows.FindAll(row => row.BlockedKeyHash is not null) is [_, ..] refused)
         {
             long start = Stopwatch.GetTimestamp();
-            await SendAsync([.. refused.OrderBy(row => row.RetryAtMs)], start, cancellation);
+            await SendAsync([.. refused.OrderBy(row => row.RetryAtMs)], cancellation);
 
             // However many rows are refused, their retries get a fifth of the time.
             _retryPause = Task.Delay(4 * Stopwatch.GetElapsedTime(start), cancellation);
         }
 
-        return (rows.Count > 0, hasMore);
+        return (hadRows, hasMore);
     }
 
     private static bool IsRefusal(Exception error) => error is JsonException or ArgumentException
@@ -56,38 +71,110 @@ internal sealed class RelaySession(KafkaProducer producer, OutboxTable table, Ti
     private static bool IsRefusalOfTopic(Exception error) => (error as KafkaException)?.Code
         is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopic or ErrorCode.PolicyViolation;
 
-    private async Task PauseIfMissingAsync(KafkaOutboxRow first, CancellationToken cancellation)
+    // A pause ends only between rounds. Otherwise a row could overtake one that its round has skipped.
+    private void BeginRound(CancellationToken cancellation)
     {
-        Task lookup = producer.TopicAsync(first.Topic, cancellation).AsTask();
-        await lookup.WaitAsync(MaxDelay, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!lookup.IsCompletedSuccessfully)
+        foreach (var pause in _pausedTopics.Where(pause => pause.Value.End.IsCompleted))
         {
-            string cause = lookup.Exception?.InnerException?.Message ?? "it does not exist, or no broker responds";
-            Pause(first, cause, lookup.IsFaulted ? Task.Delay(retryInterval, cancellation) : lookup);
+            _pausedTopics.TryRemove(pause);
         }
+
+        // A topic with many refused rows sits out one round, so that the rows of other topics behind them are read.
+        foreach (string topic in _firstRefusalsInRound.Keys.Where(IsOverTime))
+        {
+            _pausedTopics.TryAdd(topic, (Task.CompletedTask, null));
+        }
+
+        _keysRefusedInRound.Clear();
+        _firstRefusalsInRound.Clear();
+        _partitionsInRound.Clear();
+        partitions.Update(producer.Cluster.View);
+        if (!partitions.IsEmpty && _refresh.IsCompleted)
+        {
+            partitions.Topics.ToList().ForEach(producer.Cluster.TrackTopic);
+            _refresh = Task.WhenAll(producer.Cluster.RefreshQuietlyAsync(), Task.Delay(MaxDelay, cancellation));
+        }
+    }
+
+    private async Task<TopicView?> FindOrPauseAsync(KafkaOutboxRow first, CancellationToken cancellation)
+    {
+        Task<TopicView> lookup = producer.TopicAsync(first.Topic, cancellation).AsTask();
+        await ((Task)lookup.WaitAsync(MaxDelay, cancellation)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (lookup.IsCompletedSuccessfully)
+        {
+            return await lookup;
+        }
+
+        string cause = lookup.Exception?.InnerException?.Message ?? "it does not exist, or no broker responds";
+        Pause(first, cause, lookup.IsFaulted ? Task.Delay(retryInterval, cancellation) : lookup);
+        return null;
     }
 
     private void Pause(KafkaOutboxRow first, string cause, Task end) =>
         _pausedTopics[first.Topic] = (end, $"row {first.Id} cannot go to topic {first.Topic}: {cause}");
 
-    /// <param name="retriesSince">Null for rows that were never refused. They have no time limit.</param>
-    private async Task SendAsync(List<KafkaOutboxRow> rows, long? retriesSince, CancellationToken cancellation)
+    /// <summary>Takes the rows for paused partitions out of the round, and tags them so that no round reads them again
+    /// during the pause.</summary>
+    private async Task SetAsideAsync(List<KafkaOutboxRow> rows, TopicView topic, CancellationToken cancellation)
     {
-        rows.RemoveAll(row => _keysRefusedInRound.Contains(row.KeyHash) || _pausedTopics.ContainsKey(row.Topic));
-        bool isOverTime = retriesSince is { } start && _keysRefusedInRound.Count > 0
-            && Stopwatch.GetElapsedTime(start) > MaxDelay;
-        if (rows is [] || isOverTime)
+        Dictionary<KafkaOutboxRow, long> tags = [];
+        foreach (KafkaOutboxRow row in rows.Where(row => row.Topic == topic.Name))
+        {
+            int partition;
+            try
+            {
+                partition = _partitionsInRound[row] = partitions.Route(row, topic, producer.Options.Partitioner);
+            }
+            catch (Exception error) when (IsRefusal(error))
+            {
+                continue; // Its send fails in the same way, and marks it as refused.
+            }
+
+            if (topic.Find(partition) is { LeaderId: < 0 } && partitions.TagOf(topic, partition) is null)
+            {
+                partitions.Add(topic, partition, NoLeader);
+            }
+
+            if (partitions.TagOf(topic, partition) is { } tag)
+            {
+                tags[row] = tag;
+            }
+        }
+
+        rows.RemoveAll(tags.ContainsKey);
+        foreach (IGrouping<long, KafkaOutboxRow> ofPartition in tags.GroupBy(one => one.Value, one => one.Key))
+        {
+            await table.TagAsync([.. ofPartition], ofPartition.Key, cancellation);
+        }
+    }
+
+    private int? PartitionOf(KafkaOutboxRow row) =>
+        _partitionsInRound.Count > 0 && _partitionsInRound.TryGetValue(row, out int partition) ? partition : null;
+
+    private bool IsOnTrial(KafkaOutboxRow row) =>
+        PartitionOf(row) is { } partition && partitions.IsOnTrial(new(row.Topic, partition));
+
+    private bool IsOverTime(string topic) =>
+        _firstRefusalsInRound.TryGetValue(topic, out long first) && Stopwatch.GetElapsedTime(first) > MaxDelay;
+
+    private async Task SendAsync(List<KafkaOutboxRow> rows, CancellationToken cancellation)
+    {
+        rows.RemoveAll(row =>
+            _keysRefusedInRound.Contains(row.KeyHash) || _pausedTopics.ContainsKey(row.Topic) || IsOverTime(row.Topic));
+        if (rows is [])
         {
             return;
         }
 
         if (await TryCommitAsync(rows, cancellation) is not { } refusal)
         {
+            rows.FindAll(IsOnTrial).ForEach(row => partitions.Resume(new(row.Topic, _partitionsInRound[row])));
             await table.DeleteAsync(rows, cancellation);
         }
         else if (rows is [var refused])
         {
             _keysRefusedInRound.Add(refused.KeyHash);
+            _firstRefusalsInRound.TryAdd(refused.Topic, Stopwatch.GetTimestamp());
             await table.MarkRefusedAsync(refused, refusal.Message, cancellation);
             if (IsRefusalOfTopic(refusal))
             {
@@ -96,25 +183,30 @@ internal sealed class RelaySession(KafkaProducer producer, OutboxTable table, Ti
         }
         else
         {
-            await SendAsync(rows[..(rows.Count / 2)], retriesSince, cancellation);
-            await SendAsync(rows[(rows.Count / 2)..], retriesSince, cancellation);
+            List<KafkaOutboxRow>[] parts = [.. rows.GroupBy(row => row.Topic).Select(topic => topic.ToList())];
+            foreach (var part in parts is [_] ? [rows[..(rows.Count / 2)], rows[(rows.Count / 2)..]] : parts)
+            {
+                await SendAsync(part, cancellation);
+            }
         }
     }
 
     /// <returns>Null after a commit, or the refusal for which the transaction was aborted.</returns>
     private async Task<Exception?> TryCommitAsync(List<KafkaOutboxRow> rows, CancellationToken cancellation)
     {
-        producer.BeginTransaction();
+        (string? name, long bytes) = (tenant(), rows.Sum(RoundSize.Of));
+        RelayTransaction transaction = new(producer, partitions, IsOnTrial(rows[0]) ? MaxDelay : ErrorPatience);
         try
         {
-            foreach (ProducerRecord record in rows.Select(OutboxRecords.ToRecord))
-            {
-                using Activity? span = OutboxRecords.ContinueTrace(record);
-                await producer.PostAsync(record, cancellation: cancellation);
-            }
-
-            await producer.CommitTransactionAsync(cancellation);
+            table.Size.OnSent(bytes, await transaction.CommitAsync(
+                rows.Select(row => OutboxRecords.ToRecord(row, name) with { Partition = PartitionOf(row) }), bytes,
+                cancellation));
             return null;
+        }
+        catch (StalledTransactionException)
+        {
+            table.Size.OnFailed();
+            throw;
         }
         catch (Exception error) when (IsRefusal(error))
         {

@@ -14,10 +14,12 @@ internal sealed class RepeatedWork(string name, string action, ILogger logger)
     public string? Problem => _problem;
 
     /// <summary>Repeats a step until the host stops, with a pause after each run.</summary>
-    public async Task RunAsync(Func<CancellationToken, Task> step, TimeSpan pause, CancellationToken stopping)
+    /// <param name="runsOnce">True to run the step even if the host has stopped before its first run.</param>
+    public async Task RunAsync(
+        Func<CancellationToken, Task> step, TimeSpan pause, CancellationToken stopping, bool runsOnce = false)
     {
         Activity.Current = null; // The trace that has started the host is not that of this work.
-        while (!stopping.IsCancellationRequested)
+        for (; runsOnce || !stopping.IsCancellationRequested; runsOnce = false)
         {
             try
             {

@@ -1,0 +1,113 @@
+using KRaftSharp.Client.Configuration;
+using KRaftSharp.Client.Producer;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace KRaftSharp.Client.EntityFrameworkCore;
+
+/// <summary>The outbox of one type of context in one instance. It runs a relay, or one for each tenant.</summary>
+internal sealed class ContextOutbox
+{
+    private static readonly TimeSpan TenantsInterval = TimeSpan.FromSeconds(5);
+
+    private readonly OutboxOptions _options;
+    private readonly ProducerOptions _producer;
+    private readonly OtherOutboxes _others;
+    private readonly RepeatedWork _listing;
+    private readonly RepeatedWork _watching;
+    private readonly Dictionary<OutboxRelay, (Task Run, CancellationTokenSource Removed)> _running = [];
+    private volatile OutboxRelay[] _relays;
+    private int _warnings;
+
+    public ContextOutbox(ContextSource contexts, OutboxOptions options)
+    {
+        options.Validate();
+        (Contexts, _options, _others) = (contexts, options, new(contexts));
+        _producer = contexts.Services.GetService<KafkaProducer>()?.Options
+            ?? throw new KafkaConfigException("The outbox has no cluster. Call AddKafka or AddKafkaProducer");
+        _listing = new($"the outbox of {contexts.Name}", "list its tenants", contexts.Logger);
+        _watching = new($"the outbox of {contexts.Name}", "watch other databases", contexts.Logger);
+        _relays = contexts.Tenants is null ? [CreateRelay(contexts)] : [];
+    }
+
+    public ContextSource Contexts { get; }
+
+    public IEnumerable<string> Problems => _relays.SelectMany(relay => relay.Problems)
+        .Concat(_others.Problems.Select(reason => $"the outbox of {Contexts.Name} waits: {reason}"))
+        .Append(_listing.Problem).OfType<string>();
+
+    public bool IsWoken => _relays.Any(relay => relay.IsWoken);
+
+    /// <summary>Returns what must happen once the events that a context has saved are committed.</summary>
+    public Action AnnouncementOf(DbContext db)
+    {
+        OutboxPlace place = OutboxPlace.Of(db);
+        Action? watch = IsRelayed(place) ? null : _others.Prepare(db, place);
+        return () =>
+        {
+            watch?.Invoke();
+            foreach (OutboxRelay relay in _relays.Where(relay => watch is not null || relay.Place == place))
+            {
+                relay.OnCommitted();
+            }
+        };
+    }
+
+    public void WarnOfMissingHooks()
+    {
+        if (Interlocked.Exchange(ref _warnings, 1) == 0)
+        {
+            DatabaseLogMessages.WithoutHooks(Contexts.Logger, Contexts.Name);
+        }
+    }
+
+    /// <param name="stopping">Lets the relays send what is saved, and then end.</param>
+    /// <param name="ended">Ends them at once.</param>
+    public async Task RunAsync(CancellationToken stopping, CancellationToken ended)
+    {
+        Task watching = _watching.RunAsync(it => _others.CheckAsync(IsRelayed, it), BacklogWatch.Interval, stopping);
+        if (Contexts.Tenants is null)
+        {
+            await Task.WhenAll(watching, _relays[0].RunAsync(stopping, ended));
+            return;
+        }
+
+        // The first list is not cancelled by a stop, because a short job stops right after its start.
+        await _listing.RunAsync(_ => FollowTenantsAsync(stopping, ended), TenantsInterval, stopping, runsOnce: true);
+        await Task.WhenAll([watching, .. _running.Values.Select(one => one.Run)]);
+        _running.Values.ToList().ForEach(one => one.Removed.Dispose());
+    }
+
+    private bool IsRelayed(OutboxPlace place) => Array.Exists(_relays, relay => relay.Place == place);
+
+    private OutboxRelay CreateRelay(ContextSource source) => new(
+        source, _options, _producer, place => _relays.Count(relay => relay.Place == place) > 1);
+
+    private async Task FollowTenantsAsync(CancellationToken stopping, CancellationToken ended)
+    {
+        IReadOnlySet<string> listed = await Contexts.Tenants!.ListAsync(ended);
+        OutboxRelay[] gone = [.. _relays.Where(relay => !listed.Contains(relay.Contexts.Tenant!))];
+        OutboxRelay[] added =
+        [
+            .. listed.Except(_relays.Select(relay => relay.Contexts.Tenant!))
+                .Select(tenant => CreateRelay(Contexts.For(tenant))),
+        ];
+
+        // Each relay must know before its start whether another tenant has the same database.
+        Array.ForEach(added, relay => relay.TryLocate());
+        _relays = [.. _relays.Except(gone), .. added];
+        foreach (OutboxRelay relay in added)
+        {
+            var removed = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            _running[relay] = (relay.RunAsync(removed.Token, ended), removed);
+        }
+
+        await Task.WhenAll(gone.Select(relay => _running[relay].Removed.CancelAsync()));
+        foreach (OutboxRelay relay in gone)
+        {
+            _running.Remove(relay, out var one);
+            await one.Run;
+            one.Removed.Dispose();
+        }
+    }
+}

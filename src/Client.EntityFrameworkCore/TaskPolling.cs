@@ -1,0 +1,14 @@
+namespace KRaftSharp.Client.EntityFrameworkCore;
+
+/// <summary>Lets the relay look at its producer while a call waits.</summary>
+internal static class TaskPolling
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Waits for a short time, and returns true if the task has ended, with or without an error.</summary>
+    public static async Task<bool> EndsWithinAsync(this Task task)
+    {
+        await task.WaitAsync(Interval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+}

@@ -1,0 +1,39 @@
+using KRaftSharp.Client.Consumer;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace KRaftSharp.Client.EntityFrameworkCore;
+
+/// <summary>Calls the application's <see cref="IKafkaTenants"/> for one type of context.</summary>
+internal sealed class Tenants(Type context, Type source, IServiceProvider provider)
+{
+    private volatile HashSet<string> _known = [];
+
+    public Type Context => context;
+
+    public void Enter(IServiceProvider scope, string tenant) => SourceOf(scope).Enter(tenant);
+
+    public async Task<IReadOnlySet<string>> ListAsync(CancellationToken cancellation)
+    {
+        await using AsyncServiceScope scope = provider.CreateAsyncScope();
+        return _known = [.. await SourceOf(scope.ServiceProvider).ListAsync(cancellation)];
+    }
+
+    public ILookup<string, TypedRecord<TKey, TValue>> Group<TKey, TValue>(
+        IEnumerable<TypedRecord<TKey, TValue>> records)
+    {
+        using IServiceScope scope = provider.CreateScope();
+        IKafkaTenants tenants = SourceOf(scope.ServiceProvider);
+        return records.ToLookup(record => tenants.TenantOf(record.Raw));
+    }
+
+    /// <summary>Returns the name if it is listed. It comes from a record, so it must not choose just any database.
+    /// </summary>
+    public async ValueTask<string> RequireAsync(string tenant, CancellationToken cancellation) =>
+        _known.Contains(tenant) || (await ListAsync(cancellation)).Contains(tenant)
+            ? tenant
+            : throw new InvalidOperationException(tenant is ""
+                ? $"The record has no header '{OutboxRecords.TenantHeader}'. Implement {source.Name}.TenantOf"
+                : $"The record is for the tenant '{tenant}', which {source.Name} does not list");
+
+    private IKafkaTenants SourceOf(IServiceProvider scope) => (IKafkaTenants)scope.GetRequiredService(source);
+}

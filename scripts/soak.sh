@@ -2,7 +2,7 @@
 # Runs a long scenario on a new cluster and checks the records: soak.sh SCENARIO [OPTIONS]. Each has a --help.
 #   client         our producers and consumers, while brokers are killed
 #   service        the sample web service, while nodes, disks, the object store and the registry fail
-#   outbox         the outbox sample on PostgreSQL, while instances, nodes and the database fail
+#   outbox         the outbox sample on PostgreSQL and MariaDB, while instances, nodes and the database fail
 #   groups         a consumer group of another client, while members join and die
 #   share          a share group of Java's client, while members join and die
 #   queue          our queue workers with long jobs, while an instance and a node are killed

@@ -11,8 +11,13 @@ using Outbox;
 WebApplicationBuilder builder = WebApplication.CreateBuilder(
     new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
 string database = builder.Configuration.GetConnectionString("db")!;
-bool isPostgres = database.Contains("Host=", StringComparison.OrdinalIgnoreCase);
-builder.Services.AddDbContextPool<ShopDb>(db => _ = isPostgres ? db.UseNpgsql(database) : db.UseSqlite(database));
+builder.Services.AddDbContextPool<ShopDb>(db => _ = database switch
+{
+    _ when database.Contains("Host=", StringComparison.OrdinalIgnoreCase) => db.UseNpgsql(database),
+    _ when database.Contains("Server=", StringComparison.OrdinalIgnoreCase) =>
+        db.UseMySql(database, new MariaDbServerVersion(new Version(10, 11))),
+    _ => db.UseSqlite(database),
+});
 builder.Services.AddKafka("kafka").AddHostedService<Setup>();
 builder.Services.AddJsonSerde<Order>(RequireAllFields(new(JsonSerializerDefaults.Web)));
 builder.Services.AddTopicProducer<string, Order>("orders").AddKafkaOutbox<ShopDb>();

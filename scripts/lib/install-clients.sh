@@ -11,6 +11,7 @@ PATH=$PATH:/usr/sbin:$artifacts/shellcheck/bin:$artifacts/seaweedfs/bin:$artifac
 debian_packages=(
   kcat:kcat chromium:chromium prometheus:promtool prometheus:prometheus nodejs:node npm:npm
   krb5-admin-server:kadmin.local shellcheck:shellcheck postgresql:pg_ctlcluster
+  mariadb-server-core:mariadbd mariadb-client-core:mariadb
   python3-confluent-kafka:/usr/lib/python3/dist-packages/confluent_kafka
 )
 # FOLDER:PACKAGE@VERSION

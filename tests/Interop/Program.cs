@@ -52,9 +52,9 @@ internal static class Program
             return await ReportAsync(ReleasedUseRun.RunAsync(sources, oldTool, newTool));
         }
 
-        if (arguments is [("service" or "outbox") and var sample])
+        if (arguments is ["service"] or ["outbox", _])
         {
-            return await ReportAsync(sample == "service" ? ShopRun.RunAsync() : OutboxRun.RunAsync());
+            return await ReportAsync(arguments is [_, var server] ? OutboxRun.RunAsync(server) : ShopRun.RunAsync());
         }
 
         if (arguments is ["queue", .. var kafkaJars])

@@ -1,12 +1,8 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-
 namespace KRaftSharp.Tests;
 
 /// <summary>A server of Debian's PostgreSQL on loopback, with its data in a temporary folder. The user
 /// <c>postgres</c> needs no password.</summary>
-internal sealed class PostgresServer : IAsyncDisposable
+internal sealed class PostgresServer : IDatabaseServer
 {
     private const string Versions = "/usr/lib/postgresql";
 
@@ -30,7 +26,7 @@ internal sealed class PostgresServer : IAsyncDisposable
     /// <param name="port">Null for any free port.</param>
     public static async Task<PostgresServer> CreateAsync(string settings = "", int? port = null)
     {
-        PostgresServer server = new(port ?? FreePort(), settings);
+        PostgresServer server = new(port ?? ServerPrograms.FreePort(), settings);
         try
         {
             await RunAsync(
@@ -52,7 +48,6 @@ internal sealed class PostgresServer : IAsyncDisposable
         "pg_ctl", "start", "-D", _data, "-l", Path.Combine(_data, "log"), "-t", "300",
         "-o", $"-h 127.0.0.1 -p {Port} -k '' {_settings}");
 
-    /// <summary>Ends the server as a crash would. Its next start recovers from the write-ahead log.</summary>
     public Task KillAsync() => RunAsync("pg_ctl", "stop", "-D", _data, "-m", "immediate");
 
     /// <summary>Returns one line for each row, with a bar between its columns.</summary>
@@ -72,44 +67,13 @@ internal sealed class PostgresServer : IAsyncDisposable
         }
     }
 
-    // The server binds its port only after initdb, and again after a restart. So the port is below the range from which
-    // the system serves other sockets meanwhile.
-    private static int FreePort()
-    {
-        while (true)
-        {
-            int port = Random.Shared.Next(5500, 8000);
-            using Socket probe = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
-                return port;
-            }
-            catch (SocketException error) when (error.SocketErrorCode == SocketError.AddressAlreadyInUse)
-            {
-                continue;
-            }
-        }
-    }
-
     // PostgreSQL refuses to run as root.
-    private static async Task<string> RunAsync(string program, params string[] arguments)
+    private static Task<string> RunAsync(string program, params string[] arguments)
     {
         string[] user = Environment.IsPrivilegedProcess
             ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"]
             : [];
         string path = Path.Combine(Programs ?? throw new InvalidOperationException(Missing), program);
-        using Process process = Process.Start(new ProcessStartInfo("env", [.. user, path, .. arguments])
-        {
-            WorkingDirectory = "/",
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        string[] output =
-            await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        return process.ExitCode == 0
-            ? output[0].TrimEnd()
-            : throw new InvalidOperationException($"{program} has failed: {string.Concat(output)}");
+        return ServerPrograms.RunAsync([.. user, path, .. arguments]);
     }
 }

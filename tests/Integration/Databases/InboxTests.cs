@@ -13,7 +13,7 @@ using Inbox = KRaftSharp.Client.EntityFrameworkCore.Inbox;
 namespace KRaftSharp.Tests.Integration.Databases;
 
 /// <summary>A worker with an inbox changes its database once for each record.</summary>
-public abstract class InboxTests(PostgresFixture? postgres) : Shop(postgres)
+public abstract class InboxTests(DatabaseFixture? server) : Shop(server)
 {
     private readonly ConcurrentQueue<string> _calls = [];
     private readonly ConcurrentQueue<Exception> _errors = [];
@@ -99,20 +99,63 @@ public abstract class InboxTests(PostgresFixture? postgres) : Shop(postgres)
     }
 
     [Fact]
+    public async Task Handler_RemovesItsMark_IsRetried()
+    {
+        _afterAdd = (db, _) => db.Set<KafkaInboxMark>().Where(_ => _calls.Count == 1).ExecuteDeleteAsync();
+        await Orders.ProduceAsync("a", "a1");
+
+        await StartWorkerAsync("single");
+
+        await AssertItemsAsync("a1");
+        Assert.Contains("has rolled back", Assert.Single(_errors).GetBaseException().Message);
+    }
+
+    [Fact]
+    public async Task Interceptor_RaisesEventsAfterTheSave_TheyCommitWithTheMark()
+    {
+        HasDomainEvents = true;
+        IHost host = Build();
+
+        await HandleAsync(host, ["a1"], db =>
+        {
+            db.ChangeTracker.Entries<ShopDb.Item>().Single().Entity.EventsAfterSave.Enqueue("shipped");
+            return Task.CompletedTask;
+        });
+
+        await host.StartAsync();
+        await AssertSentAsync("shipped");
+    }
+
+    [Fact]
+    public async Task Marks_OfABatch_AreInsertedWithOneStatement()
+    {
+        IHost host = Build();
+        int inserts = 0;
+        HooksOf(host).Before = sql => inserts += sql.Split("\"KafkaInbox\" (").Length - 1;
+        string[] values = [.. Enumerable.Range(0, 50).Select(i => $"a{i}")];
+
+        await HandleAsync(host, values[..20], _ => Task.CompletedTask);
+        await HandleAsync(host, values, _ => Task.CompletedTask);
+
+        Assert.Equal((2, string.Join(' ', values)), (inserts, await ItemsAsync()));
+    }
+
+    [Fact]
     public async Task Record_AnotherInstanceHandlesItAtTheSameMoment_IsSkippedAndTheRestOfItsBatchIsNot()
     {
         IHost[] hosts = [Build(), Build()];
         SemaphoreSlim isInside = new(0), mayCommit = new(0);
-        Task winner = HandleAsync(hosts[0], ["a1"], () =>
+        Task winner = HandleAsync(hosts[0], ["a1"], _ =>
         {
             isInside.Release();
             return mayCommit.WaitAsync(Wait.Timeout);
         });
         Assert.True(await isInside.WaitAsync(Wait.Timeout));
 
-        // The winner commits only after the other instance has looked for the mark in vain.
+        // The winner commits only when the other instance has not found the mark, and is about to insert it.
         HooksOf(hosts[1]).AfterRead = _ => Task.FromResult(mayCommit.Release());
-        await Task.WhenAll(winner, HandleAsync(hosts[1], ["a1", "a2"], () => Task.CompletedTask));
+        HooksOf(hosts[1]).Before = sql => _ = sql.Contains("INSERT") ? mayCommit.Release() : 0;
+        await Task.WhenAll(winner, HandleAsync(hosts[1], ["a1", "a2"], _ => Task.CompletedTask));
 
         Assert.Equal("a1 a2", await ItemsAsync());
     }
@@ -175,15 +218,15 @@ public abstract class InboxTests(PostgresFixture? postgres) : Shop(postgres)
     }
 
     /// <summary>Gives records to an inbox as a worker does, with offsets from 0.</summary>
-    internal static Task HandleAsync(IHost host, string[] values, Func<Task> beforeCommit) =>
+    internal static Task HandleAsync(IHost host, string[] values, Func<ShopDb, Task> beforeCommit) =>
         new Inbox(new(typeof(ShopDb), host.Services), TimeSpan.FromDays(1)).HandleOnceAsync<string, string>(
             [.. values.Select((value, offset) => new TypedRecord<string, string>("a", value, new("t", 0, offset)))],
             new(new ResilientConsumerOptions { Consumer = new() { GroupId = "g" }, Topics = ["t"] }),
             (scope, fresh) =>
             {
-                scope.ServiceProvider.GetRequiredService<ShopDb>()
-                    .AddRange(fresh.Select(record => new ShopDb.Item(record.Value)));
-                return new(beforeCommit());
+                ShopDb db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+                db.AddRange(fresh.Select(record => new ShopDb.Item(record.Value)));
+                return new(beforeCommit(db));
             },
             CancellationToken.None);
 
@@ -241,7 +284,8 @@ public abstract class InboxTests(PostgresFixture? postgres) : Shop(postgres)
     public sealed class OnSqlite() : InboxTests(null);
 
     [Trait("Category", "Slow")]
-    public sealed class OnPostgres(PostgresFixture server) : InboxTests(server), IClassFixture<PostgresFixture>
+    public sealed class OnPostgres(DatabaseFixture.Postgres server)
+        : InboxTests(server), IClassFixture<DatabaseFixture.Postgres>
     {
         [Fact]
         public async Task Handler_LosesItsConnectionAndGoesOn_SavesOnlyOnce()
@@ -270,6 +314,33 @@ public abstract class InboxTests(PostgresFixture? postgres) : Shop(postgres)
 
             await AssertItemsAsync("a1");
             Assert.Equal(["a1", "a1"], _calls);
+        }
+    }
+
+    [Trait("Category", "Slow")]
+    public sealed class OnMariaDb(DatabaseFixture.MariaDb server)
+        : InboxTests(server), IClassFixture<DatabaseFixture.MariaDb>
+    {
+        [Theory]
+        [InlineData("nothing")]
+        [InlineData("save")]
+        [InlineData("statement")]
+        public async Task Handler_GoesOnAfterTheDatabaseHasRolledBack_SavesOnlyOnce(string next)
+        {
+            _afterAdd = async (db, _) =>
+            {
+                // The victim of a deadlock is rolled back in the same way, without its driver noticing.
+                await (next == "save" ? Task.CompletedTask : db.SaveChangesAsync());
+                await (_calls.Count == 1 ? db.Database.ExecuteSqlAsync($"ROLLBACK") : Task.CompletedTask);
+                await (next == "statement" ? db.InsertProductAsync(_calls.Count) : Task.CompletedTask);
+            };
+            await Orders.ProduceAsync("a", "a1");
+
+            await StartWorkerAsync("single");
+
+            await AssertItemsAsync("a1");
+            Assert.Contains("has rolled back", Assert.Single(_errors).GetBaseException().Message);
+            Assert.Equal(next == "statement" ? 1 : 0, await QueryAsync(db => db.Products.CountAsync()));
         }
     }
 

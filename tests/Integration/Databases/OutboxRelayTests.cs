@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting;
 namespace KRaftSharp.Tests.Integration.Databases;
 
 /// <summary>The relay keeps each row and the order of each key, through takeovers, outages and refusals.</summary>
-public abstract class OutboxRelayTests(PostgresFixture? postgres) : Shop(postgres)
+public abstract class OutboxRelayTests(DatabaseFixture? server) : Shop(server)
 {
     // Only the query that reads the rows of a round has these words.
     private const string RoundQuery = "NOT EXISTS";
@@ -211,6 +211,69 @@ public abstract class OutboxRelayTests(PostgresFixture? postgres) : Shop(postgre
         await AssertSentAsync("a1 a2", topic: "returns");
     }
 
+    [Theory]
+    [InlineData("DELETE")]
+    [InlineData("\"Error\" =")]
+    public async Task Row_GetsAnotherEventDuringItsRound_IsNeitherDeletedNorRefused(string statement)
+    {
+        // After a failover to a replica that lags, the new primary gives the same numbers to new events.
+        Settings.Add("Kafka:Producer:MaxRequestSize=2000");
+        Options = Options with { RetryInterval = TimeSpan.FromHours(1) };
+        IHost host = Build();
+        await SaveAsync(host, statement == "DELETE" ? "old" : Large);
+        (Guid id, byte[] value, int hits) = (Guid.NewGuid(), "new"u8.ToArray(), 0);
+        HooksOf(host).Before = sql => _ = sql.Contains(statement) && ++hits == 1
+            ? QueryAsync(db => db.Set<KafkaOutboxRow>().ExecuteUpdateAsync(
+                set => set.SetProperty(row => row.EventId, id).SetProperty(row => row.Value, value))).Result
+            : 0;
+
+        await host.StartAsync();
+
+        await AssertSentAsync(statement == "DELETE" ? "old new" : "new");
+    }
+
+    [Fact]
+    public async Task Job_SavesAndStopsAtOnce_SendsItsEventsWithoutAWarning()
+    {
+        IHost[] jobs = [await StartAsync(), Build()];
+        await SaveAsync(jobs[0], "a1");
+        await jobs[0].StopAsync();
+        Assert.Empty(await RowsAsync());
+
+        await SaveAsync(jobs[1], "a2");
+        await jobs[1].StartAsync();
+        await jobs[1].StopAsync();
+
+        await AssertSentAsync("a1 a2");
+        Assert.Empty(Warnings);
+    }
+
+    [Fact]
+    public async Task Lease_CreatedByAnotherInstanceAtTheSameMoment_LogsNoError()
+    {
+        IHost[] hosts = [Build(), Build()];
+        RelayLease[] leases =
+            [.. hosts.Select(host => new RelayLease(new(typeof(ShopDb), host.Services), Options.LeaseDuration))];
+        HooksOf(hosts[0]).Before = sql => _ = sql.Contains("INSERT") && leases[1].TryAcquireAsync(default).Result;
+
+        Assert.False(await leases[0].TryAcquireAsync(default));
+
+        Assert.True(leases[1].IsHeld);
+        Assert.Empty(Warnings);
+    }
+
+    [Fact]
+    public async Task Rows_ManyAreRefused_AreLoggedOnce()
+    {
+        Settings.Add("Kafka:Producer:MaxRequestSize=2000");
+        IHost host = await StartAsync();
+
+        await SaveAsync(host, $"b{Large} c{Large} d{Large} a1");
+
+        await AssertSentAsync("a1", rowsLeft: 3);
+        Assert.Contains("Kafka refuses row 1", Assert.Single(Warnings));
+    }
+
     private static MeterListener Listen(ConcurrentDictionary<(string Name, double Value), Meter> gauges)
     {
         MeterListener listener = new()
@@ -231,10 +294,28 @@ public abstract class OutboxRelayTests(PostgresFixture? postgres) : Shop(postgre
 
     public sealed class OnSqlite() : OutboxRelayTests(null);
 
-    [Trait("Category", "Slow")]
-    public sealed class OnPostgres(PostgresFixture server) : OutboxRelayTests(server), IClassFixture<PostgresFixture>
+    /// <summary>The cases that need several transactions at a time, which SQLite does not have.</summary>
+    public abstract class OnServer(DatabaseFixture server) : OutboxRelayTests(server)
     {
-        // SQLite has one writer at a time, so its ids commit in order.
+        [Fact]
+        public async Task Transaction_StaysOpenWithAnEvent_HoldsBackNoOtherEvent()
+        {
+            IHost host = Build();
+            await SaveAsync(host, "a1 a2");
+            var (db, outbox) = Open(host);
+            await using IDbContextTransaction import = await db.Database.BeginTransactionAsync();
+            outbox.Add("b", "late");
+            await db.SaveChangesAsync();
+            await host.StartAsync();
+            await AssertSentAsync("a1 a2");
+            await SaveAsync(host, "a3 a4 a5");
+            await AssertSentAsync("a1 a2 a3 a4 a5");
+
+            await import.CommitAsync();
+
+            await AssertSentAsync("a1 a2 a3 a4 a5 late");
+        }
+
         [Fact]
         public async Task Row_CommitsWhileItsNeighboursAreSent_IsNeitherSkippedNorDeleted()
         {
@@ -258,4 +339,12 @@ public abstract class OutboxRelayTests(PostgresFixture? postgres) : Shop(postgre
             await AssertSentAsync("a1 a2 late");
         }
     }
+
+    [Trait("Category", "Slow")]
+    public sealed class OnPostgres(DatabaseFixture.Postgres server)
+        : OnServer(server), IClassFixture<DatabaseFixture.Postgres>;
+
+    [Trait("Category", "Slow")]
+    public sealed class OnMariaDb(DatabaseFixture.MariaDb server)
+        : OnServer(server), IClassFixture<DatabaseFixture.MariaDb>;
 }

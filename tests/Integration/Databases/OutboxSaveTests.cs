@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting;
 namespace KRaftSharp.Tests.Integration.Databases;
 
 /// <summary>An event is sent if and only if its transaction commits, however the application uses EF Core.</summary>
-public abstract class OutboxSaveTests(PostgresFixture? postgres) : Shop(postgres)
+public abstract class OutboxSaveTests(DatabaseFixture? server) : Shop(server)
 {
     [Fact]
     public async Task Save_FailsOrIsRolledBack_SendsOnlyWhatHasCommitted()
@@ -119,9 +119,9 @@ public abstract class OutboxSaveTests(PostgresFixture? postgres) : Shop(postgres
     }
 
     [Theory]
-    [InlineData(true, "would commit without it")]
-    [InlineData(false, "both would be sent")]
-    public async Task Strategy_AttemptWouldLoseOrDoubleAnEvent_CommitsNothing(bool addsBefore, string message)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Strategy_RepeatsATransaction_SendsOnlyTheLastAttemptOrCommitsNothing(bool addsBefore)
     {
         Retries = true;
         IHost host = await StartAsync();
@@ -129,21 +129,21 @@ public abstract class OutboxSaveTests(PostgresFixture? postgres) : Shop(postgres
         int attempts = 0;
         _ = addsBefore ? outbox.Add("a", "before") : default;
 
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(
+        Exception? error = await Record.ExceptionAsync(
             () => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
             {
                 await using IDbContextTransaction transaction = await db.Database.BeginTransactionAsync();
                 db.Items.Add(new("tea") { Id = ++attempts });
                 await db.SaveChangesAsync();
-                outbox.Add("a", $"item {attempts}");
+                outbox.Add("a", $"item{attempts}");
                 await (attempts == 1 ? throw new TimeoutException() : db.SaveChangesAsync());
                 await transaction.CommitAsync();
             }));
 
-        Assert.Contains(message, error.Message);
+        Assert.Equal(addsBefore, error?.Message.Contains("would commit without it") ?? false);
         await SaveAsync(host, "later");
-        await AssertSentAsync("later");
-        Assert.Equal("", await ItemsAsync());
+        await AssertSentAsync(addsBefore ? "later" : "item2 later");
+        Assert.Equal(addsBefore ? "" : "tea", await ItemsAsync());
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public abstract class OutboxSaveTests(PostgresFixture? postgres) : Shop(postgres
                 return db.SaveChangesAsync();
             }));
 
-        Assert.Contains("an event of this Item", error.Message);
+        Assert.Contains("would commit without it", error.Message);
         Assert.Equal("", await ItemsAsync());
     }
 
@@ -301,8 +301,8 @@ public abstract class OutboxSaveTests(PostgresFixture? postgres) : Shop(postgres
 
     public sealed class OnSqlite() : OutboxSaveTests(null);
 
-    [Trait("Category", "Slow")]
-    public sealed class OnPostgres(PostgresFixture server) : OutboxSaveTests(server), IClassFixture<PostgresFixture>
+    /// <summary>The cases that need a TransactionScope or row locks, which SQLite does not have.</summary>
+    public abstract class OnServer(DatabaseFixture server) : OutboxSaveTests(server)
     {
         [Fact]
         public async Task Save_AmbientTransaction_FollowsIt()
@@ -325,6 +325,61 @@ public abstract class OutboxSaveTests(PostgresFixture? postgres) : Shop(postgres
             await AssertSentAsync("committed");
         }
 
+        [Theory]
+        [InlineData(false)]
+        [InlineData(true)]
+        public async Task AmbientTransaction_CompletesWithAnUnsavedEvent_CommitsNothing(bool endsAfterItsContext)
+        {
+            using IServiceScope scope = Build().Services.CreateScope();
+            ShopDb db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+            using TransactionScope transaction = new(TransactionScopeAsyncFlowOption.Enabled);
+            db.Add(new ShopDb.Item("tea"));
+            await db.SaveChangesAsync();
+            scope.ServiceProvider.GetRequiredService<IOutbox<string, string>>().Add("a", "unsaved");
+            (endsAfterItsContext ? scope : null)?.Dispose();
+            transaction.Complete();
+
+            var error = Assert.Throws<TransactionAbortedException>(transaction.Dispose);
+
+            Assert.Contains("Call SaveChanges before the commit", error.InnerException!.Message);
+            Assert.Equal("", await ItemsAsync());
+        }
+
+        [Fact]
+        public async Task Updates_OfOneRowThatOverlap_SendTheirEventsInTheOrderOfTheirCommits()
+        {
+            IHost[] hosts = [Build(), Build()];
+            var (first, second) = (Open(hosts[0]), Open(hosts[1]));
+            await first.Db.InsertProductAsync(1);
+            (await first.Db.Products.SingleAsync()).Buyer = "first";
+            (await second.Db.Products.SingleAsync()).Buyer = "second";
+            await using IDbContextTransaction transaction = await first.Db.Database.BeginTransactionAsync();
+            await first.Db.SaveChangesAsync();
+            second.Outbox.Add("a", "second");
+            Task waits = HooksOf(hosts[1]).NextAsync("UPDATE");
+            List<string> statements = [];
+            HooksOf(hosts[1]).Before += statements.Add;
+            Task overlapping = second.Db.SaveChangesAsync();
+            await waits;
+
+            first.Outbox.Add("a", "first");
+            await transaction.CommitAsync();
+            await overlapping;
+            await hosts[0].StartAsync();
+
+            await AssertSentAsync("first second");
+            Assert.DoesNotContain("KafkaOutbox", statements[0]);
+        }
+    }
+
+    [Trait("Category", "Slow")]
+    public sealed class OnMariaDb(DatabaseFixture.MariaDb server)
+        : OnServer(server), IClassFixture<DatabaseFixture.MariaDb>;
+
+    [Trait("Category", "Slow")]
+    public sealed class OnPostgres(DatabaseFixture.Postgres server)
+        : OnServer(server), IClassFixture<DatabaseFixture.Postgres>
+    {
         [Fact]
         public async Task Tables_WithASchema_AreCreatedInIt() => Assert.Equal(
             ["KafkaInbox", "KafkaOutbox", "KafkaOutboxLease"],

@@ -1,29 +1,45 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Client.EntityFrameworkCore;
 using KRaftSharp.Client.Hosting;
 using KRaftSharp.Testing;
+using KRaftSharp.Tests.Unit.Client;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tests.Integration.Databases;
 
 /// <summary>A cluster with the topic orders, a database, and the instances of an application on both.</summary>
-/// <param name="postgres">Null for SQLite.</param>
-public abstract class Shop(PostgresFixture? postgres) : IAsyncLifetime
+/// <param name="server">Null for SQLite.</param>
+public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("kraftsharp-shop-");
+    private readonly RecordingLoggers _log = new();
     private readonly List<IHost> _hosts = [];
     private readonly List<IServiceScope> _scopes = [];
-    private string _connection = "";
+    private readonly ConcurrentDictionary<string, string> _connections = [];
 
     protected KafkaTestCluster Cluster { get; private set; } = null!;
 
     protected TestTopic Orders => Cluster.Topic("orders");
 
+    protected virtual int Nodes => 1;
+
     protected bool IsPooled { get; set; }
+
+    /// <summary>True if each scope has a <see cref="DomainEvents"/>.</summary>
+    protected bool HasDomainEvents { get; set; }
+
+    /// <summary>The warnings and errors of all instances.</summary>
+    protected IEnumerable<string> Warnings =>
+        from entry in _log.Entries where entry.Level >= LogLevel.Warning select entry.Message;
+
+    /// <summary>The tenants that have a database. The empty name is that of the default one.</summary>
+    protected ICollection<string> TenantNames => _connections.Keys;
 
     /// <summary>True for an execution strategy that repeats its work after a timeout.</summary>
     protected bool Retries { get; set; }
@@ -40,9 +56,10 @@ public abstract class Shop(PostgresFixture? postgres) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _connection = postgres is null ? $"Data Source={_folder}/shop.db" : await postgres.NewConnectionStringAsync();
+        _connections[""] = await NewConnectionStringAsync("shop");
         Cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
+            Nodes = Nodes,
             Properties = new Dictionary<string, string>
             {
                 ["auto.create.topics.enable"] = "false",
@@ -60,9 +77,9 @@ public abstract class Shop(PostgresFixture? postgres) : IAsyncLifetime
         await Task.WhenAll(_hosts.Select(host => host.StopAsync()));
         _hosts.ForEach(host => host.Dispose());
         await (Cluster?.DisposeAsync() ?? default);
-        if (postgres is null)
+        foreach (string connection in server is null ? _connections.Values : [])
         {
-            using SqliteConnection pooled = new(_connection);
+            using SqliteConnection pooled = new(connection);
             SqliteConnection.ClearPool(pooled);
         }
 
@@ -79,11 +96,15 @@ public abstract class Shop(PostgresFixture? postgres) : IAsyncLifetime
             new DefaultServiceProviderFactory(new() { ValidateScopes = true, ValidateOnBuild = true }));
         builder.Configuration.AddCommandLine([$"ConnectionStrings:kafka={Cluster.BootstrapServers}", .. Settings]);
         StatementHooks hooks = new();
-        Action<DbContextOptionsBuilder> configure = options => UseDatabase(options.AddInterceptors(hooks));
-        IServiceCollection services = builder.Services;
-        (IsPooled ? services.AddDbContextPool<ShopDb>(configure) : services.AddDbContext<ShopDb>(configure))
-            .AddSingleton(hooks).AddKafka("kafka").AddTopicProducer<string?, string?>("orders")
-            .AddKafkaOutbox<ShopDb>(Options).AddHealthChecks().AddKafka(timeout: Wait.Timeout);
+        IServiceCollection services = builder.Services.AddSingleton(hooks).AddScoped<DomainEvents>()
+            .AddScoped<Request>().AddLogging(logging => logging.AddProvider(new WarningsOf(_log)))
+            .AddKafka("kafka").AddTopicProducer<string?, string?>("orders").AddKafkaOutbox<ShopDb>(Options);
+        _ = IsPooled
+            ? services.AddDbContextPool<ShopDb>(options => UseDatabase(options.AddInterceptors(hooks), tenant: ""))
+            : services.AddDbContext<ShopDb>((scope, options) => UseDatabase(
+                options.AddInterceptors(HasDomainEvents ? [hooks, scope.GetRequiredService<DomainEvents>()] : [hooks]),
+                scope.GetRequiredService<Request>().Tenant));
+        services.AddHealthChecks().AddKafka(timeout: Wait.Timeout);
         register?.Invoke(services);
         _hosts.Add(builder.Build());
         return _hosts[^1];
@@ -99,25 +120,27 @@ public abstract class Shop(PostgresFixture? postgres) : IAsyncLifetime
     private protected (ShopDb Db, IOutbox<string?, string?> Outbox) Open(IHost host) => Open<string?>(host);
 
     /// <summary>Opens a scope that lasts until the end of the test.</summary>
-    private protected (ShopDb Db, IOutbox<string?, T> Outbox) Open<T>(IHost host, string? topic = null)
+    private protected (ShopDb Db, IOutbox<string?, T> Outbox) Open<T>(
+        IHost host, string? topic = null, string tenant = "")
     {
         _scopes.Add(host.Services.CreateScope());
         IServiceProvider scope = _scopes[^1].ServiceProvider;
+        scope.GetRequiredService<Request>().Tenant = tenant;
         return (scope.GetRequiredService<ShopDb>(), scope.GetRequiredKeyedService<IOutbox<string?, T>>(topic));
     }
 
     /// <summary>Saves one event for each word, with the word's first letter as its key.</summary>
-    protected Task SaveAsync(IHost host, string words, string? topic = null)
+    protected Task SaveAsync(IHost host, string words, string? topic = null, string tenant = "")
     {
-        var (db, outbox) = Open<string?>(host, topic);
+        var (db, outbox) = Open<string?>(host, topic, tenant);
         Array.ForEach(words.Split(' '), word => outbox.Add(word[..1], word));
         return db.SaveChangesAsync();
     }
 
-    private protected async Task<T> QueryAsync<T>(Func<ShopDb, Task<T>> query)
+    private protected async Task<T> QueryAsync<T>(Func<ShopDb, Task<T>> query, string tenant = "")
     {
         DbContextOptionsBuilder<ShopDb> builder = new();
-        UseDatabase(builder);
+        UseDatabase(builder, tenant);
         await using ShopDb db = new(builder.Options);
         return await query(db);
     }
@@ -128,11 +151,22 @@ public abstract class Shop(PostgresFixture? postgres) : IAsyncLifetime
 
         // A pooled SQLite connection remembers the empty schema. If another connection locks the file at its next
         // use, it reports "no such table" and does not wait. The relay retries then, but a test's query would fail.
-        _connection += postgres is null ? ";Pooling=False" : "";
+        _connections[""] += server is null ? ";Pooling=False" : "";
     }
 
-    protected async Task<string> ItemsAsync() => string.Join(
-        ' ', await QueryAsync(db => db.Items.OrderBy(item => item.Id).Select(item => item.Name).ToListAsync()));
+    /// <param name="sharesWith">The tenant whose database it uses, or null for one of its own.</param>
+    protected async Task AddTenantAsync(string name, string? sharesWith = null)
+    {
+        string connection = sharesWith is null ? await NewConnectionStringAsync(name) : _connections[sharesWith];
+        DbContextOptionsBuilder<ShopDb> builder = new();
+        Use(builder, connection);
+        await using ShopDb db = new(builder.Options);
+        await db.Database.EnsureCreatedAsync();
+        _connections[name] = connection;
+    }
+
+    protected async Task<string> ItemsAsync(string tenant = "") => string.Join(' ', await QueryAsync(
+        db => db.Items.OrderBy(item => item.Id).Select(item => item.Name).ToListAsync(), tenant));
 
     protected Task<List<KafkaOutboxRow>> RowsAsync() =>
         QueryAsync(db => db.Set<KafkaOutboxRow>().OrderBy(row => row.Id).ToListAsync());
@@ -146,13 +180,29 @@ public abstract class Shop(PostgresFixture? postgres) : IAsyncLifetime
         Assert.Equal(rowsLeft, (await RowsAsync()).Count);
     }
 
-    private void UseDatabase(DbContextOptionsBuilder options) => _ = (postgres, Retries) switch
+    protected void UseDatabase(DbContextOptionsBuilder options, string tenant) => Use(options, _connections[tenant]);
+
+    private void Use(DbContextOptionsBuilder options, string connection) =>
+        _ = server?.Use(options, connection, Retries) ?? options.UseSqlite(
+            connection, sqlite => _ = Retries ? sqlite.ExecutionStrategy(it => new Retrying(it)) : sqlite);
+
+    private Task<string> NewConnectionStringAsync(string name) =>
+        server?.NewConnectionStringAsync() ?? Task.FromResult($"Data Source={_folder}/{name}.db");
+
+    /// <summary>What a scope knows of its caller.</summary>
+    internal sealed class Request
     {
-        (null, false) => options.UseSqlite(_connection),
-        (null, true) => options.UseSqlite(_connection, sqlite => sqlite.ExecutionStrategy(it => new Retrying(it))),
-        (_, false) => options.UseNpgsql(_connection),
-        (_, true) => options.UseNpgsql(_connection, npgsql => npgsql.EnableRetryOnFailure()),
-    };
+        public string Tenant { get; set; } = "";
+    }
+
+    // SQLite's provider warns that it ignores the schema of our tables.
+    private sealed class WarningsOf(RecordingLoggers log) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) =>
+            categoryName.EndsWith(".Model.Validation", StringComparison.Ordinal) ? new RecordingLoggers() : log;
+
+        public void Dispose() => log.Dispose();
+    }
 
     private sealed class Retrying(ExecutionStrategyDependencies dependencies)
         : ExecutionStrategy(dependencies, maxRetryCount: 3, TimeSpan.Zero)

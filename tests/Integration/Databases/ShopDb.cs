@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using KRaftSharp.Client.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore;
 
@@ -8,7 +9,18 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
 {
     public DbSet<Item> Items => Set<Item>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddKafkaTables("messaging");
+    public DbSet<Product> Products => Set<Product>();
+
+    public bool IsMariaDb => Database.ProviderName!.Contains("MySql");
+
+    /// <summary>Stores a product without saving anything else.</summary>
+    public Task InsertProductAsync(int id) => IsMariaDb
+        ? Database.ExecuteSqlAsync($"INSERT INTO Products (Id, Version) VALUES ({id}, 0)")
+        : Database.ExecuteSqlAsync($"""INSERT INTO "Products" ("Id", "Version") VALUES ({id}, 0)""");
+
+    // MariaDB has no schemas inside a database.
+    protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+        modelBuilder.AddKafkaTables(IsMariaDb ? null : "messaging");
 
     // Many teams have such a rule, and it must not cut our columns.
     protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
@@ -21,5 +33,21 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
     internal sealed record Item(string Name)
     {
         public int Id { get; init; }
+
+        /// <summary>The events that <see cref="DomainEvents"/> takes before the next save.</summary>
+        internal Queue<string> EventsBeforeSave { get; } = [];
+
+        internal Queue<string> EventsAfterSave { get; } = [];
+    }
+
+    /// <summary>A row with a concurrency token, in a table whose name sorts after that of the outbox.</summary>
+    internal sealed class Product
+    {
+        public int Id { get; init; }
+
+        public string? Buyer { get; set; }
+
+        [ConcurrencyCheck]
+        public int Version { get; set; }
     }
 }

@@ -52,13 +52,15 @@ public sealed class SqlServerTests : IDisposable
         _server.Rows = new([[1L], [1L], [], [1L]]);
 
         await _contexts.UseAsync(db => db.Add(new KafkaOutboxRow()).Context.SaveChangesAsync());
-        await table.ReadAsync([], withRefused: true, default);
-        await table.ReadAsync(["paused"], withRefused: false, default);
+        await table.ReadAsync([], [], withRefused: true, default);
+        await table.ReadAsync(["paused"], [-1], withRefused: false, default);
         await table.DeleteAsync([new() { Id = 1 }], default);
-        await table.DeleteAsync([.. Enumerable.Range(0, 3000).Select(i => new KafkaOutboxRow { Id = 2 * i })], default);
-        await table.MarkRefusedAsync(new(), "too large", default);
+        await table.DeleteAsync([.. Enumerable.Range(0, 1000).Select(i => new KafkaOutboxRow { Id = 2 * i })], default);
+        await table.MarkRefusedAsync(new() { Error = "" }, "too large", default);
+        await table.TagAsync([new() { Id = 1 }], -1, default);
 
-        AssertStatements("INSERT", "MAX(", "NOT EXISTS", "MAX(", "NOT EXISTS", "DELETE", "OPENJSON", "UPDATE");
+        AssertStatements(
+            "INSERT", "MAX(", "NOT EXISTS", "MAX(", "NOT EXISTS", "DELETE", "DELETE", "DELETE", "UPDATE", "UPDATE");
     }
 
     [Fact]
@@ -68,8 +70,8 @@ public sealed class SqlServerTests : IDisposable
         object[] row = [1L, 0L, "", Guid.Empty, "", new byte[1], 0L, 0L, 0L, "orders", new byte[1]];
         _server.Rows = new([[2L], row, [2L], [2L]]);
 
-        await table.ReadAsync([], withRefused: true, default);
-        await table.ReadAsync([], withRefused: true, default);
+        await table.ReadAsync([], [], withRefused: true, default);
+        await table.ReadAsync([], [], withRefused: true, default);
 
         AssertStatements("MAX(", "NOT EXISTS", "MAX(", "MIN(", "[Id] >= ", "NOT EXISTS");
     }
@@ -81,9 +83,11 @@ public sealed class SqlServerTests : IDisposable
 
         await lease.TryAcquireAsync(default);
         await lease.TryRenewAsync(default);
+        await lease.TryReplaceOutboxIdAsync(default);
+        await lease.ReadOutboxIdAsync(default);
         await lease.ReleaseAsync();
 
-        AssertStatements("SELECT", "INSERT", "UPDATE", "UPDATE", "UPDATE");
+        AssertStatements("SELECT", "INSERT", "UPDATE", "UPDATE", "UPDATE", "SELECT", "UPDATE");
     }
 
     [Fact]
@@ -111,12 +115,12 @@ public sealed class SqlServerTests : IDisposable
     public async Task Inbox_EachStatement_IsTranslated()
     {
         using InboxCleaner cleaner = new(_contexts, TimeSpan.FromDays(1));
-        _server.Rows = new([[], [], [1], [Guid.Empty]]);
+        _server.Rows = new([[], [], [1], [true], [Guid.Empty]]);
 
-        await InboxTests.HandleAsync(_host, ["a1"], () => Task.CompletedTask);
+        await InboxTests.HandleAsync(_host, ["a1"], _ => Task.CompletedTask);
         await cleaner.DeleteExpiredAsync(default);
 
-        AssertStatements("SELECT", "INSERT INTO [messaging].[KafkaInbox]", "[Items]", "SELECT TOP", "DELETE");
+        AssertStatements("SELECT", "INSERT INTO [messaging].[KafkaInbox]", "[Items]", "EXISTS", "SELECT TOP", "DELETE");
     }
 
     private void AssertStatements(params string[] parts) => Assert.Equal(

@@ -37,7 +37,7 @@ internal sealed class StatementHooks : DbCommandInterceptor
         DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result,
         CancellationToken cancellationToken = default)
     {
-        Before(command.CommandText);
+        Before(TextOf(command));
         return new(result);
     }
 
@@ -45,14 +45,17 @@ internal sealed class StatementHooks : DbCommandInterceptor
         DbCommand command, CommandEventData eventData, InterceptionResult<int> result,
         CancellationToken cancellationToken = default)
     {
-        Before(command.CommandText);
+        Before(TextOf(command));
         return new(result);
     }
 
     public override async ValueTask<InterceptionResult> DataReaderClosingAsync(
         DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
     {
-        await AfterRead(command.CommandText);
+        await AfterRead(TextOf(command));
         return result;
     }
+
+    // MariaDB puts names into backticks.
+    private static string TextOf(DbCommand command) => command.CommandText.Replace('`', '"');
 }

@@ -3,8 +3,9 @@ using KRaftSharp.Tests.Interop.Cluster;
 
 namespace KRaftSharp.Tests.Interop.Service;
 
-/// <summary>Gives orders to two instances of samples/Outbox, while they, the nodes and PostgreSQL fail.</summary>
-internal sealed class OutboxRun(ThreeNodes nodes, PostgresServer postgres, OutboxInstance[] instances)
+/// <summary>Gives orders to two instances of samples/Outbox, while they, the nodes and the database fail.
+/// </summary>
+internal sealed class OutboxRun(ThreeNodes nodes, IDatabaseServer server, OutboxInstance[] instances)
 {
     private const int Orders = 20_000;
     private const int Customers = 20;
@@ -32,22 +33,27 @@ internal sealed class OutboxRun(ThreeNodes nodes, PostgresServer postgres, Outbo
         ("both instances are killed", () => Task.WhenAll(instances.Select(one => one.KillForAsync(TimeSpan.Zero)))),
     ];
 
-    public static async Task RunAsync()
+    /// <param name="kind">postgresql or mariadb.</param>
+    public static async Task RunAsync(string kind)
     {
-        Assert.True(PostgresServer.Missing is null, PostgresServer.Missing);
-        await using PostgresServer postgres = await PostgresServer.CreateAsync();
+        bool isPostgres = kind == "postgresql";
+        string? missing = isPostgres ? PostgresServer.Missing : MariaDbServer.Missing;
+        Assert.True(missing is null, missing);
+        await using IDatabaseServer server =
+            isPostgres ? await PostgresServer.CreateAsync() : await MariaDbServer.CreateAsync();
         await using ThreeNodes nodes = new();
         await nodes.InitializeAsync();
 
-        // Two pools of the default size would exceed the server's 100 connections.
-        string database = $"{postgres.ConnectionString(Database)};Maximum Pool Size=20";
+        // Two pools of the default size would exceed PostgreSQL's 100 connections.
+        string database = $"{server.ConnectionString(Database)};Maximum Pool Size=20";
         await using OutboxInstance first = new(1, nodes.SparePort, nodes.Bootstrap, database);
         await using OutboxInstance second = new(2, nodes.SparePort + 1, nodes.Bootstrap, database);
         await Task.WhenAll(first.StartWithEmptyLogAsync(), second.StartWithEmptyLogAsync());
 
-        OutboxRun run = new(nodes, postgres, [first, second]);
+        OutboxRun run = new(nodes, server, [first, second]);
         await run.OrderDuringFaultsAsync();
         await run.CheckShipmentsAsync();
+        Console.WriteLine($"ok outbox on {kind}: each of {Orders} orders has one shipment, in its customer's order");
     }
 
     private static string CustomerOf(int order) => $"c{order % Customers}";
@@ -91,9 +97,9 @@ internal sealed class OutboxRun(ThreeNodes nodes, PostgresServer postgres, Outbo
 
     private async Task CrashDatabaseAsync()
     {
-        await postgres.KillAsync();
+        await server.KillAsync();
         await Task.Delay(ServerOutage);
-        await postgres.StartAsync();
+        await server.StartAsync();
     }
 
     private async Task CheckShipmentsAsync()
@@ -108,7 +114,6 @@ internal sealed class OutboxRun(ThreeNodes nodes, PostgresServer postgres, Outbo
             Enumerable.Range(1, Orders).GroupBy(CustomerOf),
             ids => Assert.Equal(ids, shipments.Where(one => one.Customer == ids.Key).Select(one => one.OrderId)));
         Array.ForEach(instances, instance => instance.AssertRuns());
-        Console.WriteLine($"ok outbox: each of {Orders} orders has one shipment, in the order of its customer");
     }
 
     private Task UntilShippedAsync(int orders) =>
@@ -116,7 +121,7 @@ internal sealed class OutboxRun(ThreeNodes nodes, PostgresServer postgres, Outbo
 
     private async Task UntilAsync(string query)
     {
-        for (Stopwatch waited = Stopwatch.StartNew(); await postgres.QueryAsync(query, Database) != "t";)
+        for (Stopwatch waited = Stopwatch.StartNew(); await server.QueryAsync(query, Database) is not ("t" or "1");)
         {
             Array.ForEach(instances, instance => instance.AssertRuns());
             Assert.True(waited.Elapsed < Limit, $"this query is still false after {Limit}: {query}");

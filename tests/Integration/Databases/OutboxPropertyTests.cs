@@ -1,0 +1,59 @@
+using KRaftSharp.Client.EntityFrameworkCore;
+using KRaftSharp.Testing;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace KRaftSharp.Tests.Integration.Databases;
+
+/// <summary>Whatever an application does with its context, the events that are sent are exactly those of its committed
+/// work. Where the outbox cannot tell, it refuses a call, and that must hold for what has committed until then.
+/// </summary>
+public abstract class OutboxPropertyTests(DatabaseFixture? server, int programs) : Shop(server)
+{
+    [Fact]
+    public async Task Events_OfRandomPrograms_AreThoseOfCommittedWork()
+    {
+        HasDomainEvents = true;
+        IHost host = Build();
+        Dictionary<string, ContextProgram> bySeed = [];
+        int completed = 0;
+        foreach (int seed in Enumerable.Range(GeneratedValues.First(1), programs))
+        {
+            await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
+            bySeed[$"{seed}"] = new(seed, scope.ServiceProvider);
+            completed += await bySeed[$"{seed}"].RunAsync() ? 1 : 0;
+        }
+
+        int rows = await QueryAsync(db => db.Set<KafkaOutboxRow>().CountAsync());
+        await host.StartAsync();
+
+        ILookup<string, string> sent = BySeed((await Orders.WaitForAsync(rows)).Select(it => it.Value!.Split('#')[0]));
+        ILookup<string, string> committed = BySeed(await QueryAsync(db => db.Items.Select(item => item.Name)
+            .Concat(db.Products.Where(product => product.Buyer != null).Select(it => it.Buyer!)).ToListAsync()));
+        string[] wrong =
+        [
+            .. from one in bySeed
+               where !sent[one.Key].SequenceEqual(committed[one.Key])
+               orderby one.Value.Steps.Count
+               select $"KRAFTSHARP_SEED={one.Key}: {string.Join("; ", one.Value.Steps)}\n  committed "
+                   + $"{string.Join(' ', committed[one.Key])}, but sent {string.Join(' ', sent[one.Key])}",
+        ];
+        Assert.True(wrong is [], $"{wrong.Length} programs are wrong:\n{string.Join('\n', wrong.Take(8))}");
+        Assert.True(completed > programs / 2, $"only {completed} of {programs} programs had no refusal");
+        TestContext.Current.TestOutputHelper!.WriteLine($"{completed} of {programs} programs had no refusal");
+    }
+
+    private static ILookup<string, string> BySeed(IEnumerable<string> names) =>
+        names.Order(StringComparer.Ordinal).ToLookup(name => name.Split('-')[0]);
+
+    public sealed class OnSqlite() : OutboxPropertyTests(null, programs: 100);
+
+    [Trait("Category", "Slow")]
+    public sealed class OnPostgres(DatabaseFixture.Postgres server)
+        : OutboxPropertyTests(server, programs: 600), IClassFixture<DatabaseFixture.Postgres>;
+
+    [Trait("Category", "Slow")]
+    public sealed class OnMariaDb(DatabaseFixture.MariaDb server)
+        : OutboxPropertyTests(server, programs: 200), IClassFixture<DatabaseFixture.MariaDb>;
+}

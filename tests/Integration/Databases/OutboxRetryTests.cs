@@ -1,0 +1,172 @@
+using KRaftSharp.Client.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace KRaftSharp.Tests.Integration.Databases;
+
+/// <summary>The usual ways to commit, and to go on after a failure, store the right events without a refusal.</summary>
+public sealed class OutboxRetryTests() : Shop(null)
+{
+    [Theory]
+    [InlineData("sells again with a new event", true, "second")]
+    [InlineData("sells again with a new event", false, "second")]
+    [InlineData("sells again", true, "first")]
+    [InlineData("overwrites", true, "first")]
+    [InlineData("gives up", true, "")]
+    [InlineData("gives up", false, "")]
+    public async Task Conflict_IsResolved_StoresTheEventOfWhatCommits(string reaction, bool isRegistered, string stored)
+    {
+        var (db, outbox) = Open(Build());
+        DbContextOptionsBuilder<ShopDb> options = new();
+        UseDatabase(options, tenant: "");
+        await using ShopDb unregistered = new(options.Options);
+        db = isRegistered ? db : unregistered;
+        await db.InsertProductAsync(1);
+        ShopDb.Product product = await db.Products.SingleAsync();
+        await db.Products.ExecuteUpdateAsync(set => set.SetProperty(it => it.Version, 1));
+        product.Buyer = "alice";
+        outbox.AddTo(db, "a", "first");
+        await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync());
+
+        if (reaction == "overwrites")
+        {
+            db.Entry(product).OriginalValues.SetValues((await db.Entry(product).GetDatabaseValuesAsync())!);
+        }
+        else
+        {
+            await db.Entry(product).ReloadAsync();
+            product.Buyer = reaction == "gives up" ? null : "alice";
+            _ = reaction == "sells again with a new event" ? outbox.AddTo(db, "a", "second") : default;
+        }
+
+        await db.SaveChangesAsync();
+
+        Assert.Equal(stored, await StoredAsync());
+        Assert.Equal(!isRegistered, Warnings.Any(text => text.Contains("does not use the options")));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Import_SkipsRefusedItems_StoresOnlyTheOthers(bool clears, bool inTransaction)
+    {
+        var (db, outbox) = Open(Build());
+        await using IDbContextTransaction? transaction =
+            inTransaction ? await db.Database.BeginTransactionAsync() : null;
+
+        foreach (string name in "a1 bad a2 bad".Split(' '))
+        {
+            ShopDb.Item item = db.Add(new ShopDb.Item(name == "bad" ? null! : name)).Entity;
+            outbox.Add("a", name);
+            if (await Record.ExceptionAsync(() => db.SaveChangesAsync()) is { } error)
+            {
+                Assert.IsType<DbUpdateException>(error);
+                (clears ? db.ChangeTracker.Clear : (Action)(() => db.Entry(item).State = EntityState.Detached))();
+            }
+        }
+
+        await (transaction?.CommitAsync() ?? Task.CompletedTask);
+
+        Assert.Equal(("a1 a2", "a1 a2"), (await ItemsAsync(), await StoredAsync()));
+    }
+
+    [Fact]
+    public async Task Batch_OneItemIsDetached_IsRefusedUntilItsEventIsTakenBack()
+    {
+        var (db, outbox) = Open(Build());
+        ShopDb.Item bad = new(null!);
+        db.AddRange(new ShopDb.Item("good"), bad);
+        Guid[] ids = [outbox.Add("a", "good"), outbox.Add("a", "bad")];
+        await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
+        db.Entry(bad).State = EntityState.Detached;
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => db.SaveChangesAsync());
+        Assert.Contains("IOutbox.Remove", error.Message);
+        Assert.True(outbox.Remove(ids[1]));
+        await db.SaveChangesAsync();
+
+        Assert.Equal(("good", "good", false), (await ItemsAsync(), await StoredAsync(), outbox.Remove(ids[0])));
+    }
+
+    [Fact]
+    public async Task Item_IsDetachedBeforeAnySave_ItsEventIsRefused()
+    {
+        var (db, outbox) = Open(Build());
+        ShopDb.Item item = db.Add(new ShopDb.Item("tea")).Entity;
+        outbox.Add("a", "tea");
+        db.Remove(item);
+
+        Assert.Contains("is detached", Assert.Throws<InvalidOperationException>(() => db.SaveChanges()).Message);
+        Assert.Equal("", await StoredAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Commit_WithAnUnsavedEvent_SavesItUnlessOtherChangesAreUnsavedToo(bool hasOtherChanges)
+    {
+        var (db, outbox) = Open(Build());
+        await using (IDbContextTransaction transaction = await db.Database.BeginTransactionAsync())
+        {
+            db.Add(new ShopDb.Item("tea"));
+            await db.SaveChangesAsync();
+            outbox.Add("a", "tea");
+            db.AddRange(hasOtherChanges ? [new ShopDb.Item("unsaved")] : []);
+
+            Exception? error = Record.Exception(transaction.Commit);
+            Assert.Equal(hasOtherChanges, error?.Message.Contains("never saved") ?? false);
+        }
+
+        Assert.Equal(hasOtherChanges ? ("", "") : ("tea", "tea"), (await ItemsAsync(), await StoredAsync()));
+    }
+
+    [Fact]
+    public async Task Interceptor_RaisesAnEventAfterASaveWithoutATransaction_ItIsSavedAtOnce()
+    {
+        HasDomainEvents = true;
+        var (db, _) = Open(Build());
+        db.Add(new ShopDb.Item("tea")).Entity.EventsAfterSave.Enqueue("tea");
+
+        Assert.Equal(1, await db.SaveChangesAsync());
+
+        Assert.Equal("tea", await StoredAsync());
+    }
+
+    [Fact]
+    public async Task Save_ItsEventFails_CommitsNoChange()
+    {
+        IHost host = Build();
+        var (db, outbox) = Open(host);
+        db.Add(new ShopDb.Item("tea"));
+        outbox.Add("a", "tea");
+        _ = HooksOf(host).FailNextAsync("KafkaOutbox\" (");
+
+        await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
+
+        Assert.Equal("", await ItemsAsync());
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Scope_EndsWithAnUnsavedEvent_WarnsUnlessItWasCleared(bool isPooled, bool clears)
+    {
+        IsPooled = isPooled;
+        using (IServiceScope scope = Build().Services.CreateScope())
+        {
+            scope.ServiceProvider.GetRequiredService<IOutbox<string, string>>().Add("a", "unsaved");
+            (clears ? scope.ServiceProvider.GetRequiredService<ShopDb>() : null)?.ChangeTracker.Clear();
+        }
+
+        Assert.Equal(clears ? 0 : 1, Warnings.Count(text => text.Contains("topic orders that was never saved")));
+    }
+
+    private async Task<string> StoredAsync() =>
+        string.Join(' ', (await RowsAsync()).Select(row => System.Text.Encoding.UTF8.GetString(row.Value!)));
+}

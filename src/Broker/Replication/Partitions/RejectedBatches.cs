@@ -24,7 +24,7 @@ internal sealed class RejectedBatches
     public void Add(string topic, int partition, ReadOnlySpan<byte> records, ErrorCode error, long nowMs)
     {
         if (!ErrorCodes.IsRetriable(error) || error == ErrorCode.CorruptMessage
-            || !RecordBatchView.TryParse(records, out RecordBatchView batch) || !batch.HasProducerId)
+            || !HasSequence(records, out RecordBatchView batch))
         {
             return;
         }
@@ -48,8 +48,8 @@ internal sealed class RejectedBatches
     /// <remarks>The rejected batch itself passes, and is forgotten.</remarks>
     public bool Overtakes(Partition partition, ReadOnlySpan<byte> records, long nowMs)
     {
-        if (nowMs >= Volatile.Read(ref _lastEndMs) || !RecordBatchView.TryParse(records, out RecordBatchView batch)
-            || !batch.HasProducerId || partition.Log.KnowsSequence(batch.ProducerId, batch.ProducerEpoch))
+        if (nowMs >= Volatile.Read(ref _lastEndMs) || !HasSequence(records, out RecordBatchView batch)
+            || partition.Log.KnowsSequence(batch.ProducerId, batch.ProducerEpoch))
         {
             return false;
         }
@@ -74,6 +74,11 @@ internal sealed class RejectedBatches
         int? Awaited(Sender sender) =>
             Find(sender, nowMs) is { } found && !(found.AtMs < partition.Log.SkippedAtMs) ? found.Sequence : null;
     }
+
+    // Only clients number their batches. A transaction marker also has a producer id and an epoch, but it is no part of
+    // that producer's order: it must neither hold back the next transaction, nor end the wait for a rejected batch.
+    private static bool HasSequence(ReadOnlySpan<byte> records, out RecordBatchView batch) =>
+        RecordBatchView.TryParse(records, out batch) && batch.HasProducerId && batch.BaseSequence >= 0;
 
     private Rejection? Find(Sender sender, long nowMs) =>
         _rejections.TryGetValue(sender, out Rejection? found) && nowMs < found.EndMs ? found : null;

@@ -104,6 +104,9 @@ internal sealed class ProducerTable(Func<long> expirationMs)
 
     /// <summary>Rejects a batch while a lower sequence is unverified, because the producer will resend that
     /// one.</summary>
+    /// <remarks>This is only for a producer whose next sequence is unknown. The unverified batch can also be a late
+    /// duplicate from a finished transaction, which nobody resends. Kafka then refuses the next transaction's batch
+    /// although it is in sequence.</remarks>
     private ProducerCheckResult CheckEarlier(in ProducerHeader batch) =>
         Verifications.IsBehind(batch.ProducerId, batch.BaseSequence)
             ? Reject(ErrorCode.OutOfOrderSequenceNumber,
@@ -132,8 +135,7 @@ internal sealed class ProducerTable(Func<long> expirationMs)
 
         // A producer that gets a new epoch with each transaction always begins at 0 after a marker.
         bool isChecked = KnowsSequence(entry, batch.Epoch) || Verifications.BumpsEpochs(batch.ProducerId);
-        ProducerCheckResult result = CheckEarlier(batch);
-        return result.Error == ErrorCode.None && isChecked ? CheckSequence(batch, entry) : result;
+        return isChecked ? CheckSequence(batch, entry) : CheckEarlier(batch);
     }
 
     private static bool KnowsSequence(ProducerEntry entry, short epoch) =>

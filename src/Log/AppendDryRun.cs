@@ -12,7 +12,7 @@ public static class AppendDryRun
     {
         using RecordBatchValidator validator = new();
         RecordValidationResult result = validator.Validate(
-            batch, new AppendRules(options, partitionName).For(AppendOrigin.Client), 0, 0, nowMs);
+            batch, new AppendRules(options, partitionName).For(AppendOrigin.Client, batch.Span), 0, 0, nowMs);
         if (!result.IsValid)
         {
             return (AppendRules.ErrorOf(result.Error), result.Message);

@@ -8,6 +8,7 @@ internal sealed class AppendRules
 {
     private readonly RecordValidationOptions _client;
     private readonly RecordValidationOptions _coordinator;
+    private readonly RecordValidationOptions _marker;
     private readonly RecordValidationOptions _raftLeader;
 
     public AppendRules(LogOptions options, string partitionName)
@@ -28,14 +29,25 @@ internal sealed class AppendRules
         };
         _coordinator = _client with { Origin = AppendOrigin.Coordinator };
         _raftLeader = _client with { Origin = AppendOrigin.RaftLeader };
+
+        // A transaction must be able to end, also after an operator has set max.message.bytes=0 to stop the producers
+        // of a topic. Kafka refuses the marker then, and the transaction hangs.
+        _marker = _coordinator with
+        {
+            MaxBatchBytes = int.MaxValue,
+            MaxRecordBytes = int.MaxValue,
+            TimestampBeforeMaxMs = long.MaxValue,
+            TimestampAfterMaxMs = long.MaxValue,
+        };
     }
 
     /// <summary>The options that these rules were built from.</summary>
     public LogOptions Options { get; }
 
-    public RecordValidationOptions For(AppendOrigin origin) => origin switch
+    public RecordValidationOptions For(AppendOrigin origin, ReadOnlySpan<byte> batch) => origin switch
     {
         AppendOrigin.Client => _client,
+        AppendOrigin.Coordinator when RecordBatchView.TryParse(batch, out var view) && view.IsControl => _marker,
         AppendOrigin.Coordinator => _coordinator,
         AppendOrigin.RaftLeader => _raftLeader,
         _ => throw new ArgumentOutOfRangeException(nameof(origin)),

@@ -140,7 +140,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
         LeaderAppend append, int leaderEpoch, long nowMs, bool isLast, ref long nextOffset)
     {
         RecordValidationResult valid = _validator.Validate(
-            append.Records, Rules().For(append.Origin), nextOffset, leaderEpoch, nowMs);
+            append.Records, Rules().For(append.Origin, append.Records.Span), nextOffset, leaderEpoch, nowMs);
         if (!valid.IsValid)
         {
             return LogAppendResult.Failed(AppendRules.ErrorOf(valid.Error), valid.Message, log.StartOffset) with

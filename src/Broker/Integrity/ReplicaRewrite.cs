@@ -122,7 +122,7 @@ internal sealed class ReplicaRewrite(RepairedReplica replica, Action<IEnumerable
         }
         finally
         {
-            _replicas.Attach(_log.TopicPartition);
+            _replicas.Attach(_log.TopicPartition, _repair.Lost.Select(static lost => lost.End).DefaultIfEmpty().Max());
         }
     }
 

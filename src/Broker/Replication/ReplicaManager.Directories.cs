@@ -11,7 +11,7 @@ namespace KRaftSharp.Broker.Replication;
 public sealed partial class ReplicaManager
 {
     /// <summary>The replicas whose logs are being swapped. <see cref="Attach"/> serves them again.</summary>
-    private readonly HashSet<TopicPartition> _detached = [];
+    private readonly Dictionary<TopicPartition, KeptWrites> _detached = [];
 
     /// <summary>Takes the replicas of a failed log directory offline. Thread-safe.</summary>
     public void DirectoryFailed(LogDirectory directory) => _strand.Post(() =>
@@ -35,7 +35,8 @@ public sealed partial class ReplicaManager
         ? _moves.Start(partition, target)
         : MissingPartitionError(name.Topic, name.Partition);
 
-    /// <summary>Stops serving a replica and keeps its log. Returns false if it was already removed.</summary>
+    /// <summary>Stops serving a replica and keeps its log and its waiting writes. Returns false if it was already
+    /// removed.</summary>
     internal Task<bool> DetachAsync(Partition partition)
     {
         TaskCompletionSource<bool> done = new();
@@ -48,21 +49,38 @@ public sealed partial class ReplicaManager
                 return;
             }
 
-            _detached.Add(name);
+            KeptWrites kept = _detached[name] = new KeptWrites(partition.TopicId);
             _partitions.Remove(name, out _);
             _byId.TryRemove((partition.TopicId, name.Partition), out _);
-            partition.Leave(() => done.SetResult(true));
+            partition.Leave(() => done.SetResult(true), kept);
         });
         return done.Task;
     }
 
     /// <summary>Serves a detached replica again, or deletes its log if it is no longer assigned here.</summary>
-    internal void Attach(TopicPartition name) => _strand.PostFlushing(() =>
+    /// <param name="lostEnd">The end of the last range of records that a repair has given up.</param>
+    internal void Attach(TopicPartition name, long lostEnd = 0) => _strand.PostFlushing(() =>
     {
+        KeptWrites kept = _detached[name];
         _detached.Remove(name);
-        if (!_isClosed && !ServeIfAssigned(name))
+        kept.FailBelow(lostEnd);
+        try
         {
-            _managerServices.Logs.Delete(name);
+            if (!_isClosed && !ServeIfAssigned(name))
+            {
+                _managerServices.Logs.Delete(name);
+            }
+        }
+        finally
+        {
+            if (Get(kept.TopicId, name.Partition) is { } partition)
+            {
+                partition.Adopt(kept);
+            }
+            else
+            {
+                kept.FailAll();
+            }
         }
     });
 
@@ -91,7 +109,7 @@ public sealed partial class ReplicaManager
 
     private void Serve(TopicPartition name, Uuid topicId, PartitionRegistration now, TopicReplicaOptions options)
     {
-        if (_detached.Contains(name))
+        if (_detached.ContainsKey(name))
         {
             return;
         }

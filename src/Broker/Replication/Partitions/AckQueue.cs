@@ -35,6 +35,14 @@ internal sealed class AckQueue
         Compact();
     }
 
+    /// <summary>Hands all appends over without completing them.</summary>
+    public void MoveTo(List<PartitionAppend> others)
+    {
+        others.AddRange(_waiting.Skip(_head));
+        _waiting.Clear();
+        _head = 0;
+    }
+
     public void FailAll(ErrorCode error, WakeScope wakes) => Release(long.MaxValue, error, wakes);
 
     /// <summary>Times out an append, which need not be in the queue.</summary>

@@ -95,8 +95,16 @@ public sealed partial class Partition
     }
 
     /// <summary>Stops serving the replica and fails its parked requests.</summary>
-    internal void Leave(Action afterwards) => PostFlushing(() =>
+    /// <param name="kept">Receives the waiting writes instead, if the log will be opened again.</param>
+    internal void Leave(Action afterwards, KeptWrites? kept = null) => PostFlushing(() =>
     {
+        if (kept is not null)
+        {
+            kept.EndOffset = Log.LogEndOffset;
+            _acks.MoveTo(kept.Appends);
+            _leaderAcks?.MoveTo(kept.Appends);
+        }
+
         _state.Leave();
         Fitness.StopFetching();
         Publish();
@@ -104,6 +112,26 @@ public sealed partial class Partition
         Array.ForEach(Observers, observer => observer.OnResigned(this));
         Log.Release();
         afterwards();
+    });
+
+    /// <summary>Takes over the waiting writes of the instance that served this log before. They fail unless this
+    /// replica has begun to lead with the same records.</summary>
+    internal void Adopt(KeptWrites kept) => _strand.Post(() =>
+    {
+        if (_state.Role != PartitionRole.Leader || _state.EpochStartOffset != kept.EndOffset)
+        {
+            kept.FailAll();
+            return;
+        }
+
+        foreach (PartitionAppend append in kept.Appends)
+        {
+            (append.Operation.RequiredAcks == 1 ? _leaderAcks ??= new AckQueue() : _acks).Add(append);
+        }
+
+        using WakeScope wakes = _services.OpenWakes();
+        _leaderAcks?.Release(_state.FlushLimit, ErrorCode.None, wakes);
+        _acks.Release(_state.HighWatermark, _state.Acknowledgement, wakes);
     });
 
     /// <summary>Writes everything that is queued, in one write.</summary>

@@ -322,16 +322,21 @@ internal sealed class SharePartition : IDisposable
         }
     }
 
+    /// <summary>Writes dead letters, and then stores that they are written. It stores that also if this instance was
+    /// unloaded meanwhile, because the next load would send them again.</summary>
     private async Task SendAsync(StateBatch batch, string reason, ShareGroupOptions options)
     {
+        Services.Writes.Begin(Key);
         await Services.DeadLetters.SendAsync(Key, batch, reason, options);
         _group.Post(() =>
         {
             IReadOnlyList<StateBatch> archived = State.ArchiveDeadLetters(batch.FirstOffset, batch.LastOffset);
-            if (IsActive && archived.Count > 0)
+            if (archived.Count > 0)
             {
                 Persist(archived, _ => State.Records.Advance());
             }
+
+            Services.Writes.End(Key);
         });
     }
 

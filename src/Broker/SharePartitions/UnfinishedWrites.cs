@@ -1,28 +1,50 @@
-using System.Collections.Concurrent;
 using KRaftSharp.Broker.ShareCoordinator;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
-/// <summary>Tracks pending state writes per share partition. An unloaded instance still writes its acknowledgements,
-/// and its successor in the same leader epoch must wait for them before it reads.</summary>
-/// <remarks>Any thread.</remarks>
+/// <summary>Counts the writes of each share partition that are under way: of its state, and of its dead letters.
+/// </summary>
+/// <remarks>A share partition is unloaded when its last member leaves, but it finishes these writes. If the next member
+/// loaded the state meanwhile, it would get acknowledged records again, and the dead letters would be written twice.
+/// So a load waits here. Any thread.</remarks>
 internal sealed class UnfinishedWrites
 {
-    private readonly ConcurrentDictionary<SharePartitionKey, TaskCompletionSource> _writing = new();
+    private readonly Lock _lock = new();
+    private readonly Dictionary<SharePartitionKey, (int Count, TaskCompletionSource Done)> _writing = [];
 
-    /// <summary>Marks the start of writing. A partition has only one writer.</summary>
-    public void Begin(SharePartitionKey key) => _writing[key] = new TaskCompletionSource();
-
-    /// <summary>Marks that the writer has no more pending writes.</summary>
-    public void End(SharePartitionKey key)
+    /// <summary>Counts a write. One that causes another ends only after the other has begun.</summary>
+    public void Begin(SharePartitionKey key)
     {
-        if (_writing.TryRemove(key, out TaskCompletionSource? written))
+        lock (_lock)
         {
-            written.SetResult();
+            _writing[key] = _writing.TryGetValue(key, out var known) ? (known.Count + 1, known.Done) : (1, new());
         }
     }
 
-    /// <summary>Completes when the partition has no pending writes.</summary>
-    public Task WhenDoneAsync(SharePartitionKey key) =>
-        _writing.TryGetValue(key, out TaskCompletionSource? written) ? written.Task : Task.CompletedTask;
+    public void End(SharePartitionKey key)
+    {
+        TaskCompletionSource done;
+        lock (_lock)
+        {
+            (int count, done) = _writing[key];
+            if (count > 1)
+            {
+                _writing[key] = (count - 1, done);
+                return;
+            }
+
+            _writing.Remove(key);
+        }
+
+        done.SetResult();
+    }
+
+    /// <summary>Completes when the partition has no unfinished writes.</summary>
+    public Task WhenDoneAsync(SharePartitionKey key)
+    {
+        lock (_lock)
+        {
+            return _writing.TryGetValue(key, out var known) ? known.Done.Task : Task.CompletedTask;
+        }
+    }
 }

@@ -40,6 +40,9 @@ internal sealed class ManualConnection : IResponseSink
         _cluster.Post(_ => _pipeline.Receive(bytes.AsMemory(sizeof(int)), new FrameOwner(this, bytes)), null);
     }
 
+    /// <summary>Ends the connection as a client that is killed does.</summary>
+    public void Close() => _cluster.Run(_pipeline.Close);
+
     /// <summary>The number of requests whose bytes the node has not released.</summary>
     public int HeldFrames { get; private set; }
 

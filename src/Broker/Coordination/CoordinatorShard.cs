@@ -66,6 +66,12 @@ internal sealed class CoordinatorShard<TState>
 
     private bool IsClosed => Status == ErrorCode.NotCoordinator;
 
+    /// <summary>The offset below which this shard's records are committed, or null once the shard is closed.</summary>
+    /// <remarks>The order of the two reads matters. A thread can stall between them while this replica becomes a
+    /// follower, drops the shard's last records, and copies others to their offsets. A high watermark that is read
+    /// after that would commit the dropped records. The shard closes first, so it is checked last.</remarks>
+    private long? CommittedEnd => Partition.HighWatermark is var end && !IsClosed ? end : null;
+
     private bool IsAppending => _batch.Count > 0;
 
     /// <inheritdoc cref="CoordinatorRuntime{TState}.Count"/>
@@ -191,7 +197,12 @@ internal sealed class CoordinatorShard<TState>
     private void Decide(Operation operation)
     {
         _responses.Track(operation.Response);
-        _state.Committed(Partition.HighWatermark);
+        if (CommittedEnd is not { } committedEnd)
+        {
+            return; // OnClosed fails the response.
+        }
+
+        _state.Committed(committedEnd);
         CoordinatorDecision decision = operation.Decide(_state);
         PendingWrite write = new(decision, operation.Response);
         if (decision.HasWrites)
@@ -312,10 +323,10 @@ internal sealed class CoordinatorShard<TState>
 
     private void ReleaseCommits()
     {
-        if (!IsClosed)
+        if (CommittedEnd is { } committedEnd)
         {
             _responses.BeginRound();
-            _commits.Release(Partition.HighWatermark);
+            _commits.Release(committedEnd);
             _responses.EndRound();
         }
     }

@@ -110,6 +110,7 @@ internal sealed class BrokerRole
             OnFatalError = environment.OnFatalError,
             ConnectionClosed = _shares.ConnectionClosed,
             Quotas = _quotas,
+            MayActAsBroker = connection => core.Authorizer.MayActAsNode(connection.Principal, connection.ClientAddress),
             Spread = environment.Spread,
             NewWatcher = core.Watching.NewWatcher,
             LoginFailed = core.Watching.OnLoginFailed,

@@ -10,7 +10,6 @@ using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Broker.Watching;
 using KRaftSharp.Log.Conditions;
-using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata.Loading;
 using KRaftSharp.Quorum.Raft;
@@ -51,8 +50,7 @@ internal sealed record NodeCore(
         Config.NodeId,
         new EventLog(Config.NodeId, Environment.Time, Environment.Loggers.CreateLogger(EventLog.Category)),
         () => Loader.Current, new EffectiveConfigs(Config.Properties, Config.NodeId), Environment.Time, Conditions,
-        sender => Authorizer.For(new Caller(sender.Principal, sender.Connection.ClientAddress), "").Silent
-            .AllowsCluster(AclOperation.ClusterAction));
+        sender => Authorizer.MayActAsNode(sender.Principal, sender.Connection.ClientAddress));
 
     public RebalanceCounts Rebalances { get; } = new();
 

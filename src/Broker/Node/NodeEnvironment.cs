@@ -59,7 +59,7 @@ public sealed record NodeEnvironment(
 
     /// <summary>Moves work that can run in parallel out of a strand. Null with up to four cores: a single strand does
     /// not limit those, and waking another thread only costs CPU time.</summary>
-    internal Action<Action>? Spread => Cores > 4 ? Offload : null;
+    internal Action<Action>? Spread { get => field ?? (Cores > 4 ? Offload : null); init; }
 
     /// <summary>The run-time levels of <see cref="Loggers"/>.</summary>
     public LogLevels LogLevels { get; init; } = new();

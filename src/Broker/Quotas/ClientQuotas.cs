@@ -40,7 +40,8 @@ internal sealed class ClientQuotas(QuotaWindows windows, TimeProvider time) : IM
     {
         IThrottledResponse? throttled = response as IThrottledResponse;
         int throttleMs = throttled?.ThrottleTimeMs ?? 0; // set by a handler or the controller
-        if (Request.IsActive && !context.IsExemptFromQuotas && (context.IsDenied || !IsBetweenBrokers(key)))
+        if (Request.IsActive && !context.IsExemptFromQuotas
+            && (context.IsDenied || !BrokerCalls.Include(key, context.Version)))
         {
             throttleMs = Math.Max(throttleMs, Request.Record(
                 context.User, context.ClientId, handling.TotalSeconds * PercentPerSecond, time.MonotonicMs()));
@@ -70,8 +71,4 @@ internal sealed class ClientQuotas(QuotaWindows windows, TimeProvider time) : IM
     public int AdmitFetch(RequestContext context, long bytes) => Fetch.IsActive
         ? Fetch.RecordIfWithin(context.User, context.ClientId, bytes, time.MonotonicMs())
         : 0;
-
-    /// <summary>True for inter-broker APIs, which are exempt from the request quota.</summary>
-    private static bool IsBetweenBrokers(ApiKey key) => key is ApiKey.WriteTxnMarkers
-        or (>= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary);
 }

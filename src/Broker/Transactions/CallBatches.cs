@@ -12,15 +12,19 @@ namespace KRaftSharp.Broker.Transactions;
 internal sealed class CallBatches<TCall, TKey>(Func<TCall, TKey> keyOf)
 {
     public const int Connections = 4;
-    public const int MaxCallsPerRequest = 1000;
+
+    /// <summary>The limit of <see cref="CallSize.Bytes"/> for a request with several calls: 3,072 entries with names of
+    /// usual length. A receiver refuses a request that needs a twelfth of its heap, and the calls would only be sent
+    /// again in the same way. A single larger call goes alone.</summary>
+    public const int MaxBytes = 768 * 1024;
 
     private readonly bool[] _isBusy = new bool[Connections];
     private readonly HashSet<TKey> _keys = [];
-    private readonly List<TCall> _waiting = [];
+    private readonly List<(TCall Call, CallSize Size)> _waiting = [];
 
-    public void Add(TCall call) => _waiting.Add(call);
+    public void Add(TCall call, CallSize size) => _waiting.Add((call, size));
 
-    public void RemoveAll(Predicate<TCall> isObsolete) => _waiting.RemoveAll(isObsolete);
+    public void RemoveAll(Predicate<TCall> isObsolete) => _waiting.RemoveAll(one => isObsolete(one.Call));
 
     /// <summary>Takes the calls of the next request, if any wait and a connection is free.</summary>
     /// <param name="connection">The lowest free one, so that a light load opens only one. It is busy until
@@ -36,21 +40,28 @@ internal sealed class CallBatches<TCall, TKey>(Func<TCall, TKey> keyOf)
 
         _isBusy[connection] = true;
         calls = [];
-        int kept = 0;
-        for (int i = 0; i < _waiting.Count; i++)
+        CallSize taken = default;
+        (int seen, int kept) = (0, 0);
+        for (; seen < _waiting.Count; seen++)
         {
-            TCall call = _waiting[i];
-            if (calls.Count < MaxCallsPerRequest && _keys.Add(keyOf(call)))
+            (TCall call, CallSize size) = _waiting[seen];
+            if (calls.Count > 0 && taken.Plus(size).Bytes > MaxBytes)
+            {
+                break;
+            }
+
+            if (_keys.Add(keyOf(call)))
             {
                 calls.Add(call);
+                taken = taken.Plus(size);
             }
             else
             {
-                _waiting[kept++] = call;
+                _waiting[kept++] = (call, size);
             }
         }
 
-        _waiting.RemoveRange(kept, _waiting.Count - kept);
+        _waiting.RemoveRange(kept, seen - kept);
         _keys.Clear();
         return true;
     }
@@ -66,7 +77,7 @@ internal sealed class CallBatches<TCall, TKey>(Func<TCall, TKey> keyOf)
             return [];
         }
 
-        TCall[] failed = [.. _waiting];
+        TCall[] failed = [.. _waiting.Select(static one => one.Call)];
         _waiting.Clear();
         return failed;
     }

@@ -98,7 +98,7 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
                 _waiting.Add(leader, batches = new(static one => one.Delivery.Job.Prepared.ProducerId));
             }
 
-            batches.Add(routed);
+            batches.Add(routed, CallSize.Of(partitions));
         }
     }
 
@@ -190,15 +190,12 @@ internal sealed class MarkerSender : ITransactionMarkers, IDisposable
         foreach (TopicPartition partition in part.Partitions)
         {
             ErrorCode error = errorOf(partition);
-
-            // A closed topic has replaced the one that the transaction wrote to.
-            if (error is ErrorCode.None or ErrorCode.PolicyViolation)
+            if (MarkerErrors.IsDone(error))
             {
                 CompletePartition(part.Delivery, partition);
             }
-            else if (error is ErrorCode.InvalidProducerEpoch or ErrorCode.TransactionCoordinatorFenced)
+            else if (MarkerErrors.IsFenced(error))
             {
-                // A newer coordinator epoch or producer epoch has fenced this transaction.
                 MarkerJob job = part.Delivery.Job;
                 TransactionLogMessages.MarkerFenced(
                     _services.Logger, job.Prepared.TransactionalId, job.Prepared.ProducerEpoch, partition, error);

@@ -73,7 +73,7 @@ internal sealed class MarkerWriter(
         await AppendAsync(operation, slots);
         foreach ((Task<ErrorCode> end, WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult result) in offsets)
         {
-            result.ErrorCode = await end;
+            result.ErrorCode = MarkerErrors.ForCoordinator(await end);
         }
 
         return response;
@@ -99,10 +99,10 @@ internal sealed class MarkerWriter(
 
         operation.Start();
         replicas.Run(operation, options.RequestTimeoutMs);
-        await operation.Completion;
+        await operation.Task;
         foreach (PartitionAppend append in operation.Appends)
         {
-            slots[append.Slot].ErrorCode = append.Error;
+            slots[append.Slot].ErrorCode = MarkerErrors.ForCoordinator(append.Error);
         }
     }
 

@@ -63,12 +63,14 @@ internal sealed class PartitionVerifier(
 
     /// <summary>Maps a verification error for a Produce response. Only transactions v2 producers retry on
     /// CONCURRENT_TRANSACTIONS, so older ones get another retriable error.</summary>
+    /// <remarks>OPERATION_NOT_ATTEMPTED comes from a coordinator of Kafka or of release 0.6 that does not know another
+    /// partition of the request yet, as just after a topic was created. Producers would not retry it.</remarks>
     public static (ErrorCode Error, string? Message) ForProduce(ErrorCode error, bool adds) => error switch
     {
         ErrorCode.InvalidTxnState => (error, "Partition was not added to the transaction"),
         ErrorCode.ConcurrentTransactions when adds => (error, null),
         ErrorCode.ConcurrentTransactions or ErrorCode.NetworkException or ErrorCode.CoordinatorLoadInProgress
-            or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator => (
+            or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.OperationNotAttempted => (
                 ErrorCode.NotEnoughReplicas,
                 "Unable to verify the partition has been added to the transaction. Underlying error: "
                 + ErrorCodes.KafkaName(error)),

@@ -21,6 +21,7 @@ internal sealed class RemoteCoordinators(BrokerRequests brokers, Action<Exceptio
         int broker, TransactionalProducerId producer, IReadOnlyList<TopicPartition> partitions, bool adds)
     {
         Call call = new(producer, partitions, adds);
+        CallSize size = CallSize.Of(partitions, producer.TransactionalId);
         lock (_lock)
         {
             if (!_batches.TryGetValue(broker, out CallBatches<Call, string>? batches))
@@ -28,7 +29,7 @@ internal sealed class RemoteCoordinators(BrokerRequests brokers, Action<Exceptio
                 _batches.Add(broker, batches = new(static one => one.Producer.TransactionalId));
             }
 
-            batches.Add(call);
+            batches.Add(call, size);
         }
 
         SendNext(broker);

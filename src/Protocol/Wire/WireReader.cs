@@ -151,8 +151,7 @@ public ref struct WireReader(ReadOnlyMemory<byte> buffer, StringCache? strings =
             return "";
         }
 
-        // Records and error messages repeat a group id or a topic name for every element that follows it.
-        _elementBytes = Math.Max(_elementBytes, length * sizeof(char));
+        _elementBytes = Math.Max(_elementBytes, ElementBytesAfter(length));
         ReadOnlySpan<byte> utf8 = _bytes.Slice(at, length);
         string text = _strings is null ? Encoding.UTF8.GetString(utf8) : _strings.Get(utf8);
 
@@ -282,6 +281,10 @@ public ref struct WireReader(ReadOnlyMemory<byte> buffer, StringCache? strings =
 
         return kept;
     }
+
+    /// <summary>Returns the memory that is counted for each array element after a string of this length. Records and
+    /// error messages repeat a group id or a topic name for every element that follows it.</summary>
+    public static int ElementBytesAfter(int stringBytes) => Math.Max(ElementBytes, stringBytes * sizeof(char));
 
     /// <summary>Adds to <see cref="DecodedBytes"/>; fails the reader beyond the limit.</summary>
     public bool TryCount(long bytes)

@@ -47,6 +47,7 @@ public sealed class UnsetOptionTests
         ["RaftOptions.FetchMaxWaitMs"] = Wait,
         ["RegistryOptions.ReadLease"] = "spares unit tests a wait for each write; simulated nodes keep the lease",
         ["NodeEnvironment.FirstProducerEpoch"] = "reaches the last epoch without 32,000 transactions",
+        ["NodeEnvironment.Spread"] = "lets the simulator's single thread take the paths for many cores",
         ["RecordBatchOptions.BaseTimestampMs"] = "builds test input: batches as Kafka has written them",
         ["RecordHeader.Value"] = "released API; the constructor gives it its value",
         ["WireReader(strings)"] = "released API, which the packages expose",

@@ -230,6 +230,7 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
             _connection ??= cluster.Connect(target.NodeId);
             _connection.Enqueue(request, version, response =>
             {
+                KafkaSenders.Check(response);
                 RpcResult result = new(RpcStatus.Ok, response, version, null);
                 bool isMetadata = target.NodeId == 0 && request.Key == ApiKey.Fetch;
                 if ((purpose == "replication" || isMetadata)

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
@@ -8,7 +9,6 @@ namespace KRaftSharp.Broker.Apis.Rules;
 /// <summary>The rules for idempotent and transactional producers.</summary>
 internal static class TransactionAccess
 {
-    private const short FirstAddForBrokers = 4;
     private const short FirstCommitWithIds = 6;
 
     public static ValueTask<IApiMessage?> InitProducer(RequestAccess access, InitProducerIdRequest request) =>
@@ -22,7 +22,7 @@ internal static class TransactionAccess
 
     public static ValueTask<IApiMessage?> AddPartitions(RequestAccess access, AddPartitionsToTxnRequest request)
     {
-        if (access.Version >= FirstAddForBrokers)
+        if (access.Version >= BrokerCalls.FirstAddPartitionsVersion)
         {
             return access.PassUnless(access.Cluster(AclOperation.ClusterAction));
         }

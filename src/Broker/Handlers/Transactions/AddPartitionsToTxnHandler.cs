@@ -16,7 +16,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
     : IRequestHandler
 {
     private const short FirstVersionWithFenced = 2;
-    private const short FirstVersionWithSeveral = 4;
+    private const short FirstVersionWithSeveral = BrokerCalls.FirstAddPartitionsVersion;
 
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
@@ -75,17 +75,18 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
         ];
         MetadataImage known = image();
         Dictionary<TopicPartition, ErrorCode> errors = [];
-        if (partitions.Exists(partition => Check(known, partition, version) != ErrorCode.None))
+        foreach (TopicPartition partition in partitions)
         {
-            foreach (TopicPartition partition in partitions)
-            {
-                ErrorCode error = Check(known, partition, version);
-                errors[partition] = error == ErrorCode.None ? ErrorCode.OperationNotAttempted : error;
-            }
+            ErrorCode error = Check(known, partition, version);
+            errors[partition] = error == ErrorCode.None ? ErrorCode.OperationNotAttempted : error;
         }
-        else
+
+        // A client adds all of its partitions or none. A broker passes each error on to a producer, which would not
+        // retry OPERATION_NOT_ATTEMPTED, so there a partition that is unknown here must not fail the others.
+        List<TopicPartition> valid = partitions.FindAll(one => errors[one] == ErrorCode.OperationNotAttempted);
+        if (valid.Count == partitions.Count || (version >= FirstVersionWithSeveral && valid.Count > 0))
         {
-            await SendAsync(version, requested, verifiesOnly, partitions, errors);
+            await SendAsync(version, requested, verifiesOnly, valid, errors);
         }
 
         return

@@ -219,11 +219,19 @@ public sealed class RequestPipeline
         _running == 0 || (_onlyOverlappingRun && _processor.Table.Find((short)key) is { MayOverlap: true }
             && (key == ApiKey.Produce) == (_oldest?.Entry.Key == ApiKey.Produce));
 
+    /// <summary>Returns a way to count the elements that a request may have before it is paced, or null without a
+    /// scheduler. Only a large request needs the count.</summary>
+    private Func<int>? CountUnpacedElements(ReadOnlySpan<byte> frame) =>
+        Scheduler is not null && BrokerCalls.Include(frame) && _processor.MayActAsBroker(Connection)
+            ? static () => int.MaxValue
+            : Scheduler?.CountElements;
+
     /// <summary>Starts a request, or returns the lane that it needs. It is decoded again there, so that a waiting
     /// request holds only its frame.</summary>
     private Lane? Start(in ReceivedFrame frame)
     {
-        long limit = Scheduler is null ? long.MaxValue : LanePolicy.MaxElementBytes(_turn, Scheduler.CountElements);
+        Func<int>? unpaced = CountUnpacedElements(frame.Bytes.Span);
+        long limit = unpaced is null ? long.MaxValue : LanePolicy.MaxElementBytes(_turn, unpaced);
         DecodedRequest decoded = _processor.Decode(Connection, frame.Bytes, limit);
         if (decoded.Entry is null)
         {
@@ -231,9 +239,9 @@ public sealed class RequestPipeline
             return null;
         }
 
-        (Lane? lane, long cost) = Scheduler is null
+        (Lane? lane, long cost) = unpaced is null
             ? default
-            : LanePolicy.For(decoded.Body, decoded.Bytes, decoded.ElementBytes, _turn, Scheduler.CountElements);
+            : LanePolicy.For(decoded.Body, decoded.Bytes, decoded.ElementBytes, _turn, unpaced);
         if (lane is not null)
         {
             return lane;

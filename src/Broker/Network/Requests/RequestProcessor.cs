@@ -40,6 +40,9 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
     /// <summary>Takes over responses that would hold up another strand. Null without spare cores.</summary>
     internal Action<Action>? Spread { get; init; }
 
+    /// <summary>Tells whether the user of a connection may send <see cref="BrokerCalls"/>.</summary>
+    internal Func<ConnectionContext, bool> MayActAsBroker { get; init; } = static _ => false;
+
     /// <summary>Null if no client quotas apply.</summary>
     public IRequestQuotas? Quotas { get; init; }
 

@@ -5,7 +5,8 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>One produce request: appended to its partitions, then parked until it can be acknowledged.</summary>
-/// <remarks>It is its own completion source, so that a small write allocates few objects.</remarks>
+/// <remarks>It is its own completion source, so that a small write allocates few objects. Its task completes when every
+/// append is complete, or at the deadline.</remarks>
 internal class ProduceOperation(short requiredAcks) : TaskCompletionSource<IApiMessage?>, IWaiter
 {
     private readonly List<PartitionAppend> _appends = new(1);
@@ -22,9 +23,6 @@ internal class ProduceOperation(short requiredAcks) : TaskCompletionSource<IApiM
 
     /// <summary>True when no append needs the request's bytes any longer.</summary>
     public bool IsWritten => _appends.TrueForAll(static append => append.IsAppended);
-
-    /// <summary>Completes when every append is complete, or at the deadline.</summary>
-    public Task Completion => Task;
 
     /// <summary>True when only the wake-up is missing.</summary>
     public bool IsCompleting => Volatile.Read(ref _pendingCount) == 0;

@@ -1,3 +1,4 @@
+using System.Net;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -41,6 +42,10 @@ internal sealed class Authorizer(
 
     /// <param name="request">The name of the request in the audit log.</param>
     public Permissions For(Caller caller, string request) => new(this, caller, request);
+
+    /// <summary>True if a user has the permission that nodes need for their requests to each other.</summary>
+    public bool MayActAsNode(string principal, IPAddress address) =>
+        For(new Caller(principal, address), "").Silent.AllowsCluster(AclOperation.ClusterAction);
 
     /// <summary>True if decisions for the principal are possible yet. Logs the first false result.</summary>
     public bool IsReadyFor(string principal)

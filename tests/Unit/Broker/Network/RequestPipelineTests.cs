@@ -29,16 +29,18 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
     private int _sent;
     private int _flushes;
     private bool _isClosed;
+    private bool _isBroker;
 
     public RequestPipelineTests()
     {
         _memory = new RequestMemory(ListenerKind.Broker, _time, heapBytes: 120 << 20);
         HandlerTable table = new HandlerTable(ListenerKind.Broker, static (_, handler) => handler)
-            .Add(ApiKey.Fetch, this)
+            .Add(ApiKey.Fetch, this).Add(ApiKey.WriteTxnMarkers, this)
             .Add(ApiKey.Metadata, this).Add(ApiKey.OffsetCommit, this).Add(ApiKey.Produce, this, mayOverlap: true);
         ConnectionContext connection = new(1, "A", ListenerKind.Broker, "host") { Memory = _memory.Open(Assert.Fail) };
         PauseBudget pauses = new(_time, () => _gcPause);
-        _pipeline = new RequestPipeline(new RequestProcessor(table, _time, NullLogger.Instance), connection, this)
+        RequestProcessor processor = new(table, _time, NullLogger.Instance) { MayActAsBroker = _ => _isBroker };
+        _pipeline = new RequestPipeline(processor, connection, this)
         {
             Scheduler = new NodeScheduler(_time, _threads.Enqueue, sharedThreads: 1, heavyThreads: 1, pauses)
             {
@@ -141,6 +143,28 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
         _time.Advance(20);
         RunThreads();
         Assert.Equal(3, _sent);
+    }
+
+    [Theory]
+    [InlineData(5000, true, 3)]
+    [InlineData(30_000, true, 3)]
+    [InlineData(5000, false, 2)]
+    public void ManyMarkers_CausePauses_WaitOnlyIfTheSenderIsNoBroker(int partitions, bool isBroker, int sentAtOnce)
+    {
+        _isBroker = isBroker;
+        _respond = _ =>
+        {
+            _gcPause += TimeSpan.FromMilliseconds(25);
+            _pipeline.Scheduler!.OnRequest(Lane.Inline);
+            return Task.FromResult<IApiMessage?>(new WriteTxnMarkersResponse());
+        };
+        WriteTxnMarkersRequest request = new() { Markers = [new()] };
+        request.Markers[0].Topics.Add(new() { Name = "t", PartitionIndexes = [.. Enumerable.Range(0, partitions)] });
+
+        Receive(request, 3);
+        RunThreads();
+
+        Assert.Equal(sentAtOnce, _sent);
     }
 
     [Fact]
@@ -248,7 +272,7 @@ public sealed class RequestPipelineTests : IRequestHandler, IResponseSink
 
     private static byte[] Encode(IApiMessage request)
     {
-        using EncodedFrame frame = RequestFrame.Encode(request, 7, 0, "test");
+        using EncodedFrame frame = RequestFrame.Encode(request, Math.Min((short)7, request.HighestVersion), 0, "test");
         return frame.ToArray()[sizeof(int)..];
     }
 

@@ -33,6 +33,10 @@ public sealed class FetchPriorityTests
         Assert.InRange(Run(125_000, 1, backlogs, _ => 200_000).Backlog, 2, 15);
 
     [Fact]
+    public void LiveTraffic_ItsLeaderIsSlowOnAFreeLink_LeavesTheBacklogAnEighth() =>
+        Assert.InRange(Run(125_000, 1, 1, _ => 2000, liveLeaderBytesPerMs: 1000).Backlog, 6, 15);
+
+    [Fact]
     public void LiveTraffic_RareLargeBatches_DoesNotSlowTheBacklog() =>
         Assert.InRange(Run(125_000, 1, 1, nowMs => nowMs % 400 == 0 ? Megabyte : 0).Backlog, 90, 100);
 
@@ -50,7 +54,8 @@ public sealed class FetchPriorityTests
 
     /// <summary>Returns the percentages of the link that each kind of traffic got.</summary>
     private static (double Live, double Backlog) Run(
-        int bytesPerMs, int roundTripMs, int backlogs, Func<int, int> producedAt)
+        int bytesPerMs, int roundTripMs, int backlogs, Func<int, int> producedAt,
+        int liveLeaderBytesPerMs = int.MaxValue)
     {
         FetchPriority priority = new();
         Fetcher live = new(new InSyncPace(priority), roundTripMs);
@@ -61,7 +66,7 @@ public sealed class FetchPriorityTests
         {
             live.Unread += producedAt(nowMs);
             int share = bytesPerMs / Math.Max(1, all.Count(static fetcher => fetcher.UnderWay > 0));
-            all.ForEach(fetcher => fetcher.Step(nowMs, share));
+            all.ForEach(one => one.Step(nowMs, one == live ? Math.Min(share, liveLeaderBytesPerMs) : share));
         }
 
         double onePercent = (double)bytesPerMs * RunMs / 100;

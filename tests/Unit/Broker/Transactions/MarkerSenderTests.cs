@@ -117,6 +117,16 @@ public sealed class MarkerSenderTests : IDisposable
         Assert.Equal(2, Assert.Single(_sent).Broker);
     }
 
+    [Theory]
+    [InlineData(ErrorCode.PolicyViolation)]
+    [InlineData(ErrorCode.UnsupportedForMessageFormat)]
+    public void PartitionThatTakesNoTransactions_NeedsNoMarker(ErrorCode error)
+    {
+        _sender.Send(Job(7, 0));
+        _sent[0].Respond(error);
+        Assert.Equal(1, _finished);
+    }
+
     [Fact]
     public void PartitionThatIsGone_NeedsNoMarker()
     {

@@ -1,0 +1,31 @@
+using System.Text;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Topics;
+
+namespace KRaftSharp.Broker.Transactions;
+
+/// <summary>The size of one or more calls in a request, as its receiver counts it against its memory.</summary>
+/// <param name="Entries">The number of transactions, topics and partitions.</param>
+/// <param name="LongestName">The length in bytes of the longest topic name or transactional id.</param>
+internal readonly record struct CallSize(int Entries, int LongestName)
+{
+    /// <summary>The counted memory. One long name raises that of all entries of its request.</summary>
+    public long Bytes => (long)Entries * WireReader.ElementBytesAfter(LongestName);
+
+    /// <summary>Returns the size of the call of one transaction.</summary>
+    public static CallSize Of(IReadOnlyList<TopicPartition> partitions, string transactionalId = "")
+    {
+        (int entries, int longest) = (1, Encoding.UTF8.GetByteCount(transactionalId));
+        for (int i = 0; i < partitions.Count; i++)
+        {
+            // A topic whose partitions do not follow each other counts more than once, which is the safe side.
+            bool isNewTopic = i == 0 || partitions[i - 1].Topic != partitions[i].Topic;
+            entries += isNewTopic ? 2 : 1;
+            longest = Math.Max(longest, partitions[i].Topic.Length);
+        }
+
+        return new CallSize(entries, longest);
+    }
+
+    public CallSize Plus(CallSize other) => new(Entries + other.Entries, Math.Max(LongestName, other.LongestName));
+}

@@ -1,0 +1,111 @@
+using KRaftSharp.Broker.Transactions;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Topics;
+
+namespace KRaftSharp.Tests.Unit.Broker.Transactions;
+
+/// <summary>The calls between a transaction's coordinator and the leaders of its partitions. The test plays the other
+/// broker. The simulations hold each such response to <see cref="KafkaSenders"/> too.</summary>
+public sealed class BrokerCallTests
+{
+    private const long Producer = 7;
+
+    private readonly ManualCluster _cluster = new();
+
+    [Fact]
+    public void Marker_AnyFailureOfItsWrite_GetsAnErrorThatKafkaAccepts() => Assert.All(
+        Enum.GetValues<ErrorCode>(),
+        error => Assert.True(KafkaSenders.Accept(ApiKey.WriteTxnMarkers, MarkerErrors.ForCoordinator(error))));
+
+    [Fact]
+    public void Marker_ForTheOffsetsTopicAtAFollower_IsNotLeaderOrFollower()
+    {
+        int leader = _cluster.Coordinator("g");
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Mark(TopicNames.ConsumerOffsets, (leader % 3) + 1));
+        Assert.Equal(ErrorCode.None, Mark(TopicNames.ConsumerOffsets, leader));
+    }
+
+    [Fact]
+    public void Marker_TopicTakesNoRecordOfAnySize_IsWritten()
+    {
+        _cluster.WithOrders("max.message.bytes=0");
+
+        Assert.Equal(ErrorCode.MessageTooLarge, _cluster.Connect().Produce().Result().ErrorCode);
+        Assert.Equal(ErrorCode.None, Mark(Orders.Name, node: 1));
+    }
+
+    [Fact]
+    public void Marker_RefusedOnce_DoesNotHoldBackTheNextTransaction()
+    {
+        _cluster.WithOrders();
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Mark(Orders.Name, node: 2));
+        _cluster.Fence(1);
+        Assert.Equal(ErrorCode.None, Mark(Orders.Name, node: 2));
+
+        Assert.Equal(ErrorCode.None, Produce(sequence: 0, node: 2));
+    }
+
+    [Fact]
+    public void Marker_AfterARefusedBatch_DoesNotLetTheNextBatchOvertakeIt()
+    {
+        _cluster.WithOrders();
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Produce(sequence: 0, node: 2));
+        _cluster.Fence(1);
+        Assert.Equal(ErrorCode.None, Mark(Orders.Name, node: 2));
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Produce(sequence: 1, node: 2));
+        Assert.Equal(ErrorCode.None, Produce(sequence: 0, node: 2));
+    }
+
+    [Theory]
+    [InlineData(false, ErrorCode.None)]
+    [InlineData(true, ErrorCode.TransactionAbortable)]
+    public void AddPartitions_CoordinatorDoesNotKnowOneTopicYet_AnswersForTheOther(bool verifies, ErrorCode expected)
+    {
+        int coordinator = _cluster.WithOrders().Coordinator("tx", keyType: 1);
+        InitProducerIdRequest init = new() { TransactionalId = "tx", TransactionTimeoutMs = 60_000 };
+        InitProducerIdResponse producer = new();
+        _cluster.AdvanceUntil(() =>
+            (producer = _cluster.Call<InitProducerIdResponse>(init, coordinator, 5)).ProducerId >= 0);
+        AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction transaction = new()
+        {
+            TransactionalId = "tx",
+            ProducerId = producer.ProducerId,
+            ProducerEpoch = producer.ProducerEpoch,
+            VerifyOnly = verifies,
+            Topics = [new() { Name = "new", Partitions = [0] }, new() { Name = Orders.Name, Partitions = [0] }],
+        };
+
+        var response = _cluster.Call<AddPartitionsToTxnResponse>(
+            new AddPartitionsToTxnRequest { Transactions = [transaction] }, coordinator);
+
+        Assert.Equal([ErrorCode.UnknownTopicOrPartition, expected], KafkaSenders.ErrorsOf(response));
+    }
+
+    [Fact]
+    public void Verification_CoordinatorOfKafkaDidNotAttemptIt_IsRetriedByTheProducer() => Assert.True(
+        ErrorCodes.IsRetriable(PartitionVerifier.ForProduce(ErrorCode.OperationNotAttempted, adds: true).Error));
+
+    private ErrorCode Mark(string topic, int node)
+    {
+        WriteTxnMarkersRequest.WritableTxnMarker marker = new()
+        {
+            ProducerId = Producer,
+            ProducerEpoch = 1,
+            TransactionVersion = 2,
+            Topics = [new() { Name = topic, PartitionIndexes = [0] }],
+        };
+        return KafkaSenders.ErrorsOf(
+            _cluster.Call<WriteTxnMarkersResponse>(new WriteTxnMarkersRequest { Markers = [marker] }, node)).Single();
+    }
+
+    private ErrorCode Produce(int sequence, int node)
+    {
+        RecordBatchOptions options = new() { ProducerId = Producer, ProducerEpoch = 1, BaseSequence = sequence };
+        return _cluster.Connect(node).Produce(Orders.Batch(1, options)).Await()
+            .Responses[0].PartitionResponses[0].ErrorCode;
+    }
+}

@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Security.Authentication;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Mirror.Sources;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
@@ -64,6 +65,7 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
             OnFatalError = OnFault,
             OffloadRead = read => World.Scheduler.Schedule(process.Context, TimeSpan.FromMilliseconds(1), read),
             FirstProducerEpoch = setup.FirstProducerEpoch,
+            Spread = setup.HasSpareCores ? SpareCoresOf(process) : null,
         };
         var node = new KafkaNode(
             environment, setup.ConfigOf(Id), NodeParts.With((_, _) => NewSource!(process), NewStore?.Invoke(process)));
@@ -93,6 +95,14 @@ internal sealed class ClusterMachine(SimWorld world, int id, ClusterSetup setup)
     {
         Node = null;
         HasStarted = false;
+    }
+
+    /// <summary>Models a thread pool. Work starts in any order, mostly at once and sometimes very late.</summary>
+    private Action<Action> SpareCoresOf(SimProcess process)
+    {
+        Prng random = process.Rng.Fork();
+        return work => World.Scheduler.Schedule(
+            process.Context, TimeSpan.FromMicroseconds(random.Below(random.Below(50) == 0 ? 200_000 : 500)), work);
     }
 
     private async Task StartAsync(KafkaNode node)

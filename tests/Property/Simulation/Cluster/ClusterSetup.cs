@@ -80,6 +80,9 @@ internal sealed class ClusterSetup
     /// exercise epoch exhaustion.</summary>
     public short FirstProducerEpoch { get; }
 
+    /// <summary>True if the nodes take the paths for many cores, which move work out of their strands.</summary>
+    public bool HasSpareCores { get; init; }
+
     /// <summary>A second log directory of each node, on a disk of its own; the metadata is in the first.</summary>
     public string? SecondDirectory { get; init; }
 

@@ -22,6 +22,6 @@ internal sealed class ClusterSimulation : ISimulation
 
     private static RunResult Run(SimWorld world) => new ClusterRun(
         world,
-        new ClusterSetup(world, mayPart: true),
+        new ClusterSetup(world, mayPart: true) { HasSpareCores = world.DrawsSpareCores },
         (_, acknowledged) => new ClusterClients(world, world.Scenario.NodeCount, acknowledged)).Run();
 }

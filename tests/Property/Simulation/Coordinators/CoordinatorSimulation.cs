@@ -24,7 +24,7 @@ internal sealed class CoordinatorSimulation : ISimulation
         var world = new SimWorld(scenario, isVerbose) { Reassigns = Reassigns };
         return new ClusterRun(
             world,
-            new ClusterSetup(world, hasCoordinators: true, mayPart: true),
+            new ClusterSetup(world, hasCoordinators: true, mayPart: true) { HasSpareCores = world.DrawsSpareCores },
             (machines, acknowledged) => new CoordinatorClients(world, machines, acknowledged)).Run();
     }
 

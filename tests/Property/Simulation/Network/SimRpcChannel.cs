@@ -98,6 +98,7 @@ internal sealed class SimRpcChannel(SimTransport transport, PeerEndpoint target,
             Pending pending = _pending.Dequeue();
             IApiMessage response = SimFrames.DecodeResponse(frame, pending.Key, pending.Version,
                 pending.CorrelationId);
+            KafkaSenders.Check(response);
             pending.Complete(RpcStatus.Ok, response);
         }
 

@@ -27,7 +27,7 @@ internal sealed class OwnClientSimulation : ISimulation
         var world = new SimWorld(scenario, isVerbose);
         return new ClusterRun(
             world,
-            new ClusterSetup(world, hasCoordinators: true),
+            new ClusterSetup(world, hasCoordinators: true) { HasSpareCores = world.DrawsSpareCores },
             (machines, acknowledged) => new OwnClientWorkload(world, machines, acknowledged)
             {
                 ReaderIsolation = ReadsUncommitted ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted,

@@ -3,6 +3,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.History;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Tests.Property.Simulation.Clients;
 
@@ -47,6 +48,7 @@ internal sealed class TransactingClient(
         catch (KafkaException error) when (error.IsFatal)
         {
             Say($"is fenced: {error.Code}");
+            CheckCause(error);
             await WaitAsync(200, 3000);
         }
 
@@ -63,6 +65,17 @@ internal sealed class TransactingClient(
 
         await producer.CloseAsync(TimeSpan.FromSeconds(4));
         return isCommitted && consumer is null;
+    }
+
+    /// <summary>A timeout, a rebalance or another producer can fail a transaction. A broker that has lost track of the
+    /// producer must not.</summary>
+    private void CheckCause(KafkaException error)
+    {
+        if (error.Code is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId
+            or ErrorCode.OperationNotAttempted or ErrorCode.UnknownServerError)
+        {
+            history.Anomalies.Add($"{transactionalId} of {Name} fails with {error.Code}: {error.Message}");
+        }
     }
 
     /// <summary>Retries a call until its result is definite.</summary>
@@ -123,6 +136,7 @@ internal sealed class TransactingClient(
         catch (KafkaException error) when (!error.IsFatal)
         {
             Say($"aborts {attempt} after {error.Code}: {error.Message}");
+            CheckCause(error);
             await AbortAsync(producer, transaction, fetched);
             return false;
         }

@@ -34,7 +34,7 @@ internal sealed class ShareSimulation : ISimulation
         var world = new SimWorld(scenario, isVerbose);
         return new ClusterRun(
             world,
-            new ClusterSetup(world, hasCoordinators: true) { More = Properties },
+            new ClusterSetup(world, hasCoordinators: true) { More = Properties, HasSpareCores = world.DrawsSpareCores },
             (machines, acknowledged) => new ShareClients(world, machines, acknowledged)
             {
                 ForgetsAcceptance = ForgetsAcceptance,

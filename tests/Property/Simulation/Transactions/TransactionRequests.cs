@@ -34,10 +34,12 @@ internal sealed class TransactionRequests(string transactionalId, bool isV2, Act
         Sequences.Clear();
     }
 
-    /// <summary>Reports the producer as fenced if the error indicates that.</summary>
+    /// <summary>Reports the producer as fenced after an error that a correct producer gets for no other reason.
+    /// </summary>
     public void Refused(ErrorCode error)
     {
-        if (error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping)
+        if (error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping
+            or ErrorCode.InvalidTxnState or ErrorCode.TransactionAbortable)
         {
             fenced(transactionalId, ProducerId, Epoch);
         }

@@ -181,6 +181,9 @@ internal sealed class TransactionalSender(
     }
 
     /// <summary>Maps an error to a result; null means retry.</summary>
+    /// <remarks>This producer makes no mistake. So an error that it cannot retry needs a cause outside the brokers:
+    /// its transaction has timed out, another producer has taken its id, or its group has rebalanced. A sequence error
+    /// has no such cause.</remarks>
     private StepResult? Conclude(ErrorCode error)
     {
         requests.Refused(error);
@@ -190,9 +193,9 @@ internal sealed class TransactionalSender(
                 return StepResult.Done;
             case ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping:
                 return StepResult.Fenced;
-            case ErrorCode.InvalidTxnState or ErrorCode.TransactionAbortable or ErrorCode.OutOfOrderSequenceNumber
-                or ErrorCode.UnknownProducerId or ErrorCode.IllegalGeneration or ErrorCode.UnknownMemberId
-                or ErrorCode.FencedInstanceId or ErrorCode.StaleMemberEpoch or ErrorCode.RebalanceInProgress:
+            case ErrorCode.InvalidTxnState or ErrorCode.TransactionAbortable or ErrorCode.IllegalGeneration
+                or ErrorCode.UnknownMemberId or ErrorCode.FencedInstanceId or ErrorCode.StaleMemberEpoch
+                or ErrorCode.RebalanceInProgress:
                 HasLostResponse = true;
                 return StepResult.MustAbort;
             case ErrorCode.ConcurrentTransactions:

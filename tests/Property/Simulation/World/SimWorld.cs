@@ -26,6 +26,10 @@ internal sealed class SimWorld
     /// <summary>True if all log output of the nodes goes into the timeline.</summary>
     public bool IsVerbose { get; }
 
+    /// <summary>True in half of the runs. The workloads that can use spare cores give them to their nodes then.
+    /// </summary>
+    public bool DrawsSpareCores => Scenario.Seed % 2 == 0;
+
     /// <summary>True when the administrator moves replicas, too.</summary>
     public bool Reassigns { get; init; }
 

@@ -8,7 +8,7 @@
 #   chaos             real processes under kills, network partitions, disk faults and corrupt files
 #   rolling-restart   restarts each node under load; no client may see an error
 #   upgrade           rolls three nodes from the previous release to this one and back; runs its samples and guides
-#   migrate           mirrors and replaces Apache Kafka 2.1, 3.4 and 3.9, with ZooKeeper and with KRaft, under load
+#   migrate           mirrors and replaces Apache Kafka 2.1, 3.4 and 3.9, under load; transactions beside Kafka 4.4
 #   stack             Connect, Debezium, MirrorMaker 2, Streams and Flink under kills, and their move to a new cluster
 #   install           installs and uses the packages, the image, the manifests and the .deb; runs the guides
 #   platforms         a node, the test cluster and the log's tests on win-x64 (Wine) and linux-arm64 (qemu)

@@ -13,7 +13,8 @@
 #   --data DIR      data directory of the nodes (default: a temporary one, removed at the end)
 #   --report DIR    directory for summary.txt, timeline.svg and the server logs (default: artifacts/chaos)
 # Network namespaces, small file systems and time namespaces need root. Unavailable faults are listed and skipped.
-# Exits with 1 if the history checker finds a violation; see docs/internals/testing.md.
+# Exits with 1 if the history checker finds a violation, a producer gets an error that it cannot retry, or a
+# transaction does not end; see docs/internals/testing.md.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Rolls three nodes from the previous release to the working tree and back, under the load of rolling-restart.
 # Usage: check.sh upgrade [--from COMMIT | --from DIR] [OPTIONS of check.sh chaos]. A directory holds kraftsharp.dll.
-# It fails if a record or a committed offset is lost, or if a client sees an error.
+# Transactions are open during each restart. It fails if a record or a committed offset is lost, if a client sees an
+# error, or if a transaction does not end.
 # For a commit, it then runs that commit's samples and console blocks against the working tree, in network namespaces.
 # It fails if an exit code or a piped row has changed.
 set -euo pipefail

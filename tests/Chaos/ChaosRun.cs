@@ -23,6 +23,7 @@ internal sealed class ChaosRun(ChaosOptions options)
     private readonly LoadStats _stats = new();
     private readonly List<string> _story = [];
     private int _lostCount;
+    private OpenTransactions? _transactions;
 
     /// <summary>Three replicas of each must divide evenly among the brokers.</summary>
     private int Partitions => options.IsBalancing ? 24 : 6;
@@ -52,6 +53,7 @@ internal sealed class ChaosRun(ChaosOptions options)
         using CancellationTokenSource noMoreSends = new();
         using CancellationTokenSource noMoreReads = new();
         Task sampling = sampler.RunAsync(noMoreReads.Token);
+        _transactions = options.IsBalancing ? null : new(cluster.Bootstrap, _history, options.NewRandom());
         Task[] producers = Producers(cluster.Bootstrap, noMoreSends.Token);
         Task[] consumers = Consumers(cluster.Bootstrap, noMoreReads.Token);
         await Task.Delay(WarmUp, cancellation);
@@ -59,6 +61,7 @@ internal sealed class ChaosRun(ChaosOptions options)
         await Task.Delay(WarmUp, cancellation);
         await noMoreSends.CancelAsync();
         await Task.WhenAll(producers);
+        _transactions?.ReadFinal();
         await CatchUpAsync(cancellation);
         await noMoreReads.CancelAsync();
         await Task.WhenAll([sampling, .. consumers]);
@@ -97,6 +100,7 @@ internal sealed class ChaosRun(ChaosOptions options)
 
     private Task[] Producers(string bootstrap, CancellationToken stop) =>
     [
+        _transactions?.RunAsync(stop) ?? Task.CompletedTask,
         .. Enumerable.Range(1, 2).Select(i => Task.Run(
             () => new OwnProducer($"own{i}", bootstrap, Topic, Partitions, _history, _stats)
                 .RunAsync(options.Rate, stop), CancellationToken.None)),
@@ -138,11 +142,9 @@ internal sealed class ChaosRun(ChaosOptions options)
             broken.Add($"the groups were given {_stats.Read} records, at least {2 * _stats.Acknowledged} are there");
         }
 
-        if (options.IsRolling)
-        {
-            broken.AddRange(_stats.Errors.Select(error => "a client saw an error: " + error));
-        }
-
+        broken.AddRange(_transactions?.Violations ?? []);
+        IEnumerable<string> unexcused = options.IsRolling ? _stats.Errors : _stats.FailedSends;
+        broken.AddRange(unexcused.Select(error => "a client saw an error: " + error));
         broken.AddRange(await cluster.BrokenInvariantsAsync(cancellation));
         return broken;
     }
@@ -167,6 +169,7 @@ internal sealed class ChaosRun(ChaosOptions options)
             $"sent {_history.Sent.Count}, acknowledged {_stats.Acknowledged}, without an answer {unknown}; "
             + $"{records} records are there, {_stats.Read} were given to two groups");
         text.AppendLine(CultureInfo.InvariantCulture, $"acknowledged records that are lost: {_lostCount}");
+        text.AppendLine(_transactions?.Summary ?? "transactions: not run");
         damage.Describe(text);
         disruptions.Describe(text, disturber.Struck);
         text.AppendLine(CultureInfo.InvariantCulture, $"errors that clients saw: {_stats.Errors.Count}");

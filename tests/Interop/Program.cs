@@ -35,6 +35,11 @@ internal static class Program
             return await ReportAsync(IdentityRun.RunAsync(tool));
         }
 
+        if (arguments is ["migrate", "--tool", var native, .. var nativeWays])
+        {
+            return await ReportAsync(MigrationRun.RunAsync(nativeWays, native));
+        }
+
         if (arguments is ["migrate", .. var ways])
         {
             return await ReportAsync(MigrationRun.RunAsync(ways));

@@ -9,7 +9,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
     private static readonly string[] ThreadsConfigs =
     [
         "log.retention.check.interval.ms=20", "log.cleaner.backoff.ms=100", "log.segment.delete.delay.ms=0",
-        "transaction.state.log.num.partitions=3", "transaction.state.log.segment.bytes=1048576",
+        "transaction.state.log.segment.bytes=1048576",
         "leader.imbalance.check.interval.seconds=5", "replica.high.watermark.checkpoint.interval.ms=500",
     ];
 
@@ -46,7 +46,6 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
         "kraftsharp.log.scan.interval.ms=10000", "log.cleaner.backoff.ms=1000", "log.retention.check.interval.ms=1000",
         "remote.log.storage.system.enable=true", $"kraftsharp.remote.storage.url=file://{options.Data}/tier",
         "remote.log.manager.task.interval.ms=1000", "rlmm.config.remote.log.metadata.topic.num.partitions=2",
-        "transaction.state.log.num.partitions=2",
     ];
 
     public string FolderOf(string partition) => Path.Combine(Directory, "log", partition);
@@ -79,6 +78,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
             "log.segment.bytes=16777216",
             "log.index.size.max.bytes=262144",
             "offsets.topic.num.partitions=4",
+            "transaction.state.log.num.partitions=3",
             $"kraftsharp.admin.listeners={AdminUrl}",
             $"kraftsharp.admin.tokens=reader:{token}",
             .. options.DamagesFiles ? DamageConfigs : [],

@@ -24,7 +24,7 @@ internal sealed class LibrdkafkaProducer(
             {
                 if (error.IsFatal)
                 {
-                    stats.OnError($"{name}: {error.Reason}");
+                    stats.OnSendError($"{name}: {error.Reason}", isTimeout: false);
                 }
             })
             .Build();
@@ -57,7 +57,9 @@ internal sealed class LibrdkafkaProducer(
             {
                 if (report.Error.IsError)
                 {
-                    stats.OnError($"{name}: {value} was not acknowledged: {report.Error.Reason}");
+                    stats.OnSendError(
+                        $"{name}: {value} was not acknowledged: {report.Error.Reason}",
+                        report.Error.Code == ErrorCode.Local_MsgTimedOut);
                     return;
                 }
 

@@ -7,6 +7,7 @@ internal sealed class LoadStats
 {
     private readonly ConcurrentQueue<double> _latencies = new();
     private readonly ConcurrentQueue<string> _errors = new();
+    private readonly ConcurrentQueue<string> _failedSends = new();
     private long _acknowledged;
     private long _read;
 
@@ -16,6 +17,10 @@ internal sealed class LoadStats
 
     /// <summary>The send, poll and commit errors that reached the application.</summary>
     public IReadOnlyCollection<string> Errors => _errors;
+
+    /// <summary>Those of the <see cref="Errors"/> that no fault excuses: a producer gave up before its timeout.
+    /// </summary>
+    public IReadOnlyCollection<string> FailedSends => _failedSends;
 
     /// <summary>Called with the partition of each acknowledged record.</summary>
     public Action<int>? Written { get; set; }
@@ -30,6 +35,15 @@ internal sealed class LoadStats
     public void OnRead() => Interlocked.Increment(ref _read);
 
     public void OnError(string what) => _errors.Enqueue(what);
+
+    public void OnSendError(string what, bool isTimeout)
+    {
+        OnError(what);
+        if (!isTimeout)
+        {
+            _failedSends.Enqueue(what);
+        }
+    }
 
     /// <summary>The latencies since the last call.</summary>
     public List<double> TakeLatencies()

@@ -3,6 +3,7 @@ using System.Text;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.History;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Chaos.Load;
 
@@ -64,7 +65,8 @@ internal sealed class OwnProducer(
         }
         catch (KafkaException error)
         {
-            stats.OnError($"{name}: {value} was not acknowledged: {error.Message}");
+            stats.OnSendError(
+                $"{name}: {value} was not acknowledged: {error.Message}", error.Code == ErrorCode.RequestTimedOut);
         }
         finally
         {

@@ -30,5 +30,5 @@ internal sealed class Coverage
 
     public override string ToString() => string.Join(", ", Kinds.Select(kind => $"{kind} {CountOf(kind)}"));
 
-    private int CountOf(Covered kind) => Volatile.Read(ref _counts[(int)kind]);
+    public int CountOf(Covered kind) => Volatile.Read(ref _counts[(int)kind]);
 }

@@ -4,6 +4,8 @@ using KRaftSharp.History;
 namespace KRaftSharp.Chaos.Threads;
 
 /// <summary>A librdkafka producer that commits half of its transactions and aborts the others.</summary>
+/// <remarks>It makes no mistake, and its timeouts outlast every fault. So any error that reaches it is a violation,
+/// although a failed transaction loses nothing.</remarks>
 internal sealed class TransactionWriter(
     string name, string bootstrap, PartitionId[] partitions, OperationHistory history, Coverage coverage, Random random)
 {
@@ -16,7 +18,10 @@ internal sealed class TransactionWriter(
     /// <summary>A header of each record. It fills segments, and the history need not keep it.</summary>
     public required byte[] Padding { get; init; }
 
-    /// <exception cref="KafkaException">A transaction could be neither committed nor aborted.</exception>
+    /// <summary>The time for which each transaction stays open after its writes.</summary>
+    public TimeSpan OpenTime { get; init; }
+
+    /// <exception cref="KafkaException">A transaction has failed, or did not end in time.</exception>
     public void Run(CancellationToken stop)
     {
         using IProducer<string, string> producer = new ProducerBuilder<string, string>(new ProducerConfig
@@ -38,36 +43,26 @@ internal sealed class TransactionWriter(
             producer.BeginTransaction();
 
             // An abort discards the records that are still in the client, so they must reach the log first.
-            bool[] written = Task.WhenAll(partitions.Select(one => TrySendAsync(producer, transaction, one, commits)))
+            Task.WhenAll(partitions.Select(one => SendAsync(producer, transaction, one, commits)))
                 .GetAwaiter().GetResult();
-            if (commits && !written.Contains(false) && TryCommit(producer, transaction))
+            stop.WaitHandle.WaitOne(OpenTime);
+            if (commits)
             {
-                coverage.Count(Covered.Commits);
-                continue;
+                transaction.RequestCommit();
+                producer.CommitTransaction(Limit);
+                transaction.Commit();
+            }
+            else
+            {
+                producer.AbortTransaction(Limit);
+                transaction.Abort();
             }
 
-            producer.AbortTransaction(Limit);
-            transaction.Abort();
-            coverage.Count(Covered.Aborts);
+            coverage.Count(commits ? Covered.Commits : Covered.Aborts);
         }
     }
 
-    private static bool TryCommit(IProducer<string, string> producer, SentTransaction transaction)
-    {
-        try
-        {
-            transaction.RequestCommit();
-            producer.CommitTransaction(Limit);
-            transaction.Commit();
-            return true;
-        }
-        catch (KafkaTxnRequiresAbortException)
-        {
-            return false;
-        }
-    }
-
-    private async Task<bool> TrySendAsync(
+    private async Task SendAsync(
         IProducer<string, string> producer, SentTransaction transaction, PartitionId partition, bool commits)
     {
         // The cleaner must keep a record with a unique key, so a reader that skips a segment misses one.
@@ -76,17 +71,9 @@ internal sealed class TransactionWriter(
 
         // The checker excuses a missing record if a later one has its key. An aborted record must be no such excuse.
         Sent sent = history.Send(name, partition, value, transaction: transaction, key: commits ? key : null);
-        try
-        {
-            DeliveryResult<string, string> result = await producer.ProduceAsync(
-                new TopicPartition(partition.Topic, partition.Partition),
-                new Message<string, string> { Key = key, Value = value, Headers = [new Header("padding", Padding)] });
-            sent.Acknowledge(result.Offset.Value);
-            return true;
-        }
-        catch (KafkaException error) when (!error.Error.IsFatal)
-        {
-            return false;
-        }
+        DeliveryResult<string, string> result = await producer.ProduceAsync(
+            new TopicPartition(partition.Topic, partition.Partition),
+            new Message<string, string> { Key = key, Value = value, Headers = [new Header("padding", Padding)] });
+        sent.Acknowledge(result.Offset.Value);
     }
 }

@@ -21,6 +21,9 @@ internal sealed class NodeProcess(string config, string directory, string? clust
 
     public string ReadyLine { get; init; } = KRaftReadyLine;
 
+    /// <summary>A native binary that runs in place of the built tool, or null.</summary>
+    public string? NativeBinary { get; init; }
+
     /// <summary>The log output since the last start.</summary>
     public ConcurrentQueue<string> Output { get; private set; } = [];
 
@@ -63,15 +66,17 @@ internal sealed class NodeProcess(string config, string directory, string? clust
     /// <summary>Sends SIGTERM, and waits until the process is gone.</summary>
     public async Task StopAsync()
     {
-        await Shell.RunAsync("bash", ["-c", $"kill {_process!.Id}"]);
-        await _process.WaitForExitAsync().WaitAsync(Wait.Timeout);
+        await SignalAsync("TERM");
+        await _process!.WaitForExitAsync().WaitAsync(Wait.Timeout);
         await KillAsync();
     }
+
+    public Task SignalAsync(string name) => Shell.RunAsync("bash", ["-c", $"kill -{name} {_process!.Id}"]);
 
     private bool IsReadyLine(string line) => line.Contains(ReadyLine, StringComparison.Ordinal);
 
     private string[] Command(string kafkaClass, params string[] ownCommand) => KafkaJars is null
-        ? ["dotnet", BuiltTool.Assembly, .. ownCommand]
+        ? [.. NativeBinary is null ? ["dotnet", BuiltTool.Assembly] : new[] { NativeBinary }, .. ownCommand]
         :
         [
             "java", "-Xmx400M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", KafkaJars,

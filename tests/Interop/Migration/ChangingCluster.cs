@@ -9,6 +9,9 @@ internal sealed class ChangingCluster : LocalNodes
 {
     public const string Ours = "KRaftSharp";
 
+    /// <summary>The newest version of Apache Kafka.</summary>
+    public const string Newest = "4.4";
+
     /// <summary>The dedicated controller that a migration from ZooKeeper needs.</summary>
     public const int Controller = 4;
 
@@ -19,6 +22,9 @@ internal sealed class ChangingCluster : LocalNodes
     public static int[] Brokers => [1, 2, 3];
 
     public string ClusterId { get; set; } = new KRaftSharp.Protocol.Uuid(1, Random.Shared.NextInt64()).ToString();
+
+    /// <inheritdoc cref="NodeProcess.NativeBinary"/>
+    public string? NativeBinary { get; init; }
 
     public string ZooKeeperKeys => $"""
         zookeeper.connect=127.0.0.1:{SparePort}
@@ -41,11 +47,15 @@ internal sealed class ChangingCluster : LocalNodes
 
     public string OutputOf(int id) => string.Join('\n', _nodes[id].Output);
 
-    public Task StartWithKRaftAsync(string program) => StartBrokersAsync(program, id => $"""
+    public Task StartWithKRaftAsync(string program) => StartWithKRaftAsync(_ => program, _ => "");
+
+    public Task StartWithKRaftAsync(
+        Func<int, string> programOf, Func<int, string> keysOf) => StartBrokersAsync(programOf, id => $"""
         process.roles=broker,controller
         controller.quorum.voters={string.Join(',', Brokers.Select(one => $"{one}@{ControllerAddressOf(one)}"))}
         controller.listener.names=CONTROLLER
         listeners=PLAINTEXT://{AddressOf(id)},CONTROLLER://{ControllerAddressOf(id)}
+        {keysOf(id)}
         """);
 
     public async Task StartWithZooKeeperAsync(string version, string keys = "")
@@ -63,7 +73,7 @@ internal sealed class ChangingCluster : LocalNodes
             ReadyLine = "binding to port",
         };
         await _nodes[ZooKeeper].StartAsync();
-        await StartBrokersAsync(version, _ => ZooKeeperKeys + keys);
+        await StartBrokersAsync(_ => version, _ => ZooKeeperKeys + keys);
     }
 
     /// <summary>Restarts one broker after the other, each when the one before it has caught up.</summary>
@@ -85,6 +95,17 @@ internal sealed class ChangingCluster : LocalNodes
         await (_nodes.GetValueOrDefault(id)?.StopAsync() ?? Task.CompletedTask);
         await SaveOutputAsync(id);
         await (await PrepareAsync(id, program, keys)).StartAsync();
+    }
+
+    public Task SignalAsync(int id, string signal) => _nodes[id].SignalAsync(signal);
+
+    /// <summary>Kills or stops a node, and starts the same program again after a while.</summary>
+    public async Task RestartAsync(int id, bool kills, TimeSpan downtime)
+    {
+        await (kills ? _nodes[id].KillAsync() : _nodes[id].StopAsync());
+        await SaveOutputAsync(id);
+        await Task.Delay(downtime);
+        await _nodes[id].StartAsync();
     }
 
     public async Task WaitForReplicasAsync()
@@ -115,17 +136,17 @@ internal sealed class ChangingCluster : LocalNodes
     }
 
     private static Task<string> JarsOfAsync(string version) =>
-        Jars.ClassPathAsync($"kafka-{version}", "old-kafka", "libraries");
+        Jars.ClassPathAsync($"kafka-{version}", version == Newest ? $"client-{Newest}" : "old-kafka", "libraries");
 
     private Task SaveOutputAsync(int id) => File.AppendAllLinesAsync(
         Path.Combine(Directory.CreateDirectory(Repository.ArtifactOf("migrate")).FullName, $"{PortBase}-{id}.log"),
         _nodes.GetValueOrDefault(id)?.Output ?? []);
 
-    private async Task StartBrokersAsync(string program, Func<int, string> keysOf)
+    private async Task StartBrokersAsync(Func<int, string> programOf, Func<int, string> keysOf)
     {
         foreach (int id in Brokers)
         {
-            await PrepareAsync(id, program, keysOf(id));
+            await PrepareAsync(id, programOf(id), keysOf(id));
         }
 
         await Task.WhenAll(Brokers.Select(id => _nodes[id].StartAsync()));
@@ -159,6 +180,7 @@ internal sealed class ChangingCluster : LocalNodes
         return _nodes[id] = new NodeProcess(ConfigOf(id), PathOf($"{id}"), usesKRaft ? ClusterId : null)
         {
             KafkaJars = program == Ours ? null : await JarsOfAsync(program),
+            NativeBinary = NativeBinary,
             ReadyLine = usesKRaft ? NodeProcess.KRaftReadyLine : $"[KafkaServer id={id}] started",
         };
     }

@@ -22,15 +22,18 @@ internal sealed class MigrationRun(ChangingCluster old, ChangingCluster target, 
         ["replace-3.4"] = run => run.ReplaceAndRollBackAsync("3.4"),
         ["replace-3.9"] = run => run.ReplaceAndRollBackAsync("3.9"),
         ["migrated"] = run => run.ReplaceMigratedAsync(),
+        ["transactions"] = run => run.TransactAsync(Ours),
+        ["transactions-4.4"] = run => run.TransactAsync(Newest),
     };
 
     /// <param name="names">None for all ways.</param>
-    public static async Task RunAsync(string[] names)
+    /// <param name="nativeBinary">Runs our nodes in place of the built tool.</param>
+    public static async Task RunAsync(string[] names, string? nativeBinary = null)
     {
         Assert.True(names.All(Ways.ContainsKey), $"unknown way (known: {string.Join(", ", Ways.Keys)})");
         foreach (string name in names.Length > 0 ? names : [.. Ways.Keys])
         {
-            ChangingCluster old = new(), target = new();
+            ChangingCluster old = new() { NativeBinary = nativeBinary }, target = new() { NativeBinary = nativeBinary };
             using Orders orders = new();
             try
             {
@@ -47,6 +50,8 @@ internal sealed class MigrationRun(ChangingCluster old, ChangingCluster target, 
     private static async Task<string[]> ReadPricesAsync(ChangingCluster cluster, params string[] options) =>
         (await cluster.ToolAsync(["consume", "prices", "--from-beginning", "--format", "%o %s\\n", .. options]))
         .Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    private Task<string> TransactAsync(string thirdProgram) => new TransactionRun(old, thirdProgram).RunAsync();
 
     private async Task<string> MirrorAsync(string version)
     {

@@ -17,11 +17,11 @@ internal sealed class Jvm(string name, string folder)
     public async Task UseJarsAsync(params string[] sets) =>
         _classPath = folder + Path.PathSeparator + await Jars.ClassPathAsync([.. sets, "libraries"]);
 
-    public Task CompileAsync(string mainClass) => Shell.RunAsync(
+    public Task CompileAsync(string mainClass, string sourceFolder = "Stack") => Shell.RunAsync(
         "javac",
         [
             .. Cheap.Select(option => $"-J{option}"), "-proc:none", "-cp", _classPath, "-d", folder,
-            Repository.PathOf("tests", "Interop", "Stack", $"{mainClass}.java"),
+            Repository.PathOf("tests", "Interop", sourceFolder, $"{mainClass}.java"),
         ],
         timeout: Workbench.Limit);
 

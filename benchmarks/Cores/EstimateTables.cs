@@ -10,7 +10,8 @@ internal sealed class EstimateTables(int cores, int top)
 
     public void PrintHead() => Console.WriteLine(
         $"\n| estimated | usable of {cores} cores | busiest serial resource | its share, % | collector, % "
-        + "| collections | operations | CPU µs each | bytes each |\n|---|--:|---|--:|--:|--:|--:|--:|--:|");
+        + "| collections | operations | for each serial second | CPU µs each | bytes each |"
+        + "\n|---|--:|---|--:|--:|--:|--:|--:|--:|--:|");
 
     /// <summary>Returns the node that reaches its limit first as the load grows.</summary>
     public ProbeReading Limiting(ProbeReading[] nodes) => nodes.MaxBy(node => node.Total / node.UsableOf(cores))!;
@@ -24,9 +25,13 @@ internal sealed class EstimateTables(int cores, int top)
 
         ProbeReading node = Limiting(nodes);
         string collector = node.Collections == 0 ? "unknown" : $"{100 * node.Collector / node.Total:F1}";
+
+        // Work outside the serial resources, such as hand-overs, raises the usable cores although nothing gets faster.
+        // It cannot raise this rate, which is the most that any number of cores could reach.
+        double serialSeconds = nodes.Max(one => one.Busiest.Time + one.Collector);
         Console.WriteLine(
             $"| {load} | {node.UsableOf(cores):F1} | {node.Busiest.Name} | {100 * node.Busiest.Time / node.Total:F1} "
-            + $"| {collector} | {node.Collections} | {operations:N0} "
+            + $"| {collector} | {node.Collections} | {operations:N0} | {operations / serialSeconds:N0} "
             + $"| {1e6 * nodes.Sum(one => one.Total) / operations:N0} "
             + $"| {nodes.Sum(one => one.AllocatedBytes) / operations:N0} |");
         _resources.AddRange(node.Resources.OrderByDescending(one => one.Time).DistinctBy(one => one.Name)

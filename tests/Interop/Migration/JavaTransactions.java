@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -18,6 +20,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -68,40 +71,51 @@ public class JavaTransactions {
             "bootstrap.servers", bootstrap, "transactional.id", "producer-" + id, "linger.ms", 0,
             "transaction.timeout.ms", 600_000, "delivery.timeout.ms", 600_000, "buffer.memory", 1 << 20);
         Random random = new Random(id);
-        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-            repeat(producer::initTransactions);
-            while (!isStopping) {
-                try {
-                    transact(producer, id, ended.get(id) + 1, random.nextInt(partitions));
-                } catch (KafkaException error) {
-                    failedTransactions.add(error + ", " + error.getCause());
-                    repeat(producer::abortTransaction);
+        for (boolean isUsable = false; !isUsable; ) {
+            // After a failed transaction, a new producer takes the id over, which aborts that transaction.
+            try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+                repeat(producer::initTransactions);
+                isUsable = true;
+                while (isUsable && !isStopping) {
+                    isUsable = transact(producer, id, ended.get(id) + 1, random.nextInt(partitions));
+                    ended.addAndGet(id, isUsable ? 1 : 0);
                 }
-                ended.incrementAndGet(id);
+            } catch (RuntimeException | InterruptedException error) {
+                failures.add("producer " + id + ": " + error + ", " + error.getCause());
+                return;
             }
-        } catch (RuntimeException error) {
-            failures.add("producer " + id + ": " + error + ", " + error.getCause());
         }
     }
 
-    private static void transact(KafkaProducer<String, String> producer, int id, int number, int first) {
+    // Returns false if the transaction has failed before its end was asked for.
+    private static boolean transact(KafkaProducer<String, String> producer, int id, int number, int first)
+            throws InterruptedException {
         int[] chosen = IntStream.range(first, first + 3).map(index -> index % partitions).toArray();
         producer.beginTransaction();
-        for (int partition : chosen) {
-            producer.send(new ProducerRecord<>(topic, partition, "" + id, "" + number));
+        try {
+            List<Future<RecordMetadata>> sends = new ArrayList<>();
+            for (int partition : chosen) {
+                sends.add(producer.send(new ProducerRecord<>(topic, partition, "" + id, "" + number)));
+            }
+            var offsets = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(number));
+            repeat(() -> producer.sendOffsetsToTransaction(offsets, groupOf(id)));
+            for (Future<RecordMetadata> send : sends) {
+                send.get();
+            }
+        } catch (KafkaException | ExecutionException error) {
+            failedTransactions.add(error + ", " + error.getCause());
+            return false;
         }
-        var offsets = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(number));
-        repeat(() -> producer.sendOffsetsToTransaction(offsets, groupOf(id)));
         if (number % 5 == 0) {
-            producer.flush();
             repeat(producer::abortTransaction);
-            return;
+            return true;
         }
         repeat(producer::commitTransaction);
         lastCommitted.set(id, number);
         for (int partition : chosen) {
             committed.computeIfAbsent(id + "@" + partition, key -> new ArrayList<>()).add(number);
         }
+        return true;
     }
 
     @SuppressWarnings("removal")

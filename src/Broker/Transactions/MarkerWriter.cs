@@ -17,66 +17,60 @@ internal sealed class MarkerWriter(
 {
     private const sbyte FirstVersionWithEpochs = 2;
 
+    /// <remarks>The coordinator of Kafka does not merge its waiting markers, so after a change of leader a request can
+    /// have several entries of one producer. All are written. It expects one result for each producer, and never sends
+    /// a marker again whose partition is missing there.</remarks>
     public async Task<WriteTxnMarkersResponse> WriteAsync(WriteTxnMarkersRequest request)
     {
-        var response = new WriteTxnMarkersResponse();
         var operation = new ProduceOperation(-1);
-        List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots = [];
-        List<(Task<ErrorCode> End, WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult Result)> offsets = [];
-        foreach (WriteTxnMarkersRequest.WritableTxnMarker marker in
-            request.Markers.DistinctBy(static marker => marker.ProducerId))
+        List<Write> writes = [];
+        foreach (WriteTxnMarkersRequest.WritableTxnMarker marker in request.Markers)
         {
-            List<WriteTxnMarkersRequest.WritableTxnMarkerTopic> topics = RequestTopics.Merge(
-                marker.Topics, static topic => topic.Name, static topic => topic.PartitionIndexes,
-                static index => index);
-            if (topics.Count == 0)
+            writes.AddRange(marker.Topics
+                .SelectMany(
+                    static topic => topic.PartitionIndexes,
+                    static (topic, index) => new TopicPartition(topic.Name, index))
+                .Distinct().Select(partition => Begin(marker, partition, operation)));
+        }
+
+        if (operation.Appends.Count > 0)
+        {
+            operation.Start();
+            replicas.Run(operation, options.RequestTimeoutMs);
+            await operation.Task;
+        }
+
+        foreach (Write write in writes)
+        {
+            if (write.Append is { } append)
             {
-                continue;
+                write.Error = MarkerErrors.ForCoordinator(append.Error);
             }
-
-            var answer = new WriteTxnMarkersResponse.WritableTxnMarkerResult { ProducerId = marker.ProducerId };
-            response.Markers.Add(answer);
-            foreach (WriteTxnMarkersRequest.WritableTxnMarkerTopic topic in topics)
+            else if (write.OffsetsMarker is { } end)
             {
-                var results = new WriteTxnMarkersResponse.WritableTxnMarkerTopicResult { Name = topic.Name };
-                answer.Topics.Add(results);
-                foreach (int index in topic.PartitionIndexes)
-                {
-                    var result = new WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult
-                    {
-                        PartitionIndex = index,
-                    };
-                    results.Partitions.Add(result);
-                    Partition? partition = replicas.Get(new TopicPartition(topic.Name, index));
-                    result.ErrorCode = Check(marker, partition);
-                    if (result.ErrorCode != ErrorCode.None)
-                    {
-                        continue;
-                    }
-
-                    if (topic.Name == TopicNames.ConsumerOffsets)
-                    {
-                        offsets.Add((writeOffsetsMarker(
-                            index, new TransactionEnd(
-                                new ProducerStamp(marker.ProducerId, marker.ProducerEpoch),
-                                marker.CoordinatorEpoch, marker.TransactionResult, BumpsEpoch(marker))), result));
-                    }
-                    else
-                    {
-                        operation.Add(partition!, AppendOf(marker), slots.Count);
-                        slots.Add(result);
-                    }
-                }
+                write.Error = MarkerErrors.ForCoordinator(await end);
             }
         }
 
-        await AppendAsync(operation, slots);
-        foreach ((Task<ErrorCode> end, WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult result) in offsets)
+        return new WriteTxnMarkersResponse
         {
-            result.ErrorCode = MarkerErrors.ForCoordinator(await end);
+            Markers = [.. writes.GroupBy(static write => write.ProducerId).Select(ResultOf)],
+        };
+    }
+
+    private static WriteTxnMarkersResponse.WritableTxnMarkerResult ResultOf(IGrouping<long, Write> producer)
+    {
+        WriteTxnMarkersResponse.WritableTxnMarkerResult result = new() { ProducerId = producer.Key };
+        foreach (IGrouping<string, Write> topic in producer.GroupBy(static write => write.Partition.Topic))
+        {
+            result.Topics.Add(new() { Name = topic.Key });
+            foreach (IGrouping<int, Write> same in topic.GroupBy(static write => write.Partition.Partition))
+            {
+                result.Topics[^1].Partitions.Add(new() { PartitionIndex = same.Key, ErrorCode = same.Last().Error });
+            }
         }
 
-        return response;
+        return result;
     }
 
     private static ErrorCode Check(
@@ -89,21 +83,28 @@ internal sealed class MarkerWriter(
             _ => ErrorCode.None,
         };
 
-    private async Task AppendAsync(
-        ProduceOperation operation, List<WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult> slots)
+    private Write Begin(
+        WriteTxnMarkersRequest.WritableTxnMarker marker, TopicPartition name, ProduceOperation operation)
     {
-        if (operation.Appends.Count == 0)
+        Partition? partition = replicas.Get(name);
+        Write write = new(marker.ProducerId, name) { Error = Check(marker, partition) };
+        if (write.Error != ErrorCode.None)
         {
-            return;
+            return write;
         }
 
-        operation.Start();
-        replicas.Run(operation, options.RequestTimeoutMs);
-        await operation.Task;
-        foreach (PartitionAppend append in operation.Appends)
+        if (name.Topic == TopicNames.ConsumerOffsets)
         {
-            slots[append.Slot].ErrorCode = MarkerErrors.ForCoordinator(append.Error);
+            write.OffsetsMarker = writeOffsetsMarker(name.Partition, new TransactionEnd(
+                new ProducerStamp(marker.ProducerId, marker.ProducerEpoch), marker.CoordinatorEpoch,
+                marker.TransactionResult, BumpsEpoch(marker)));
         }
+        else
+        {
+            write.Append = operation.Add(partition!, AppendOf(marker), operation.Appends.Count);
+        }
+
+        return write;
     }
 
     private LeaderAppend AppendOf(WriteTxnMarkersRequest.WritableTxnMarker marker)
@@ -125,4 +126,14 @@ internal sealed class MarkerWriter(
 
     private static bool BumpsEpoch(WriteTxnMarkersRequest.WritableTxnMarker marker) =>
         marker.TransactionVersion >= FirstVersionWithEpochs;
+
+    /// <summary>One marker for one partition. The group coordinator writes those for its own topic.</summary>
+    private sealed record Write(long ProducerId, TopicPartition Partition)
+    {
+        public PartitionAppend? Append { get; set; }
+
+        public Task<ErrorCode>? OffsetsMarker { get; set; }
+
+        public ErrorCode Error { get; set; }
+    }
 }

@@ -1,6 +1,5 @@
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.ShareState;
 
@@ -9,6 +8,9 @@ internal static class ShareStateRequests
 {
     /// <summary>Runs an operation for all partitions at once. As in Kafka, a request without a group or with an
     /// empty topic has no results.</summary>
+    /// <remarks>A broker of Kafka puts all its waiting writes into one request, so the acknowledgements of two members
+    /// can name the same partition. Each entry is run, in order. The partition gets one result, and that is an error if
+    /// any of its entries has failed.</remarks>
     public static async Task<List<(Uuid Id, List<TResult> Results)>> RunAsync<TTopic, TPartition, TResult>(
         string groupId, List<TTopic> topics, Func<TTopic, Uuid> idOf, Func<TTopic, List<TPartition>> partitionsOf,
         Func<TPartition, int> indexOf, Func<SharePartitionKey, TPartition, Task<ShareStateResult>> run,
@@ -19,14 +21,16 @@ internal static class ShareStateRequests
             return [];
         }
 
-        return [.. await Task.WhenAll(RequestTopics.Merge(topics, idOf, partitionsOf, indexOf).Select(RunTopicAsync))];
+        return [.. await Task.WhenAll(topics.GroupBy(idOf).Select(RunTopicAsync))];
 
-        async Task<(Uuid, List<TResult>)> RunTopicAsync(TTopic topic)
-        {
-            List<TPartition> partitions = partitionsOf(topic);
-            ShareStateResult[] results = await Task.WhenAll(
-                partitions.Select(one => run(new SharePartitionKey(groupId, idOf(topic), indexOf(one)), one)));
-            return (idOf(topic), [.. partitions.Select(indexOf).Zip(results, describe)]);
-        }
+        async Task<(Uuid, List<TResult>)> RunTopicAsync(IGrouping<Uuid, TTopic> topic) => (
+            topic.Key,
+            [.. await Task.WhenAll(topic.SelectMany(partitionsOf).GroupBy(indexOf).Select(async entries =>
+            {
+                SharePartitionKey key = new(groupId, topic.Key, entries.Key);
+                ShareStateResult[] results = await Task.WhenAll(entries.Select(entry => run(key, entry)));
+                return describe(
+                    entries.Key, Array.Find(results, static one => one.Error != ErrorCode.None) ?? results[^1]);
+            }))]);
     }
 }

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -82,7 +83,8 @@ internal sealed class TxnOffsetCommitHandler(
         }
 
         int shard = groups.PartitionOf(commit.GroupId);
-        ErrorCode status = groups.Runtime.StatusOf(shard);
+        Partition? replica = groups.Runtime.ReplicaOf(shard);
+        ErrorCode status = replica is null ? ErrorCode.NotCoordinator : groups.Runtime.StatusOf(shard);
         if (status != ErrorCode.None)
         {
             return (status, []);
@@ -92,7 +94,7 @@ internal sealed class TxnOffsetCommitHandler(
         bool adds = version >= FirstVersionWithAdding;
         if (verifier.IsNeeded(adds))
         {
-            (ErrorCode error, verification) = await VerifyAsync(commit, version, shard, adds);
+            (ErrorCode error, verification) = await VerifyAsync(commit, version, replica!, adds);
             if (error != ErrorCode.None)
             {
                 return (error, []);
@@ -104,19 +106,18 @@ internal sealed class TxnOffsetCommitHandler(
         (ErrorCode failed, IReadOnlyList<ErrorCode> byPartition) = await groups.CommitAsync(
             commit.GroupId, origin, commits, -1,
             new CommitTransaction(new ProducerStamp(commit.ProducerId, commit.ProducerEpoch), verification));
-        return (AppendErrors.ForClients(failed), byPartition);
+
+        // Only the log that has given the token knows it. If that log was moved to another disk or repaired while the
+        // transaction coordinator was asked, the transaction is intact, and the producer must try again.
+        bool isReopened = failed == ErrorCode.InvalidTxnState && groups.Runtime.ReplicaOf(shard) != replica;
+        return (isReopened ? ErrorCode.NotCoordinator : AppendErrors.ForClients(failed), byPartition);
     }
 
     /// <summary>Verifies that the offsets partition is in the transaction, and returns the token for the
     /// append.</summary>
     private async Task<(ErrorCode Error, long? Verification)> VerifyAsync(
-        TxnOffsetCommitRequest commit, short version, int shard, bool adds)
+        TxnOffsetCommitRequest commit, short version, Partition replica, bool adds)
     {
-        if (groups.Runtime.ReplicaOf(shard) is not { } replica)
-        {
-            return (ErrorCode.NotCoordinator, null);
-        }
-
         long? token = await PartitionVerifier.StartAsync(
             replica, commit.ProducerId, commit.ProducerEpoch, RecordBatchLayout.NoSequence, adds);
         if (token is null)

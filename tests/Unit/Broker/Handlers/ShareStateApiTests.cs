@@ -43,6 +43,26 @@ public sealed class ShareStateApiTests
         Assert.Equal((12, 15), (state.StartOffset, state.StateBatches.Single().LastOffset));
     }
 
+    [Theory]
+    [InlineData(2, ErrorCode.None, 2)]
+    [InlineData(1, ErrorCode.FencedStateEpoch, 1)]
+    public void WriteShareGroupState_OnePartitionTwiceAsKafkaSendsIt_RunsBoth(
+        int firstEpoch, ErrorCode expected, int batches)
+    {
+        WriteShareGroupStateRequest request = new() { GroupId = "g", Topics = [new() { TopicId = _topic }] };
+        foreach ((int epoch, long offset) in new[] { (firstEpoch, 20L), (2, 30L) })
+        {
+            request.Topics[0].Partitions.Add(new() { StateEpoch = epoch, StartOffset = 10 });
+            request.Topics[0].Partitions[^1].StateBatches.Add(
+                new() { FirstOffset = offset, LastOffset = offset, DeliveryCount = 1 });
+        }
+
+        Assert.Equal([expected], KafkaSenders.ErrorsOf(Call<WriteShareGroupStateResponse>(request)));
+        ReadShareGroupStateRequest read = new() { GroupId = "g" };
+        read.Topics.Add(new() { TopicId = _topic, Partitions = [new()] });
+        Assert.Equal(batches, Call<ReadShareGroupStateResponse>(read).Results[0].Partitions[0].StateBatches.Count);
+    }
+
     [Fact]
     public void WriteShareGroupState_OlderEpoch_IsFenced()
     {

@@ -29,6 +29,22 @@ public sealed class BrokerCallTests
     }
 
     [Fact]
+    public void Markers_SeveralEntriesOfOneProducer_AreAllWrittenAndGetOneResult()
+    {
+        _cluster.WithOrders(partitions: 2);
+        WriteTxnMarkersRequest request = new()
+        {
+            Markers = [MarkerFor(Orders.Name, 0), MarkerFor(Orders.Name, 1), MarkerFor(Orders.Name, 1)],
+        };
+
+        var results = _cluster.Call<WriteTxnMarkersResponse>(request).Markers.Single().Topics.Single().Partitions;
+
+        Assert.Equal(
+            [(0, ErrorCode.None), (1, ErrorCode.None)], results.Select(one => (one.PartitionIndex, one.ErrorCode)));
+        Assert.Equal((1, 2), (_cluster.Log(1, 0).LogEndOffset, _cluster.Log(1, 1).LogEndOffset));
+    }
+
+    [Fact]
     public void Marker_TopicTakesNoRecordOfAnySize_IsWritten()
     {
         _cluster.WithOrders("max.message.bytes=0");
@@ -89,18 +105,16 @@ public sealed class BrokerCallTests
     public void Verification_CoordinatorOfKafkaDidNotAttemptIt_IsRetriedByTheProducer() => Assert.True(
         ErrorCodes.IsRetriable(PartitionVerifier.ForProduce(ErrorCode.OperationNotAttempted, adds: true).Error));
 
-    private ErrorCode Mark(string topic, int node)
+    private static WriteTxnMarkersRequest.WritableTxnMarker MarkerFor(string topic, int partition) => new()
     {
-        WriteTxnMarkersRequest.WritableTxnMarker marker = new()
-        {
-            ProducerId = Producer,
-            ProducerEpoch = 1,
-            TransactionVersion = 2,
-            Topics = [new() { Name = topic, PartitionIndexes = [0] }],
-        };
-        return KafkaSenders.ErrorsOf(
-            _cluster.Call<WriteTxnMarkersResponse>(new WriteTxnMarkersRequest { Markers = [marker] }, node)).Single();
-    }
+        ProducerId = Producer,
+        ProducerEpoch = 1,
+        TransactionVersion = 2,
+        Topics = [new() { Name = topic, PartitionIndexes = [partition] }],
+    };
+
+    private ErrorCode Mark(string topic, int node) => KafkaSenders.ErrorsOf(_cluster.Call<WriteTxnMarkersResponse>(
+        new WriteTxnMarkersRequest { Markers = [MarkerFor(topic, 0)] }, node)).Single();
 
     private ErrorCode Produce(int sequence, int node)
     {

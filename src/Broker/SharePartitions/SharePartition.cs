@@ -15,6 +15,7 @@ internal sealed class SharePartition : IDisposable
     private readonly GroupShares _group;
     private readonly ITimer _lockTimer;
     private List<PendingWrite> _waiting = [];
+    private RunningDeadLetters.Send[] _inherited = [];
     private SharePartitionState? _state;
     private int _stateEpoch;
     private bool _isWriting;
@@ -108,6 +109,9 @@ internal sealed class SharePartition : IDisposable
     private async Task LoadAsync()
     {
         await Services.Writes.WhenDoneAsync(Key);
+
+        // Taken before the read: a send that is no longer listed has stored its result, so the read shows it.
+        _inherited = Services.RunningDeadLetters.Of(Key);
         ShareStateResult response = await Services.State.ReadAsync(Key, LeaderEpoch);
         _group.Post(() => OnRead(response));
     }
@@ -162,6 +166,7 @@ internal sealed class SharePartition : IDisposable
 
         int limit = _group.Options.Limits.MaxDeliveryCount;
         SendDeadLetters(State.DeadLetters(), batch => batch.DeliveryCount < limit);
+        _inherited = [];
         _group.Changed(this);
     }
 
@@ -318,25 +323,65 @@ internal sealed class SharePartition : IDisposable
             string reason = isRejected(batch)
                 ? DeadLetterReasons.Rejected
                 : DeadLetterReasons.DeliveryCountExceeded;
-            Services.Observe(SendAsync(batch, reason, options));
+            RunningDeadLetters.Send send = new(
+                batch,
+                RunningDeadLetters.Covering(_inherited, batch)
+                    ?? Services.DeadLetters.SendAsync(Key, batch, reason, options));
+            Services.RunningDeadLetters.Add(Key, send);
+            Services.Observe(ArchiveAsync(send));
         }
     }
 
-    /// <summary>Writes dead letters, and then stores that they are written. It stores that also if this instance was
-    /// unloaded meanwhile, because the next load would send them again.</summary>
-    private async Task SendAsync(StateBatch batch, string reason, ShareGroupOptions options)
+    /// <summary>Stores that dead letters are written. An instance that was unloaded meanwhile does that too, because a
+    /// later load would send them again.</summary>
+    private async Task ArchiveAsync(RunningDeadLetters.Send send)
     {
-        Services.Writes.Begin(Key);
-        await Services.DeadLetters.SendAsync(Key, batch, reason, options);
+        await send.Written;
         _group.Post(() =>
         {
-            IReadOnlyList<StateBatch> archived = State.ArchiveDeadLetters(batch.FirstOffset, batch.LastOffset);
-            if (archived.Count > 0)
+            if (IsActive)
             {
-                Persist(archived, _ => State.Records.Advance());
+                Archive(send);
             }
+            else
+            {
+                Services.Observe(ArchiveAfterUnloadAsync(send));
+            }
+        });
+    }
 
-            Services.Writes.End(Key);
+    // The empty group may have been deleted and created again. No epoch would then fence this instance, and its old
+    // start offset would make the new group skip records. So it writes only to a state that still awaits the letters.
+    private async Task ArchiveAfterUnloadAsync(RunningDeadLetters.Send send)
+    {
+        await Services.Writes.WhenDoneAsync(Key);
+        ShareStateResult stored = await Services.State.ReadAsync(Key, LeaderEpoch);
+        long offset = send.Records.FirstOffset;
+        if (stored.State is { } state && state.StateEpoch == _stateEpoch && state.Batches.Any(
+            batch => batch.State == RecordState.Archiving && batch.FirstOffset <= offset && offset <= batch.LastOffset))
+        {
+            _group.Post(() => Archive(send));
+        }
+        else
+        {
+            Services.RunningDeadLetters.Remove(Key, send);
+        }
+    }
+
+    private void Archive(RunningDeadLetters.Send send)
+    {
+        IReadOnlyList<StateBatch> archived =
+            State.ArchiveDeadLetters(send.Records.FirstOffset, send.Records.LastOffset);
+        if (archived.Count == 0)
+        {
+            Services.RunningDeadLetters.Remove(Key, send);
+            return;
+        }
+
+        Persist(archived, _ =>
+        {
+            State.Records.Advance();
+            Services.RunningDeadLetters.Remove(Key, send);
         });
     }
 

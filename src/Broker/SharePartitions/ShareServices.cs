@@ -36,6 +36,8 @@ internal sealed record ShareServices
 
     public UnfinishedWrites Writes { get; } = new();
 
+    public RunningDeadLetters RunningDeadLetters { get; } = new();
+
     public long NowMs => Time.MonotonicMs();
 
     /// <summary>Observes a background task. An unhandled exception in it stops the node.</summary>

@@ -2,17 +2,14 @@ using KRaftSharp.Broker.ShareCoordinator;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
-/// <summary>Counts the writes of each share partition that are under way: of its state, and of its dead letters.
-/// </summary>
-/// <remarks>A share partition is unloaded when its last member leaves, but it finishes these writes. If the next member
-/// loaded the state meanwhile, it would get acknowledged records again, and the dead letters would be written twice.
-/// So a load waits here. Any thread.</remarks>
+/// <summary>Counts the instances of each share partition that are writing its state.</summary>
+/// <remarks>A share partition is unloaded when its last member leaves, but it finishes its writes. If the next member
+/// loaded the state meanwhile, it would get acknowledged records again. So a load waits here. Any thread.</remarks>
 internal sealed class UnfinishedWrites
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<SharePartitionKey, (int Count, TaskCompletionSource Done)> _writing = [];
 
-    /// <summary>Counts a write. One that causes another ends only after the other has begun.</summary>
     public void Begin(SharePartitionKey key)
     {
         lock (_lock)

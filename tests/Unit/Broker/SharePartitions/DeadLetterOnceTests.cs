@@ -31,13 +31,7 @@ public sealed class DeadLetterOnceTests
         };
         var altered = _cluster.Call<AlterConfigsResponse>(new AlterConfigsRequest { Resources = [group] });
         Assert.Null(altered.Responses[0].ErrorMessage);
-        _cluster.Call<InitializeShareGroupStateResponse>(
-            new InitializeShareGroupStateRequest
-            {
-                GroupId = "g",
-                Topics = [new() { TopicId = _topic, Partitions = [new() { StateEpoch = 1, StartOffset = 0 }] }],
-            },
-            _cluster.Coordinator($"g:{_topic}:0", keyType: 2));
+        InitializeState();
         _cluster.Connect().Produce().Await();
         _cluster.Disks[2].OnFlush = path =>
             path.Contains(Queue, StringComparison.Ordinal) ? _flush.Task : Task.CompletedTask;
@@ -54,10 +48,7 @@ public sealed class DeadLetterOnceTests
     {
         if (isRejected)
         {
-            ManualConnection member = _cluster.Connect();
-            Assert.Equal([0], Fetch(member, "a"));
-            Reject(member, "a");
-            member.Close();
+            RejectAndLeave();
         }
         else
         {
@@ -73,6 +64,64 @@ public sealed class DeadLetterOnceTests
         Assert.Equal([1], Fetch(_cluster.Connect(), "d"));
         _cluster.Advance(1000);
         Assert.Equal(1, DeadLetters);
+    }
+
+    [Fact]
+    public void NextMember_DeadLetterIsSlow_GetsOtherRecordsMeanwhile()
+    {
+        RejectAndLeave();
+        _cluster.Connect().Produce().Await();
+
+        Assert.Equal([1], Fetch(_cluster.Connect(), "b"));
+    }
+
+    [Fact]
+    public void DeadLetter_LeaderChangesLongAfterTheLastMemberLeft_IsNotWrittenAgain()
+    {
+        RejectAndLeave();
+        _cluster.Run(_flush.SetResult);
+        _cluster.Advance(1000);
+        _cluster.Fence(1);
+
+        Assert.Empty(Fetch(_cluster.Connect(2), "b"));
+        _cluster.Advance(1000);
+        Assert.Equal(1, DeadLetters);
+    }
+
+    [Fact]
+    public void NewGroupOfTheSameName_DeadLetterOfTheOldOneEndsLate_GetsAllRecords()
+    {
+        RejectAndLeave();
+        CallCoordinator<DeleteShareGroupStateResponse>(new DeleteShareGroupStateRequest
+        {
+            GroupId = "g",
+            Topics = [new() { TopicId = _topic, Partitions = [new()] }],
+        });
+        InitializeState();
+        _cluster.Run(_flush.SetResult);
+        _cluster.Advance(1000);
+
+        Assert.Equal([0], Fetch(_cluster.Connect(), "b"));
+    }
+
+    private void InitializeState() => CallCoordinator<InitializeShareGroupStateResponse>(
+        new InitializeShareGroupStateRequest
+        {
+            GroupId = "g",
+            Topics = [new() { TopicId = _topic, Partitions = [new() { StateEpoch = 1, StartOffset = 0 }] }],
+        });
+
+    private void CallCoordinator<T>(IApiMessage request)
+        where T : class, IApiMessage => Assert.Equal(
+        [ErrorCode.None],
+        KafkaSenders.ErrorsOf(_cluster.Call<T>(request, _cluster.Coordinator($"g:{_topic}:0", keyType: 2))));
+
+    private void RejectAndLeave()
+    {
+        ManualConnection member = _cluster.Connect();
+        Assert.Equal([0], Fetch(member, "a"));
+        Reject(member, "a");
+        member.Close();
     }
 
     private long[] FetchAndCrash(string memberId)

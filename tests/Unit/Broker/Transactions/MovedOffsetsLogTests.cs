@@ -1,4 +1,3 @@
-using KRaftSharp.Broker.Replication;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Topics;
@@ -6,14 +5,14 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Tests.Unit.Broker.Transactions;
 
-/// <summary>The group coordinator's log is opened again while an offset commit waits for the transaction's coordinator.
-/// </summary>
+/// <summary>The group coordinator's log moves to another disk while an offset commit waits for the transaction's
+/// coordinator.</summary>
 public sealed class MovedOffsetsLogTests
 {
     [Fact]
-    public void TxnOffsetCommit_LogIsOpenedAgainDuringTheVerification_CanBeRetried()
+    public void TxnOffsetCommit_LogMovesDuringTheVerification_CanBeRetried()
     {
-        ManualCluster cluster = new ManualCluster().WithOrders();
+        ManualCluster cluster = new ManualCluster("log.flush.interval.messages=1", "log.dirs=/a,/b").WithOrders();
         (int groups, int transactions) = (cluster.Coordinator("g"), cluster.Coordinator("tx", keyType: 1));
         InitProducerIdRequest init = new() { TransactionalId = "tx", TransactionTimeoutMs = 60_000 };
         InitProducerIdResponse producer = new();
@@ -27,20 +26,26 @@ public sealed class MovedOffsetsLogTests
             ProducerEpoch = producer.ProducerEpoch,
             Topics = [new() { Name = Orders.Name, Partitions = [new()] }],
         };
-        int follower = Enumerable.Range(1, 3).First(id => id != groups && id != transactions);
-        cluster.PauseReplication(follower);
+        TaskCompletionSource flush = new();
+        cluster.Disks[transactions].OnFlush = path =>
+            path.Contains(TopicNames.TransactionState, StringComparison.Ordinal) ? flush.Task : Task.CompletedTask;
         var waiting = cluster.Connect(groups).Send<TxnOffsetCommitResponse>(commit, 5);
+        Assert.Null(waiting.Response);
 
-        ReplicaManager replicas = cluster.Nodes[groups].Replicas!;
-        TopicPartition offsets = new(TopicNames.ConsumerOffsets, 0);
-        cluster.Run(() => Assert.True(replicas.DetachAsync(replicas.Get(offsets)!).IsCompletedSuccessfully));
-        cluster.Run(() => replicas.Attach(offsets));
+        string source = DirectoryOfOffsets(cluster, groups)!;
+        AlterReplicaLogDirsRequest move = new() { Dirs = [new() { Path = source == "/a" ? "/b" : "/a" }] };
+        move.Dirs[0].Topics.Add(new() { Name = TopicNames.ConsumerOffsets, Partitions = [0] });
+        cluster.Call<AlterReplicaLogDirsResponse>(move, groups);
+        cluster.AdvanceUntil(() => DirectoryOfOffsets(cluster, groups) == move.Dirs[0].Path);
         cluster.Advance(100);
-        cluster.ResumeReplication(follower);
+        cluster.Run(flush.SetResult);
 
         Assert.Equal(ErrorCode.NotCoordinator, ErrorOf(waiting.Await()));
         Assert.Equal(ErrorCode.None, ErrorOf(cluster.Call<TxnOffsetCommitResponse>(commit, groups, 5)));
     }
+
+    private static string? DirectoryOfOffsets(ManualCluster cluster, int node) =>
+        cluster.Nodes[node].Replicas!.Get(new TopicPartition(TopicNames.ConsumerOffsets, 0))?.LogDirectory;
 
     private static ErrorCode ErrorOf(TxnOffsetCommitResponse response) => response.Topics[0].Partitions[0].ErrorCode;
 }

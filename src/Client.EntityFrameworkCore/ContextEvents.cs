@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -26,10 +27,13 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     private readonly List<UndoneSave> _undone = [];
     private FailedAttempt? _failed;
     private object[] _insertsAtFirstEvent = [];
+    private int _insertsAtInterruption;
     private OpenTransaction? _transaction;
     private ContextOutbox? _outbox;
     private IUpdateAdapter? _tracker;
     private bool _isSavingOnlyEvents;
+
+    public bool HasHooks => hasHooks;
 
     /// <summary>True while EF Core runs the statements of a save, with a transaction or a savepoint of its own.
     /// </summary>
@@ -51,34 +55,49 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     private static InvalidOperationException LostByRetry => new("An earlier attempt has saved an event together with "
         + $"these changes, and has failed. This attempt would commit without it. {Remedy}");
 
+    private bool HasEventsOfTransaction => _unsaved.Exists(one => one.IsInTransaction);
+
     public static ContextEvents Of(DbContext db) => db.GetInfrastructure().GetService<ContextEvents>()
         ?? WithoutHooks.GetValue(db, static context => new(context, hasHooks: false));
 
     /// <returns>The id of the event.</returns>
     public Guid Add(UnsavedEvent added, ContextOutbox outbox)
     {
-        // Only hooks can make a save wait for a serializer. An event is compared with leftovers by its bytes.
+        // Only hooks can make a save wait for a serializer. After a failure, events are compared by their bytes.
         Observe(isQuick: true);
-        if (added.Serializing.IsCompleted || !hasHooks || _failed is not null)
+        bool mayRepeat = _unsaved is [{ MayComeAgain: true }, ..];
+        if (added.Serializing.IsCompleted || !hasHooks || _failed is not null || mayRepeat)
         {
             added.Serializing.GetAwaiter().GetResult();
         }
 
         OpenTransaction? transaction = JoinTransaction();
-        if (_unsaved is [])
+        added.FollowsWrite = transaction is { HasUnannouncedWrite: true }
+            || (transaction is { HasWrites: true } && _unsaved is [] && !PendingChange.ExistsIn(db));
+        if (_unsaved is [] || (AreInsertsGone() && PendingChange.InsertsOf(db) is []))
         {
             Subscribe(outbox);
             _insertsAtFirstEvent = PendingChange.InsertsOf(db);
-            added.FollowsSave = transaction is { HasSaves: true } && !PendingChange.ExistsIn(db);
         }
 
-        if (_failed is not null)
+        if (mayRepeat || _failed is not null)
         {
-            SerializeAsync(_failed.Leftovers, CancellationToken.None).GetAwaiter().GetResult();
-            _failed.Replace(added.Row);
+            SerializeAsync([.. _failed?.Leftovers ?? [], .. _unsaved.TakeWhile(one => one.MayComeAgain)], default)
+                .GetAwaiter().GetResult();
+            UnsavedEvent? repeated = _unsaved.TakeWhile(one => one.MayComeAgain).FirstOrDefault(added.IsEqualTo);
+
+            // An equal event that comes with a further insert, such as a second deposit, is no repetition.
+            if (repeated is not null && PendingChange.InsertsOf(db).Length <= _insertsAtInterruption)
+            {
+                Drop(_unsaved, one => one == repeated);
+            }
+            else
+            {
+                _failed?.Replace(added);
+            }
         }
 
-        added.IsInTransaction = transaction is not null;
+        (added.IsInTransaction, added.IsAfterSavepoint) = (transaction is not null, transaction?.HasSavepoint == true);
         db.Add(added.Row);
         _unsaved.Add(added);
         return added.Row.EventId;
@@ -94,6 +113,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             return _failed.IsSortedOut = true;
         }
 
+        _failed?.IsSortedOut |= _failed.Leftovers is [];
         return Drop(_unsaved, one => one.Row.EventId == id);
     }
 
@@ -105,15 +125,17 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         OpenTransaction? transaction = JoinTransaction();
         RequireClearEvents();
         await SerializeAsync(_unsaved, cancellation).NoContext();
-        if (_undone.Exists(IsLostByNextSave))
+        if (_undone.Count > 0 && PendingChange.AllOf(db) is var now && _undone.Exists(it => it.IsLostBy(now, _unsaved)))
         {
             throw LostByRetry;
         }
 
-        if (_unsaved.Count > 0 && transaction is { FirstSaveSinceSavepoint: null })
+        if (_unsaved.Count > 0 && transaction is { RemembersNextSave: true })
         {
-            transaction.NextSave =
-                new(PendingChange.AllOf(db), [.. _unsaved], _unsaved.Exists(one => !one.IsInTransaction));
+            ExecutionStrategy? strategy = ExecutionStrategy.Current;
+            transaction.NextSave = new(
+                PendingChange.AllOf(db), [.. _unsaved],
+                _unsaved.Exists(one => one.Strategy != strategy) ? strategy : null);
         }
     }
 
@@ -126,12 +148,13 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         IsWriting = true;
     }
 
-    public void OnSaved()
+    /// <param name="count">The number of rows that the save has written.</param>
+    public void OnSaved(int count)
     {
         IsWriting = false;
         OpenTransaction? transaction = JoinTransaction();
-        transaction?.OnSaved();
         List<UnsavedEvent> written = _unsaved.FindAll(one => one.IsBeingWritten);
+        (count > 0 ? transaction : null)?.OnWritten(hasEvents: written.Count > 0);
         _unsaved.RemoveAll(one => one.IsBeingWritten);
         _insertsAtFirstEvent = [];
 
@@ -146,7 +169,9 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         }
         else if (announce is not null)
         {
+            // The owner of a foreign transaction may commit it unseen.
             transaction.Announce = announce;
+            (transaction.IsForeign ? announce : null)?.Invoke();
             _unaccepted.AddRange(areAccepted ? [] : written);
         }
     }
@@ -158,41 +183,79 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         if (_unsaved.Count > 0 && !_isSavingOnlyEvents
             && !await TrySaveOnlyEventsAsync(isAsync, cancellation).NoContext())
         {
-            _unsaved.ForEach(one => one.FollowsSave = true);
+            _unsaved.ForEach(one => one.FollowsWrite = true);
         }
     }
 
-    /// <summary>Ends an attempt.</summary>
+    /// <summary>Notes a write without a save. The unsaved events of its transaction may announce it.</summary>
+    public void OnWritten()
+    {
+        Observe(isQuick: true);
+        if (JoinTransaction() is { } transaction)
+        {
+            transaction.OnWritten(hasEvents: false);
+            _unsaved.ForEach(one => one.FollowsWrite |= one.IsInTransaction);
+        }
+    }
+
+    public void ForgetWrites() => _transaction?.ForgetWrites();
+
+    /// <summary>Ends an attempt, because its save has failed.</summary>
     public void OnFailed(Exception? error)
     {
         IsWriting = false;
         _transaction?.NextSave = null;
-        _unsaved.ForEach(one => one.IsBeingWritten = false);
-        if (_unsaved.Count > 0 && TryEndFailedAttempt())
+        EndAttempt(_ => true, error is DbUpdateConcurrencyException);
+    }
+
+    public void OnStrategyRetrying()
+    {
+        Observe();
+        EndAttempt(one => one.Strategy is not null, isConflict: false);
+        _failed?.IsRetried |= _failed.Leftovers.Exists(one => one.Strategy is not null);
+    }
+
+    /// <summary>Notes a failure of a query or a connection, after which the application may go on or begin again.
+    /// </summary>
+    public void OnInterrupted()
+    {
+        _unsaved.ForEach(one => one.MayComeAgain = true);
+        _insertsAtInterruption = _unsaved is [] ? 0 : PendingChange.InsertsOf(db).Length;
+    }
+
+    public void OnBegun(Guid transactionId, bool isForeign)
+    {
+        Observe();
+        _transaction = new() { Id = transactionId, IsForeign = isForeign };
+    }
+
+    public void OnDisposed(Guid transactionId)
+    {
+        if (_transaction?.Id == transactionId)
         {
-            _failed = new(db, [.. _unsaved], error is DbUpdateConcurrencyException);
-            _undone.RemoveAll(save => !save.HasEarlyEvents && !IsLostByNextSave(save));
-            _undone.Add(new(_failed.Changes, [.. _unsaved], HasEarlyEvents: false));
-            _unsaved.Clear();
+            OnRolledBack(isToSavepoint: false);
         }
     }
 
-    public void OnBegun(Guid transactionId)
-    {
-        Observe();
-        _transaction = new() { Id = transactionId };
-    }
-
     /// <summary>Saves the events that are unsaved at a commit, or fails.</summary>
+    /// <remarks>An event from before the transaction waits if its changes do. The transaction may only draw a number
+    /// for them.</remarks>
     public async Task OnCommittingAsync(bool isAsync, CancellationToken cancellation)
     {
         Observe();
-        if (_unsaved.Count > 0 || _failed is { WaitsWithItsChanges: false })
+        if (_unsaved.Count > 0 && !PendingChange.ExistsIn(db))
+        {
+            _unsaved.ForEach(one => one.IsInTransaction = true);
+        }
+
+        if (HasEventsOfTransaction
+            || (_failed?.Leftovers.Exists(one => one.IsInTransaction) == true && !_failed.WaitsWithItsChanges))
         {
             RequireClearEvents();
         }
 
-        if (_unsaved.Count > 0 && (!await TrySaveOnlyEventsAsync(isAsync, cancellation).NoContext() || HasUnsaved))
+        if (HasEventsOfTransaction
+            && (!await TrySaveOnlyEventsAsync(isAsync, cancellation).NoContext() || HasEventsOfTransaction))
         {
             throw UnsavedAtCommit;
         }
@@ -203,7 +266,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
                 + "savepoint may have undone it. Call SaveChanges before you create a savepoint");
         }
 
-        if (_transaction is { HasSaves: false } && _undone.Exists(save => save.HasEarlyEvents))
+        if (_transaction is { HasSavedEvents: false } && _undone.Exists(save => save.IsBeingRetried))
         {
             throw LostByRetry;
         }
@@ -220,37 +283,46 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     /// <summary>Saves the events that were added before a savepoint, so that a rollback to it keeps them.</summary>
     public async Task OnCreatingSavepointAsync(bool isAsync, CancellationToken cancellation)
     {
-        bool areSaved = !HasUnsaved || await TrySaveOnlyEventsAsync(isAsync, cancellation).NoContext();
-        _transaction?.OnSavepoint(hasUnsavedEvents: !areSaved && _unsaved.Exists(one => one.FollowsSave));
+        Observe();
+        bool areSaved = !HasEventsOfTransaction || await TrySaveOnlyEventsAsync(isAsync, cancellation).NoContext();
+        _transaction?.OnSavepoint(hasUnsavedEvents: !areSaved && _unsaved.Exists(one => one.FollowsWrite));
     }
 
-    /// <summary>Ends an attempt, like a failed save.</summary>
-    public void OnRolledBack(bool isToSavepoint)
+    /// <summary>Ends an attempt, like a failed save, but only for the events that were added or written in it.
+    /// </summary>
+    /// <param name="isLate">True if the application may have made further changes since the rollback.</param>
+    public void OnRolledBack(bool isToSavepoint, bool isLate = false)
     {
-        _undone.AddRange(_transaction?.UndoSaves(isToSavepoint) ?? []);
+        _transaction?.UndoSaves(isToSavepoint).ForEach(Remember);
         _unsaved.InsertRange(0, _unaccepted);
         _unaccepted.Clear();
         ForgetCleared();
         if (_failed is { Changes: [] })
         {
-            Drop(_failed.Leftovers, one => one.IsInTransaction);
+            Drop(_failed.Leftovers, IsUndone);
         }
 
-        // Without pending changes, an event can only announce work that the rollback has undone.
-        if (_unsaved.Count > 0 && !PendingChange.ExistsIn(db))
+        // Without pending changes, an event can only announce work that the rollback has undone. Changes that are
+        // found late may be those of a catch block, such as an entry in a log of errors.
+        if (_unsaved.Find(IsUndone) is { } first)
         {
-            Drop(_unsaved, one => one.IsInTransaction);
-        }
-        else
-        {
-            OnFailed(error: null);
+            bool mayBeAlone = isLate && _insertsAtFirstEvent is [] && !first.IsBeingWritten;
+            if (!PendingChange.ExistsIn(db) || (mayBeAlone && first.FollowsWrite))
+            {
+                Drop(_unsaved, IsUndone);
+            }
+
+            first.FollowsWrite |= mayBeAlone;
         }
 
-        _failed?.OnRolledBack();
+        EndAttempt(one => IsUndone(one) || one.IsBeingWritten, isConflict: false);
+        _failed?.OnRolledBack(IsUndone);
         if (!isToSavepoint)
         {
             EndTransaction();
         }
+
+        bool IsUndone(UnsavedEvent one) => one.IsInTransaction && (!isToSavepoint || one.IsAfterSavepoint);
     }
 
     /// <summary>Runs when the context is disposed, or returns to its pool.</summary>
@@ -317,18 +389,18 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     private void OnSavedChanges(object? sender, SavedChangesEventArgs saved)
     {
         _unsaved.ForEach(one => one.IsBeingWritten = !saved.AcceptAllChangesOnSuccess || !IsTracked(one));
-        OnSaved();
+        OnSaved(saved.EntitiesSavedCount);
     }
 
-    /// <summary>Catches up with what EF Core does not report: a cleared tracker, a transaction that was disposed
-    /// without a commit, and the end of a <c>TransactionScope</c>.</summary>
+    /// <summary>Catches up with what EF Core does not report: a cleared tracker, and the end of a
+    /// <c>TransactionScope</c> or of a foreign transaction.</summary>
     /// <param name="isQuick">True to look only at the last event, so that adding many events stays linear.</param>
     private void Observe(bool isQuick = false)
     {
         switch (_transaction?.OutcomeIn(db))
         {
             case TransactionStatus.Aborted:
-                OnRolledBack(isToSavepoint: false);
+                OnRolledBack(isToSavepoint: false, isLate: true);
                 break;
             case TransactionStatus.Committed or TransactionStatus.InDoubt:
                 OnCommitted();
@@ -343,22 +415,42 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
 
     private void ForgetCleared()
     {
-        if (_unsaved.Find(one => one.FollowsSave && !IsTracked(one)) is { } cleared)
+        if (_unsaved.Find(one => one.FollowsWrite && !IsTracked(one)) is { } cleared)
         {
             DatabaseLogMessages.Cleared(_outbox!.Contexts.Logger, db.GetType().Name, cleared.Row.Topic);
         }
 
         _unsaved.RemoveAll(one => !IsTracked(one));
         _failed?.Leftovers.RemoveAll(one => !IsTracked(one));
-        if (_failed is { Leftovers: [] })
+        if (_failed is { IsOver: true })
         {
             _failed.End();
             _failed = null;
         }
     }
 
-    private bool IsLostByNextSave(UndoneSave save) =>
-        save.IsLostBy(PendingChange.AllOf(db), _unsaved, _transaction is not null);
+    private void Remember(UndoneSave undone)
+    {
+        _undone.Add(undone);
+        _undone.RemoveRange(0, Math.Max(0, _undone.Count - UndoneSave.MaxRemembered));
+    }
+
+    private void EndAttempt(Predicate<UnsavedEvent> isAffected, bool isConflict)
+    {
+        HashSet<UnsavedEvent> affected = [.. _unsaved.FindAll(isAffected), .. _failed?.Leftovers ?? []];
+        bool hasNewEvents = _unsaved.Exists(isAffected);
+        _unsaved.ForEach(one => one.IsBeingWritten = false);
+        if (hasNewEvents && TryEndFailedAttempt())
+        {
+            List<UnsavedEvent> leftovers = _unsaved.FindAll(affected.Contains);
+            _unsaved.RemoveAll(affected.Contains);
+            _failed = new(db, leftovers, _unsaved, isConflict);
+            Remember(new(_failed.Changes, [.. leftovers], RetriedBy: null));
+        }
+    }
+
+    private bool AreInsertsGone() => _insertsAtFirstEvent.Length > 0
+        && Array.TrueForAll(_insertsAtFirstEvent, entity => db.Entry(entity).State == EntityState.Detached);
 
     private bool IsTracked(UnsavedEvent one) => db.Entry(one.Row).State == EntityState.Added;
 
@@ -371,8 +463,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     /// <summary>Throws unless it is clear which events the next save must write.</summary>
     private void RequireClearEvents()
     {
-        if (_unsaved.Count > 0 && _insertsAtFirstEvent.Length > 0
-            && Array.TrueForAll(_insertsAtFirstEvent, entity => db.Entry(entity).State == EntityState.Detached))
+        if (_unsaved.Count > 0 && AreInsertsGone())
         {
             throw new InvalidOperationException($"The {_insertsAtFirstEvent[0].GetType().Name} that was added before "
                 + $"an event for '{_unsaved[0].Row.Topic}' is detached, but the event would be sent. {Remedy}");
@@ -380,8 +471,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
 
         if (!TryEndFailedAttempt())
         {
-            throw new InvalidOperationException($"The context still has an event for '{_failed!.Leftovers[0].Row.Topic}"
-                + $"' from a failed attempt, and it is not clear whether this save should send it. {Remedy}");
+            throw new InvalidOperationException($"The context still has an event for '{_failed!.Topic}' from a failed "
+                + $"attempt, and it is not clear whether this save should send it. {Remedy}");
         }
     }
 
@@ -394,11 +485,14 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             case FailedAttempt.Verdict.Unclear:
                 return false;
             case FailedAttempt.Verdict.Drop:
+                string context = db.GetType().Name;
+                DatabaseLogMessages.Dropped(_outbox!.Contexts.Logger, context, _failed.Leftovers.Count, _failed.Topic);
                 Drop(_failed.Leftovers, _ => true);
                 break;
         }
 
         _unsaved.InsertRange(0, _failed.Leftovers);
+        _unsaved.ForEach(one => one.MayComeAgain = false);
         _failed.End();
         _failed = null;
         return true;
@@ -440,7 +534,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
 
     private InvalidOperationException? ObjectToAmbientCommit() =>
         _unsaved.Exists(one => one.IsInTransaction && IsTracked(one))
-        || _failed?.Leftovers.Exists(one => one.FollowsSave && IsTracked(one)) == true
+        || _failed?.Leftovers.Exists(one => one.FollowsWrite && IsTracked(one)) == true
             ? UnsavedAtCommit
             : null;
 

@@ -22,21 +22,28 @@ internal sealed class ContextHooks : IDbContextOptionsExtension
     public void ApplyServices(IServiceCollection services)
     {
         services.AddScoped(context => new ContextEvents(
-            context.GetRequiredService<ICurrentDbContext>().Context, hasHooks: true));
+            context.GetRequiredService<ICurrentDbContext>().Context,
+            hasHooks: !ReplacesAHook(context.GetRequiredService<IDbContextOptions>())));
 
         // It is the first, so that it sees the change tracker before a pool resets that.
         services.Insert(0, ServiceDescriptor.Scoped<IResettableService>(it => it.GetRequiredService<ContextEvents>()));
-        services.AddScoped<IInterceptor, TransactionHooks>();
+        services.AddScoped<IInterceptor, WriteHooks>();
         services.AddScoped<MarkGuard>().AddScoped<IInterceptor>(context => context.GetRequiredService<MarkGuard>());
-        Decorate<IInterceptors>(services, (inner, events) => new Interceptors(inner, events));
-        Decorate<ICommandBatchPreparer>(services, (inner, events) => new EventsLastPreparer(inner, events));
+        Decorate<IInterceptors>(services, (inner, events, context) => new Interceptors(inner, events, context));
+        Decorate<IDbContextLogger>(services, (inner, events, _) => new FailureHooks(inner, events));
+        Decorate<ICommandBatchPreparer>(services, (inner, events, _) => new EventsLastPreparer(inner, events));
     }
 
     public void Validate(IDbContextOptions options)
     {
     }
 
-    private static void Decorate<T>(IServiceCollection services, Func<T, ContextEvents, T> wrap)
+    // ReplaceService takes effect after all extensions, so it also replaces our decorator of that service.
+    private static bool ReplacesAHook(IDbContextOptions options) =>
+        options.FindExtension<CoreOptionsExtension>()?.ReplacedServices?.Keys.Any(
+            key => key.Item1 == typeof(IInterceptors) || key.Item1 == typeof(ICommandBatchPreparer)) == true;
+
+    private static void Decorate<T>(IServiceCollection services, Func<T, ContextEvents, IServiceProvider, T> wrap)
         where T : class
     {
         // If the application chooses its provider after this extension, the service is not registered yet.
@@ -52,17 +59,36 @@ internal sealed class ContextHooks : IDbContextOptionsExtension
         services.Remove(original);
         services.AddScoped(context => wrap(
             (T)(create?.Invoke(context, null) ?? original.ImplementationFactory!(context)),
-            context.GetRequiredService<ContextEvents>()));
+            context.GetRequiredService<ContextEvents>(), context));
     }
 
-    private sealed class Interceptors(IInterceptors inner, ContextEvents events) : IInterceptors
+    /// <summary>Puts our hooks after the application's interceptors, which can add events and save them.</summary>
+    private sealed class Interceptors(IInterceptors inner, ContextEvents events, IServiceProvider context)
+        : IInterceptors
     {
         private SaveHooks? _saves;
+        private IInterceptor? _transactions;
 
         public T? Aggregate<T>()
-            where T : class, IInterceptor => typeof(T) == typeof(ISaveChangesInterceptor)
-            ? (_saves ??= new(inner.Aggregate<ISaveChangesInterceptor>(), events)) as T
+            where T : class, IInterceptor => !events.HasHooks ? inner.Aggregate<T>()
+            : typeof(T) == typeof(ISaveChangesInterceptor)
+                ? (_saves ??= new(inner.Aggregate<ISaveChangesInterceptor>(), events)) as T
+            : typeof(T) == typeof(IDbTransactionInterceptor) ? (T)(_transactions ??= ChainTransactionHooks())
             : inner.Aggregate<T>();
+
+        private IInterceptor ChainTransactionHooks()
+        {
+            if (inner.Aggregate<IDbTransactionInterceptor>() is not { } application)
+            {
+                return new TransactionHooks(events);
+            }
+
+            // An aggregator keeps its first result, so the chain needs one of its own.
+            Type aggregator = context.GetServices<IInterceptorAggregator>()
+                .First(one => one.InterceptorType == typeof(IDbTransactionInterceptor)).GetType();
+            return ((IInterceptorAggregator)ActivatorUtilities.CreateInstance(context, aggregator))
+                .AggregateInterceptors([application, new TransactionHooks(events)])!;
+        }
     }
 
     private sealed class ExtensionInfo(ContextHooks extension) : DbContextOptionsExtensionInfo(extension)

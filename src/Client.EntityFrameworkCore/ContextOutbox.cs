@@ -72,8 +72,11 @@ internal sealed class ContextOutbox
             return;
         }
 
-        // The first list is not cancelled by a stop, because a short job stops right after its start.
-        await _listing.RunAsync(_ => FollowTenantsAsync(stopping, ended), TenantsInterval, stopping, runsOnce: true);
+        await _listing.RunAsync(_ => FollowTenantsAsync(stopping, ended), TenantsInterval, stopping);
+
+        // A short job can save for a tenant and stop before that tenant's relay has started.
+        await _listing.RunAsync(
+            _ => FollowTenantsAsync(stopping, ended), TenantsInterval, stopping, runsOnce: _others.Places.Count > 0);
         await Task.WhenAll([watching, .. _running.Values.Select(one => one.Run)]);
         _running.Values.ToList().ForEach(one => one.Removed.Dispose());
     }
@@ -98,6 +101,11 @@ internal sealed class ContextOutbox
         _relays = [.. _relays.Except(gone), .. added];
         foreach (OutboxRelay relay in added)
         {
+            if (relay.Place is { } place && _others.Places.Contains(place))
+            {
+                relay.OnCommitted();
+            }
+
             var removed = CancellationTokenSource.CreateLinkedTokenSource(stopping);
             _running[relay] = (relay.RunAsync(removed.Token, ended), removed);
         }

@@ -32,9 +32,9 @@ internal static partial class DatabaseLogMessages
     public static partial void Cleared(ILogger logger, string context, string topic);
 
     [LoggerMessage(
-        908, LogLevel.Warning, "A {Context} does not use the options of its registration, or has an internal service "
-        + "provider. The outbox cannot save its events at a commit, or write them last. Pass DbContextOptions from "
-        + "AddDbContext to its constructor")]
+        908, LogLevel.Warning, "A {Context} does not use the options of its registration, or replaces the services "
+        + "with which EF Core saves. The outbox cannot save its events at a commit, or write them last. Pass the "
+        + "DbContextOptions of AddDbContext to its constructor")]
     public static partial void WithoutHooks(ILogger logger, string context);
 
     [LoggerMessage(909, LogLevel.Error, "Saved events are not sent: {Problem}")]
@@ -49,4 +49,9 @@ internal static partial class DatabaseLogMessages
         911, LogLevel.Warning, "For now, {Name} holds back the rows for partition {Partition}, which takes no writes: "
         + "{Cause}")]
     public static partial void PartitionPaused(ILogger logger, string name, string partition, string cause);
+
+    [LoggerMessage(
+        912, LogLevel.Information, "A {Context} has dropped {Count} events of a failed attempt, the first for topic "
+        + "{Topic}, because their changes were given up")]
+    public static partial void Dropped(ILogger logger, string context, int count, string topic);
 }

@@ -18,13 +18,16 @@ internal sealed class FailedAttempt
 {
     private readonly DbContext _db;
     private readonly List<PendingChange> _changes;
+    private readonly HashSet<UnsavedEvent> _unaffected;
     private bool _isReloaded;
     private bool _isAddedAgain;
-    private bool _hasLostSaves;
+    private bool _hasLostWrites;
 
-    public FailedAttempt(DbContext db, List<UnsavedEvent> leftovers, bool isConflict)
+    /// <param name="unaffected">The unsaved events that were added before the attempt began.</param>
+    public FailedAttempt(DbContext db, List<UnsavedEvent> leftovers, List<UnsavedEvent> unaffected, bool isConflict)
     {
-        (_db, Leftovers, _changes) = (db, leftovers, PendingChange.AllOf(db));
+        (_db, Leftovers, _unaffected, _changes) = (db, leftovers, [.. unaffected], PendingChange.AllOf(db));
+        Topic = leftovers[0].Row.Topic;
         if (isConflict)
         {
             db.ChangeTracker.StateChanged += OnStateChanged;
@@ -40,72 +43,83 @@ internal sealed class FailedAttempt
 
     public List<UnsavedEvent> Leftovers { get; }
 
+    public string Topic { get; }
+
+    /// <summary>True if nothing is left to decide.</summary>
+    public bool IsOver => Leftovers is [] && !_isAddedAgain;
+
     public List<PendingChange> Changes => _changes;
 
     /// <summary>True if the application has taken back an event, and so has chosen those that remain.</summary>
     public bool IsSortedOut { get; set; }
 
+    /// <summary>True if an execution strategy runs the code of this attempt again, with all its writes.</summary>
+    public bool IsRetried { get; set; }
+
     /// <summary>True if the leftovers announce only changes that are still unsaved. A commit may go without both.
     /// </summary>
-    public bool WaitsWithItsChanges => !Leftovers.Exists(one => one.FollowsSave)
+    public bool WaitsWithItsChanges => !Leftovers.Exists(one => one.FollowsWrite)
         && PendingChange.CountRepeated(_changes, PendingChange.AllOf(_db)) > 0;
 
     /// <summary>Drops the leftover that a new event repeats. An equal event also gets its id, so that an inbox skips it
     /// if the failed attempt has committed after all.</summary>
-    public void Replace(KafkaOutboxRow row)
+    public void Replace(UnsavedEvent added)
     {
-        int equal = Leftovers.FindIndex(old => HasSameKey(old.Row, row) && AreEqual(old.Row.Value, row.Value));
+        int equal = Leftovers.FindIndex(added.IsEqualTo);
 
         // Work that is done again on reloaded data has other values, such as the stock that is left.
-        int index = equal < 0 && _isReloaded ? Leftovers.FindIndex(old => HasSameKey(old.Row, row)) : equal;
+        int index = equal < 0 && _isReloaded ? Leftovers.FindIndex(added.HasKeyOf) : equal;
         if (index >= 0)
         {
-            row.EventId = index == equal ? Leftovers[index].Row.EventId : row.EventId;
+            added.Row.EventId = index == equal ? Leftovers[index].Row.EventId : added.Row.EventId;
             _db.Entry(Leftovers[index].Row).State = EntityState.Detached;
             Leftovers.RemoveAt(index);
             _isAddedAgain = true;
         }
     }
 
-    /// <summary>Notes that the transaction has taken along the saves that a leftover may announce.</summary>
-    public void OnRolledBack() => _hasLostSaves |= Leftovers.Exists(one => one.FollowsSave);
+    /// <summary>Notes that the transaction has taken along the writes that a leftover may announce.</summary>
+    public void OnRolledBack(Predicate<UnsavedEvent> isAffected) =>
+        _hasLostWrites |= Leftovers.Exists(one => one.FollowsWrite && isAffected(one));
 
-    /// <param name="added">The events that were added since the failure.</param>
-    public Verdict Judge(List<UnsavedEvent> added)
+    /// <param name="unsaved">The events of the next save, without the leftovers.</param>
+    public Verdict Judge(List<UnsavedEvent> unsaved)
     {
-        bool followsSave = Leftovers.Exists(one => one.FollowsSave);
-        bool mayBeUndone = followsSave && _hasLostSaves;
-        if (Leftovers is [] || (IsSortedOut && !mayBeUndone))
+        List<UnsavedEvent> added = unsaved.FindAll(one => !_unaffected.Contains(one));
+        bool followsWrite = Leftovers.Exists(one => one.FollowsWrite);
+        bool mayBeUndone = followsWrite && _hasLostWrites;
+        if (IsSortedOut && !mayBeUndone)
         {
             return Verdict.Save;
         }
 
         List<PendingChange> now = PendingChange.AllOf(_db);
         int repeated = PendingChange.CountRepeated(_changes, now);
+        var types = _changes.Select(change => change.Type).ToHashSet();
+        if (Leftovers is [])
+        {
+            // A second deposit of the same amount has an equal event too, but it also has a row of its own.
+            bool hasSimilarWork = repeated == _changes.Count && now.Count(it => types.Contains(it.Type)) > repeated;
+            return hasSimilarWork && !_isReloaded && !IsRetried ? Verdict.Unclear : Verdict.Save;
+        }
+
         if (repeated == _changes.Count)
         {
             // Further work can bring further events. Without it, a new event of the same topic may be a repetition.
             bool hasMoreWork = now.Count > repeated && !_isReloaded;
             bool mayRepeat = added.Exists(one => Leftovers.Exists(
-                old => hasMoreWork ? HasSameKey(old.Row, one.Row) : old.Row.Topic == one.Row.Topic));
+                old => hasMoreWork ? old.HasKeyOf(one) : old.Row.Topic == one.Row.Topic));
             bool isRedone = _isAddedAgain || (_isReloaded && added.Count > 0);
-            return mayRepeat || isRedone || mayBeUndone ? Verdict.Unclear : Verdict.Save;
+            return mayRepeat || isRedone || (mayBeUndone && !IsRetried) ? Verdict.Unclear : Verdict.Save;
         }
 
         // A similar change without an event of its own may be the old one in a new form, such as a corrected copy.
-        var types = _changes.Select(change => change.Type).ToHashSet();
         bool mayStillHold = (added is [] && now.Exists(change => types.Contains(change.Type)))
-            || (followsSave && !mayBeUndone);
+            || (followsWrite && !mayBeUndone);
         return repeated > 0 || mayStillHold ? Verdict.Unclear : Verdict.Drop;
     }
 
     public void End() => _db.ChangeTracker.StateChanged -= OnStateChanged;
-
-    private static bool HasSameKey(KafkaOutboxRow one, KafkaOutboxRow other) =>
-        one.Topic == other.Topic && AreEqual(one.Key, other.Key);
-
-    private static bool AreEqual(byte[]? one, byte[]? other) =>
-        (one is null) == (other is null) && one.AsSpan().SequenceEqual(other);
 
     private void OnStateChanged(object? sender, EntityStateChangedEventArgs change) => _isReloaded |=
         change is { OldState: EntityState.Modified or EntityState.Deleted, NewState: < EntityState.Deleted };

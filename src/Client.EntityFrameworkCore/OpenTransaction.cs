@@ -4,24 +4,36 @@ using Microsoft.EntityFrameworkCore;
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
 /// <summary>What the outbox remembers of the application's open transaction.</summary>
-/// <remarks>A retry begins where the rollback has ended, so the first save after that point is enough to recognize it.
-/// Keeping all saves would hold every entity of a long import in memory.</remarks>
 internal sealed class OpenTransaction
 {
-    private UndoneSave? _firstSave;
+    private readonly List<UndoneSave> _saves = [];
+    private int _savesBeforeSavepoint;
     private bool _hasEventsAcrossSavepoint;
+    private bool _hasEventsSinceSavepoint;
 
-    /// <summary>EF Core's id of a transaction that the context has begun.</summary>
+    /// <summary>EF Core's id of the transaction, unless it is ambient.</summary>
     public Guid? Id { get; init; }
+
+    /// <summary>True for one of <c>UseTransaction</c>, which its owner can also end without this context.</summary>
+    public bool IsForeign { get; init; }
 
     public AmbientTransaction? Ambient { get; init; }
 
-    public bool HasSaves { get; private set; }
+    public bool HasSavepoint { get; private set; }
+
+    public bool HasWrites { get; private set; }
+
+    /// <summary>True if the last write came without an event, so that the next event may well announce it.</summary>
+    public bool HasUnannouncedWrite { get; private set; }
+
+    public bool HasSavedEvents { get; private set; }
+
+    /// <summary>False once it remembers so many saves that a long import would keep all its entities in memory.
+    /// </summary>
+    public bool RemembersNextSave => _saves.Count < UndoneSave.MaxRemembered;
 
     /// <summary>The running save, if it has events and is to be remembered.</summary>
     public UndoneSave? NextSave { get; set; }
-
-    public UndoneSave? FirstSaveSinceSavepoint { get; private set; }
 
     /// <summary>True if a rollback to a savepoint may have undone an event, but not the changes that it announces.
     /// </summary>
@@ -38,29 +50,38 @@ internal sealed class OpenTransaction
         }
     }
 
-    /// <summary>Returns Aborted if the context's transaction is gone, because a commit would have been reported.
+    /// <summary>Returns Aborted if the context's own transaction is gone, because a commit would have been reported.
     /// </summary>
     public TransactionStatus OutcomeIn(DbContext db) => Ambient?.Status
-        ?? (db.Database.CurrentTransaction?.TransactionId == Id ? TransactionStatus.Active : TransactionStatus.Aborted);
+        ?? (db.Database.CurrentTransaction?.TransactionId == Id ? TransactionStatus.Active
+            : IsForeign ? TransactionStatus.InDoubt
+            : TransactionStatus.Aborted);
 
-    public void OnSaved()
+    public void OnWritten(bool hasEvents)
     {
-        (HasSaves, _firstSave) = (true, _firstSave ?? NextSave);
-        (FirstSaveSinceSavepoint, NextSave) = (FirstSaveSinceSavepoint ?? NextSave, null);
+        (HasWrites, HasUnannouncedWrite) = (true, !hasEvents);
+        (HasSavedEvents, _hasEventsSinceSavepoint) = (HasSavedEvents | hasEvents, _hasEventsSinceSavepoint | hasEvents);
+        _saves.AddRange(NextSave is null ? [] : [NextSave]);
+        NextSave = null;
     }
 
-    public void OnSavepoint(bool hasUnsavedEvents) =>
-        (FirstSaveSinceSavepoint, _hasEventsAcrossSavepoint) = (null, _hasEventsAcrossSavepoint || hasUnsavedEvents);
+    /// <summary>Forgets the writes so far, because they are the inbox's and not the application's.</summary>
+    public void ForgetWrites() => (HasWrites, HasUnannouncedWrite) = (false, false);
 
-    /// <summary>Returns the remembered save that a rollback has undone, if there is one.</summary>
-    public UndoneSave[] UndoSaves(bool isToSavepoint)
+    public void OnSavepoint(bool hasUnsavedEvents)
     {
-        UndoneSave? undone = !isToSavepoint ? _firstSave
-            : FirstSaveSinceSavepoint is { } save ? save with { HasEarlyEvents = false }
-            : null;
-        MayHaveLostEvents |= _hasEventsAcrossSavepoint;
-        FirstSaveSinceSavepoint = null;
-        return undone is null ? [] : [undone];
+        (HasSavepoint, _savesBeforeSavepoint, _hasEventsSinceSavepoint) = (true, _saves.Count, false);
+        _hasEventsAcrossSavepoint |= hasUnsavedEvents;
+    }
+
+    /// <summary>Returns the remembered saves that a rollback has undone.</summary>
+    public List<UndoneSave> UndoSaves(bool isToSavepoint)
+    {
+        int kept = isToSavepoint ? _savesBeforeSavepoint : 0;
+        List<UndoneSave> undone = _saves[kept..];
+        _saves.RemoveRange(kept, undone.Count);
+        MayHaveLostEvents |= _hasEventsAcrossSavepoint && _hasEventsSinceSavepoint;
+        return isToSavepoint ? undone.ConvertAll(save => save with { RetriedBy = null }) : undone;
     }
 
     public void OnCommitted()

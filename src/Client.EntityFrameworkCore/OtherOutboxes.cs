@@ -20,11 +20,14 @@ internal sealed class OtherOutboxes(ContextSource contexts)
 
     public IEnumerable<string> Problems => _watched.Values.Select(one => one.Problem).OfType<string>();
 
+    public ICollection<OutboxPlace> Places => _watched.Keys;
+
     /// <summary>Returns the action that begins to watch the outbox of a context, also after its disposal.</summary>
     public Action Prepare(DbContext db, OutboxPlace place)
     {
         (IDbContextOptions options, IModel model) = (db.GetService<IDbContextOptions>(), db.Model);
-        return () => _watched.AddOrUpdate(place, _ => new(options, model), (_, known) => known).HasNewRows = true;
+        string? connection = db.Database.GetConnectionString();
+        return () => _watched.GetOrAdd(place, _ => new(options, model, connection)).HasNewRows = true;
     }
 
     /// <param name="isRelayed">Returns true if a relay of this process reads the outbox by now.</param>
@@ -45,7 +48,7 @@ internal sealed class OtherOutboxes(ContextSource contexts)
 
     /// <summary>Creates a context with the provider, the model and the connection string of the application's. It lacks
     /// the services and most interceptors, because their scope has ended.</summary>
-    private static DbContext Connect(OutboxPlace place, Watched watched)
+    private static DbContext Connect(Watched watched)
     {
         Dictionary<Type, IDbContextOptionsExtension> extensions = watched.Options.Extensions
             .Where(extension => extension is not CoreOptionsExtension)
@@ -56,9 +59,9 @@ internal sealed class OtherOutboxes(ContextSource contexts)
             .AddInterceptors(watched.Options.FindExtension<CoreOptionsExtension>()?.Interceptors
                 ?.OfType<IDbConnectionInterceptor>() ?? [])
             .Options);
-        if (db.Database.GetConnectionString() != place.ConnectionString)
+        if (db.Database.GetConnectionString() != watched.ConnectionString)
         {
-            db.Database.SetConnectionString(place.ConnectionString);
+            db.Database.SetConnectionString(watched.ConnectionString);
         }
 
         return db;
@@ -68,7 +71,7 @@ internal sealed class OtherOutboxes(ContextSource contexts)
     {
         try
         {
-            await using DbContext db = Connect(place, watched);
+            await using DbContext db = Connect(watched);
             var oldest = await OutboxTable.RowsOf(db).OrderBy(row => row.Id)
                 .Select(row => new { row.Id, row.Topic, row.TimestampMs }).FirstOrDefaultAsync(cancellation);
             double seconds = (contexts.NowMs - oldest?.TimestampMs) / 1e3 ?? 0;
@@ -102,13 +105,15 @@ internal sealed class OtherOutboxes(ContextSource contexts)
             : db.Database.GetDbConnection().Database;
     }
 
-    private sealed class Watched(IDbContextOptions options, IModel model)
+    private sealed class Watched(IDbContextOptions options, IModel model, string? connectionString)
     {
         private volatile bool _hasNewRows;
 
         public IDbContextOptions Options => options;
 
         public IModel Model => model;
+
+        public string? ConnectionString => connectionString;
 
         public bool HasNewRows { get => _hasNewRows; set => _hasNewRows = value; }
 

@@ -130,7 +130,14 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
     private async Task<List<KafkaOutboxRow>?> TryReadHeadAsync(
         IQueryable<KafkaOutboxRow> all, long lastId, CancellationToken cancellation)
     {
-        long firstId = await all.MinAsync(row => (long?)row.Id, cancellation) ?? lastId;
+        // A refused row stays the lowest, and it can be large, so no round reads it before its retry is due.
+        var first = await all.OrderBy(row => row.Id).Select(row => new { row.Id, row.BlockedKeyHash })
+            .FirstOrDefaultAsync(cancellation);
+        if (first is not { BlockedKeyHash: null, Id: var firstId })
+        {
+            return null;
+        }
+
         (int limit, long endId) = (Size.Rows, Math.Min(lastId, firstId + Size.Rows - 1));
         (List<KafkaOutboxRow> rows, bool isFull) = await TakeAsync(
             all.Where(row => row.Id >= firstId && row.Id <= endId).OrderBy(row => row.Id), cancellation);
@@ -153,7 +160,9 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
         }
 
         bool hasMore = rows.Count == Size.Rows || bytes >= Size.Bytes;
-        if (hasMore)
+
+        // A refused row is often far larger than the others, and would shrink the rounds to its own measure.
+        if (hasMore && rows.TrueForAll(row => row.BlockedKeyHash is null))
         {
             Size.OnFull(rows.Count, bytes);
         }

@@ -24,12 +24,12 @@ internal sealed record PendingChange(
         return added;
     }
 
-    /// <summary>Counts the earlier changes that are pending again: the insert of the same object, or the update of at
-    /// least the same columns of the same row, or its delete.</summary>
+    /// <summary>Counts the earlier changes that are pending again: the insert of the same object, also as an update,
+    /// or the update of at least the same columns of the same row, or its delete.</summary>
     public static int CountRepeated(List<PendingChange> earlier, List<PendingChange> now)
     {
         HashSet<object> inserts = new(
-            from change in now where change.State == EntityState.Added select change.Entity,
+            from change in now where change.State != EntityState.Deleted select change.Entity,
             ReferenceEqualityComparer.Instance);
         var others = now.ToLookup(change => (change.Type, change.State, change.Key));
         return earlier.Count(old => old.State == EntityState.Added

@@ -45,7 +45,7 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
 
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
-        events.OnSaved();
+        events.OnSaved(result);
         result = _inner.SavedChanges(eventData, result);
         events.AfterSaveAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
         return result;
@@ -54,7 +54,7 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
     public async ValueTask<int> SavedChangesAsync(
         SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken)
     {
-        events.OnSaved();
+        events.OnSaved(result);
         result = await _inner.SavedChangesAsync(eventData, result, cancellationToken).NoContext();
         await events.AfterSaveAsync(isAsync: true, cancellationToken).NoContext();
         return result;

@@ -8,18 +8,28 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInterceptor
 {
     // The transaction or the savepoint that EF Core creates for a single save is part of that save.
-    private ContextEvents? Listener => events.IsWriting ? null : events;
+    private ContextEvents? Listener => events is { HasHooks: true, IsWriting: false } ? events : null;
 
     public DbTransaction TransactionStarted(
         DbConnection connection, TransactionEndEventData eventData, DbTransaction result)
     {
-        Listener?.OnBegun(eventData.TransactionId);
+        Listener?.OnBegun(eventData.TransactionId, isForeign: false);
         return result;
     }
 
     public ValueTask<DbTransaction> TransactionStartedAsync(
         DbConnection connection, TransactionEndEventData eventData, DbTransaction result,
         CancellationToken cancellationToken) => new(TransactionStarted(connection, eventData, result));
+
+    public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
+    {
+        Listener?.OnBegun(eventData.TransactionId, isForeign: true);
+        return result;
+    }
+
+    public ValueTask<DbTransaction> TransactionUsedAsync(
+        DbConnection connection, TransactionEventData eventData, DbTransaction result,
+        CancellationToken cancellationToken) => new(TransactionUsed(connection, eventData, result));
 
     public InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)

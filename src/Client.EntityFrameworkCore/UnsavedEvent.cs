@@ -1,3 +1,5 @@
+using Microsoft.EntityFrameworkCore.Storage;
+
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
 /// <summary>An event from its <c>Add</c> until a save has written its row.</summary>
@@ -16,14 +18,30 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Func<Task> serialize)
     /// <summary>True if the event was added in the transaction that is open now.</summary>
     public bool IsInTransaction { get; set; }
 
-    /// <summary>True if its transaction had saved changes, and none were pending, when the event was added. It then
-    /// may announce those saved changes, and not the ones that are saved together with it.</summary>
-    public bool FollowsSave { get; set; }
+    /// <summary>True if that transaction had a savepoint by then.</summary>
+    public bool IsAfterSavepoint { get; set; }
+
+    /// <summary>The execution strategy whose code has added the event, or null.</summary>
+    public ExecutionStrategy? Strategy { get; } = ExecutionStrategy.Current;
+
+    /// <summary>True if the event may announce what its transaction has written already, and not the changes that are
+    /// saved together with it.</summary>
+    public bool FollowsWrite { get; set; }
+
+    /// <summary>True after a failure, such as that of a query, for which the application may repeat its code.</summary>
+    public bool MayComeAgain { get; set; }
 
     /// <summary>True if the running save writes the row.</summary>
     public bool IsBeingWritten { get; set; }
 
+    public bool HasKeyOf(UnsavedEvent other) => row.Topic == other.Row.Topic && AreEqual(row.Key, other.Row.Key);
+
+    public bool IsEqualTo(UnsavedEvent other) => HasKeyOf(other) && AreEqual(row.Value, other.Row.Value);
+
     /// <summary>Waits until the row is filled. After a failure, it tries again.</summary>
     public Task SerializeAsync() =>
         _serializing.IsFaulted || _serializing.IsCanceled ? _serializing = serialize() : _serializing;
+
+    private static bool AreEqual(byte[]? one, byte[]? other) =>
+        (one is null) == (other is null) && one.AsSpan().SequenceEqual(other);
 }

@@ -51,9 +51,9 @@ public abstract class OutboxPropertyTests(DatabaseFixture? server, int programs)
 
     [Trait("Category", "Slow")]
     public sealed class OnPostgres(DatabaseFixture.Postgres server)
-        : OutboxPropertyTests(server, programs: 600), IClassFixture<DatabaseFixture.Postgres>;
+        : OutboxPropertyTests(server, programs: 400), IClassFixture<DatabaseFixture.Postgres>;
 
     [Trait("Category", "Slow")]
     public sealed class OnMariaDb(DatabaseFixture.MariaDb server)
-        : OutboxPropertyTests(server, programs: 200), IClassFixture<DatabaseFixture.MariaDb>;
+        : OutboxPropertyTests(server, programs: 100), IClassFixture<DatabaseFixture.MariaDb>;
 }

@@ -263,6 +263,22 @@ public abstract class OutboxRelayTests(DatabaseFixture? server) : Shop(server)
     }
 
     [Fact]
+    public async Task Row_IsRefusedAndFillsARound_DoesNotShrinkTheRoundsOfTheOthers()
+    {
+        Options = Options with { RetryInterval = TimeSpan.FromHours(1) };
+        IHost host = Build();
+        string words = string.Join(' ', Enumerable.Range(0, 200).Select(i => $"b{i}"));
+        await SaveAsync(host, $"{new string('a', 3 << 20)} {words}");
+        int rounds = 0;
+        HooksOf(host).Before = sql => Interlocked.Add(ref rounds, sql.Contains("DELETE") ? 1 : 0);
+
+        await host.StartAsync();
+
+        await AssertSentAsync(words, rowsLeft: 1);
+        Assert.InRange(rounds, 1, 4);
+    }
+
+    [Fact]
     public async Task Rows_ManyAreRefused_AreLoggedOnce()
     {
         Settings.Add("Kafka:Producer:MaxRequestSize=2000");

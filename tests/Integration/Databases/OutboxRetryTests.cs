@@ -1,6 +1,12 @@
+using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
 using KRaftSharp.Client.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.EntityFrameworkCore.Update;
+using Microsoft.EntityFrameworkCore.Update.Internal;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -167,6 +173,128 @@ public sealed class OutboxRetryTests() : Shop(null)
         Assert.Equal(clears ? 0 : 1, Warnings.Count(text => text.Contains("topic orders that was never saved")));
     }
 
+    [Theory]
+    [InlineData("a failed query")]
+    [InlineData("a strategy")]
+    public async Task Work_IsRepeatedBeforeAnySave_StoresItsEventOnce(string cause)
+    {
+        Retries = cause == "a strategy";
+        var (db, outbox) = Open(Build());
+        (ShopDb.Item item, int attempts) = (new("tea"), 0);
+
+        _ = Retries ? null : Assert.ThrowsAny<DbException>(Work);
+        db.Database.CreateExecutionStrategy().Execute(Work);
+
+        Assert.Equal(("tea", "tea"), (await ItemsAsync(), await StoredAsync()));
+
+        void Work()
+        {
+            db.Add(item);
+            outbox.Add("a", "tea");
+            _ = ++attempts > 1 ? db.SaveChanges()
+                : Retries ? throw new TimeoutException()
+                : db.Database.ExecuteSql($"SELECT nothing");
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Transaction_IsRolledBackWithAnUnsavedEvent_ALaterSaveOmitsIt(bool isForeign)
+    {
+        var (db, outbox) = Open(Build());
+        await db.Database.OpenConnectionAsync();
+        await using (DbTransaction? own = isForeign ? db.Database.GetDbConnection().BeginTransaction() : null)
+        await using (var transaction = db.Database.UseTransaction(own) ?? await db.Database.BeginTransactionAsync())
+        {
+            await db.InsertProductAsync(1);
+            outbox.Add("a", "undone");
+            await (isForeign ? transaction.RollbackAsync() : Task.CompletedTask);
+        }
+
+        db.Add(new ShopDb.Item("error"));
+        await db.SaveChangesAsync();
+
+        Assert.Equal(("error", ""), (await ItemsAsync(), await StoredAsync()));
+    }
+
+    [Fact]
+    public async Task Event_MayAnnounceAnEarlierWrite_IsNotDroppedWithAFailedChange()
+    {
+        var (db, outbox) = Open(Build());
+        await using IDbContextTransaction transaction = await db.Database.BeginTransactionAsync();
+        await db.InsertProductAsync(1);
+        ShopDb.Item optional = db.Add(new ShopDb.Item(null!)).Entity;
+        outbox.Add("a", "product");
+        await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
+        db.Entry(optional).State = EntityState.Detached;
+
+        Assert.Contains("not clear", Assert.Throws<InvalidOperationException>(transaction.Commit).Message);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Event_FromBeforeAnotherTransaction_WaitsForItsOwnSave(bool commits)
+    {
+        var (db, outbox) = Open(Build());
+        db.Add(new ShopDb.Item("tea"));
+        outbox.Add("a", "created");
+        await using (IDbContextTransaction transaction = await db.Database.BeginTransactionAsync())
+        {
+            await db.InsertProductAsync(1);
+            await (commits ? transaction.CommitAsync() : Task.CompletedTask);
+        }
+
+        Assert.Equal("", await StoredAsync());
+        outbox.Add("a", "confirmed");
+        await db.SaveChangesAsync();
+
+        Assert.Equal("created confirmed", await StoredAsync());
+    }
+
+    [Fact]
+    public async Task Interceptor_AddsAnEventAtTheCommit_ItCommitsToo()
+    {
+        AtCommit interceptor = new();
+        var (db, outbox) = Open(Build(it => it.ConfigureDbContext<ShopDb>(db => db.AddInterceptors(interceptor))));
+        await using IDbContextTransaction transaction = await db.Database.BeginTransactionAsync();
+        interceptor.Run = () => outbox.Add("a", "last");
+
+        transaction.Commit();
+
+        Assert.Equal("last", await StoredAsync());
+    }
+
+    [Fact]
+    public async Task Context_ReplacesAServiceOfSaves_StillSavesItsEventsAndIsWarned()
+    {
+        var (db, outbox) = Open(Build(services => services.ConfigureDbContext<ShopDb>(
+            options => options.ReplaceService<ICommandBatchPreparer, OwnPreparer>())));
+        db.Add(new ShopDb.Item("tea"));
+        outbox.Add("a", "tea");
+
+        await db.SaveChangesAsync();
+
+        Assert.Equal(("tea", "tea"), (await ItemsAsync(), await StoredAsync()));
+        Assert.Contains("replaces the services", Assert.Single(Warnings));
+    }
+
     private async Task<string> StoredAsync() =>
-        string.Join(' ', (await RowsAsync()).Select(row => System.Text.Encoding.UTF8.GetString(row.Value!)));
+        string.Join(' ', (await RowsAsync()).Select(row => Encoding.UTF8.GetString(row.Value!)));
+
+    private sealed class AtCommit : DbTransactionInterceptor
+    {
+        public Action? Run { get; set; }
+
+        public override InterceptionResult TransactionCommitting(
+            DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
+        {
+            Run?.Invoke();
+            return result;
+        }
+    }
+
+    [SuppressMessage("Usage", "EF1001", Justification = "Applications derive from this class to order statements.")]
+    private sealed class OwnPreparer(CommandBatchPreparerDependencies services) : CommandBatchPreparer(services);
 }

@@ -68,12 +68,12 @@ public sealed class SqlServerTests : IDisposable
     {
         OutboxTable table = new(_contexts, new() { MaxBatchSize = 1 });
         object[] row = [1L, 0L, "", Guid.Empty, "", new byte[1], 0L, 0L, 0L, "orders", new byte[1]];
-        _server.Rows = new([[2L], row, [2L], [2L]]);
+        _server.Rows = new([[2L], row, [2L], [2L, DBNull.Value]]);
 
         await table.ReadAsync([], [], withRefused: true, default);
         await table.ReadAsync([], [], withRefused: true, default);
 
-        AssertStatements("MAX(", "NOT EXISTS", "MAX(", "MIN(", "[Id] >= ", "NOT EXISTS");
+        AssertStatements("MAX(", "NOT EXISTS", "MAX(", "TOP(1)", "[Id] >= ", "NOT EXISTS");
     }
 
     [Fact]
@@ -160,12 +160,14 @@ public sealed class SqlServerTests : IDisposable
             DataTable table = new();
             if (Rows.TryDequeue(out object[]? row) && row is not [])
             {
-                table.Columns.AddRange([.. row.Select(value => new DataColumn(null, value.GetType()))]);
+                table.Columns.AddRange([.. row.Select(value => new DataColumn(null, TypeOf(value)))]);
                 table.Rows.Add(row);
             }
 
             return new(InterceptionResult<DbDataReader>.SuppressWithResult(table.CreateDataReader()));
         }
+
+        private static Type TypeOf(object value) => value is DBNull ? typeof(long) : value.GetType();
 
         private void Note(DbCommand command)
         {

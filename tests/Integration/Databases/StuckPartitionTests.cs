@@ -52,6 +52,47 @@ public abstract class StuckPartitionTests(DatabaseFixture? server) : Shop(server
         await WorkerHost.UntilHealthAsync(host, HealthStatus.Healthy);
     }
 
+    [Fact]
+    public async Task Partition_FailsBeforeItsTransactionEnds_HoldsBackOnlyItsRows()
+    {
+        await using KafkaAdmin admin = Cluster.CreateAdmin();
+        TestNode[] nodes = [.. Cluster.Nodes.OrderBy(node => node == Cluster.Controller).Reverse()];
+        await admin.Topics.CreateAsync(new NewTopic("lonely")
+        {
+            Assignments = [[nodes[2].Id]],
+            Configs = new Dictionary<string, string> { ["min.insync.replicas"] = "1" },
+        });
+        IHost host = await StartAsync(services => services.AddTopicProducer<string, string>("lonely"));
+        using (Cluster.Faults.Fail(ApiKey.EndTxn, ErrorCode.CoordinatorLoadInProgress))
+        {
+            await SaveAsync(host, "a1", "lonely");
+            await Wait.UntilAsync(() => Cluster.Faults.InjectedCount > 0);
+            await nodes[2].StopAsync();
+        }
+
+        await SaveAsync(host, "x1", "orders");
+
+        await AssertSentAsync("x1");
+        await nodes[2].StartAsync();
+        await AssertSentAsync("a1", topic: "lonely");
+    }
+
+    [Fact]
+    public async Task Partition_RecoversWithoutAChangeOfItsMetadata_IsTriedAgain()
+    {
+        await Cluster.CreateTopicAsync("returns");
+        IHost host = await StartAsync(services => services.AddTopicProducer<string, string>("returns"));
+        using (Cluster.Faults.RefuseWrites("returns", cause: RefusalCause.DiskError))
+        {
+            await SaveAsync(host, "a1 a2", "returns");
+            await SaveAsync(host, "x1", "orders");
+            await AssertSentAsync("x1", rowsLeft: 2);
+        }
+
+        await AssertSentAsync("a1 a2", topic: "returns");
+        Assert.Single(Warnings, text => text.Contains("holds back the rows for partition returns-0"));
+    }
+
     private static string KeyOf(int partition) =>
         $"{"abcdefgh".First(key => Murmur2.PartitionOf([(byte)key], 2) == partition)}";
 

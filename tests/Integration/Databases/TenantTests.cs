@@ -53,6 +53,18 @@ public abstract class TenantTests(DatabaseFixture? server) : Shop(server)
     }
 
     [Fact]
+    public async Task Job_SavesForANewTenantAndStopsAtOnce_SendsItsEvent()
+    {
+        IHost job = await StartAsync(services => AddTenants(services));
+        await AddTenantAsync("acme");
+
+        await SaveAsync(job, "a1", tenant: "acme");
+        await job.StopAsync();
+
+        await AssertSentAsync("a1");
+    }
+
+    [Fact]
     public async Task Record_OfATenantThatIsNotListed_IsRefused()
     {
         Tenants tenants = Build(services => AddTenants(services)).Services.GetRequiredService<Tenants>();

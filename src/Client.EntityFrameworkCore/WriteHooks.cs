@@ -1,0 +1,23 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace KRaftSharp.Client.EntityFrameworkCore;
+
+/// <summary>Reports the writes to <see cref="ContextEvents"/> that need no save, such as <c>ExecuteUpdate</c>.
+/// </summary>
+internal sealed class WriteHooks(ContextEvents events) : IDbCommandInterceptor
+{
+    public int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result)
+    {
+        if (events is { HasHooks: true, IsWriting: false })
+        {
+            events.OnWritten();
+        }
+
+        return result;
+    }
+
+    public ValueTask<int> NonQueryExecutedAsync(
+        DbCommand command, CommandExecutedEventData eventData, int result, CancellationToken cancellationToken) =>
+        new(NonQueryExecuted(command, eventData, result));
+}

@@ -40,8 +40,7 @@ public sealed class SchemaDeserializer<T> : IRecordDeserializer<T?>
             }
         }
 
-        SchemaFrame frame = SchemaFrame.Read(data.Span, header.Span)
-            ?? throw new FormatException("the data has no schema id, neither in front nor in a header");
+        SchemaFrame frame = SchemaFrame.Require(data.Span, header.Span);
         if (!_readers.TryGetValue((frame, topic, isKey), out Reader? reader))
         {
             string? subject = topic is null ? null : topic + (isKey ? "-key" : "-value");

@@ -1,12 +1,19 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Registry.State;
+using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry;
 
 /// <summary>A key or value as JSON in UTF-8, with the schema that it was written with.</summary>
-public sealed record DecodedRecord(int Id, string Type, string Subject, int Version, byte[] Json);
+public sealed record DecodedRecord(int Id, string Type, string Subject, int Version, byte[] Json)
+{
+    /// <summary>A hash of the schema, which unlike the id is the same in every registry.</summary>
+    public Guid Guid { get; init; }
+
+    public bool IsProtobuf { get; init; }
+}
 
 /// <summary>Decodes keys and values in the registry's wire format. Thread-safe.</summary>
 public sealed class RecordDecoder
@@ -26,10 +33,20 @@ public sealed class RecordDecoder
     /// <summary>Returns the name of the record header that can hold the schema's guid.</summary>
     public static ReadOnlySpan<byte> HeaderName(bool isKey) => SchemaFrame.HeaderName(isKey);
 
+    /// <summary>True if a key or value begins with a schema id, or its header has one.</summary>
+    public static bool HasSchemaId(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader) =>
+        SchemaFrame.IsLikely(bytes, idHeader);
+
+    /// <summary>True if the value of a header names a schema of this registry.</summary>
+    public bool Knows(string topic, bool isKey, ReadOnlySpan<byte> idHeader) =>
+        SchemaFrame.Read([], idHeader) is { } frame && Find(topic, isKey, frame) is not null;
+
     /// <summary>Returns null if the bytes name no known schema, do not match it, or exceed a limit.</summary>
     /// <param name="check">Runs after about 50 microseconds of work. It may pause the work, or throw to end it.</param>
+    /// <param name="withDefaults">True to show the fields that Protobuf leaves out, unless they exceed a limit.</param>
     public DecodedRecord? Decode(
-        string topic, bool isKey, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader, Action? check = null)
+        string topic, bool isKey, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader, Action? check = null,
+        bool withDefaults = false)
     {
         if (SchemaFrame.Read(bytes, idHeader) is not { } frame || Find(topic, isKey, frame) is not { } known)
         {
@@ -44,12 +61,19 @@ public sealed class RecordDecoder
             }
 
             SchemaVersion version = known.Version;
-            int start = frame.PayloadStart(bytes, idHeader, known.IsProtobuf, out int[] path);
             long steps = Math.Min(WorkLimit.StepsFor(bytes.Length), WorkLimit.RequestSteps);
             JsonOutput json = _buffers.OfThread();
-            schema.Decode(bytes[start..], path, json, new WorkLimit(steps, 2L * _buffers.MaxBytes) { Check = check });
-            return new DecodedRecord(
-                version.Id, version.Content.Type, version.Subject, version.Version, json.Written.ToArray());
+            SchemaCodec.Decode(
+                schema, bytes, idHeader, json, withDefaults, new(steps, 2L * _buffers.MaxBytes) { Check = check });
+            return new(version.Id, version.Content.Type, version.Subject, version.Version, json.Written.ToArray())
+            {
+                Guid = version.Guid,
+                IsProtobuf = known.IsProtobuf,
+            };
+        }
+        catch (LimitException) when (withDefaults && known.IsProtobuf)
+        {
+            return Decode(topic, isKey, bytes, idHeader, check, withDefaults: false);
         }
         catch (FormatException)
         {
@@ -64,10 +88,7 @@ public sealed class RecordDecoder
             return known;
         }
 
-        string subject = topic + (isKey ? "-key" : "-value");
-        SchemaVersion? version = frame.Guid is { } guid
-            ? _state.WithGuid(guid).MaxBy(one => one.Subject == subject)
-            : _state.FindById(frame.Id, subject);
+        SchemaVersion? version = _state.Find(frame, SubjectNames.OfTopic(topic, isKey));
         if (Interlocked.Increment(ref _lookups) % MaxKnownIds == 0)
         {
             _known.Clear();

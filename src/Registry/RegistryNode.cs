@@ -1,8 +1,8 @@
-using System.Buffers;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Registry.Rules;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Registry.Storage;
+using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Registry;
@@ -17,6 +17,8 @@ public sealed class RegistryNode(
     private const double ClockMargin = 1.2;
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ReadWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FirstHintWait = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan HintWait = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxWorkInTurn = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(20);
 
@@ -62,7 +64,7 @@ public sealed class RegistryNode(
             string type = MediaTypes.Choose(request.Accept)
                 ?? throw RegistryError.NotAcceptable.With("HTTP 406 Not Acceptable");
             request = request.ReadBody is { } read ? request with { Body = await read() } : request;
-            if (request is { Body.IsEmpty: false, CheckBody: { } check })
+            if (request.CheckBody is { } check && (!request.Body.IsEmpty || (route.IsWrite && target.Query.Count > 0)))
             {
                 await check(new RoutedBody(
                     request.Body, $"{route.Method} {route.Pattern}", route.ArgumentsOf(target.Path), route.IsWrite,
@@ -102,33 +104,56 @@ public sealed class RegistryNode(
         return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, _buffers);
     }
 
-    /// <summary>Converts JSON in UTF-8 to the wire format of a schema. Protobuf uses the first message.</summary>
+    /// <summary>Returns true if a subject has a version. It serves a warning, so it waits for the log only briefly, and
+    /// then accepts the last known state.</summary>
+    public async ValueTask<bool> HasSubjectAsync(string subject)
+    {
+        if (_loader.Recent(options.ReadLease) is null)
+        {
+            await RefreshAsync(_loader.Current is null ? FirstHintWait : HintWait);
+        }
+
+        return _loader.Current?.Latest(subject) is not null;
+    }
+
+    /// <summary>Converts JSON in UTF-8 to the wire format of a schema.</summary>
     /// <param name="work">The same for all records that share one limit.</param>
-    /// <exception cref="FormatException">The id is unknown, or the JSON does not match the schema.</exception>
-    public async Task<(byte[] Bytes, string Type)> EncodeAsync(
-        int id, string subject, ReadOnlyMemory<byte> json, RequestWork work)
+    /// <exception cref="FormatException">The schema is unknown, or the JSON does not match it.</exception>
+    public async Task<EncodedRecord> EncodeAsync(SchemaChoice choice, ReadOnlyMemory<byte> json, RequestWork work)
     {
         if (work.LongSteps > WorkLimit.RequestSteps)
         {
             throw new FormatException($"too complex: earlier records took more than {WorkLimit.RequestSteps} steps");
         }
 
-        Exception? error = await RefreshAsync();
+        Exception? outage = await RefreshAsync();
         RegistryState state = _loader.Current ?? new RegistryState();
-        SchemaVersion version = state.FindById(id, subject) ?? throw new FormatException(
-            error is null ? $"schema {id} does not exist" : $"cannot load schema {id}: {error.Message}");
-        byte[] bytes = await work.RunAsync(limit =>
+        EncodedRecord record = await work.RunAsync(limit =>
         {
+            SchemaVersion version = Find(choice, new RegistryChange(state, options, 0, limit), outage);
             CachedSchema cached = _cache.Get(state, version, limit.Check);
-            ParsedSchema schema = cached.Schema ?? throw new FormatException($"schema {id}: {cached.Error}");
-            int[] path = version.Content.IsProtobuf ? [0] : [];
-            ArrayBufferWriter<byte> output = new();
-            output.Write<byte>(new SchemaFrame(id, null).ToBytes(path));
-            schema.Encode(json, path, output, limit);
-            return output.WrittenSpan.ToArray();
+            ParsedSchema schema = cached.Schema ?? throw new FormatException($"schema {version.Id}: {cached.Error}");
+            byte[] prefix = SchemaCodec.PrefixOf(schema, version.Id, choice.Message);
+            return new EncodedRecord(
+                version.Id, version.Content.Type, version.Subject, version.Version,
+                SchemaCodec.Encode(schema, json, prefix, choice.IdHeader, choice.IsKey, limit));
         });
-        work.Keep(Attempt.CopiesOfRecords * (long)bytes.Length);
-        return (bytes, version.Content.Type);
+        work.Keep(Attempt.CopiesOfRecords * (long)record.Bytes.Length);
+        return record;
+    }
+
+    /// <param name="outage">The reason why the state may be outdated, so that "not found" could be wrong.</param>
+    private static SchemaVersion Find(SchemaChoice choice, RegistryChange registry, Exception? outage)
+    {
+        try
+        {
+            return choice.Find(registry);
+        }
+        catch (Exception error) when (error is RegistryException || (error is FormatException && outage is not null))
+        {
+            throw new FormatException(
+                outage is null ? error.Message : $"cannot load the schema: {outage.Message}", error);
+        }
     }
 
     /// <param name="freshWait">The time after which a read accepts the last known state.</param>
@@ -258,11 +283,11 @@ public sealed class RegistryNode(
         }
     }
 
-    private async Task<Exception?> RefreshAsync()
+    private async Task<Exception?> RefreshAsync(TimeSpan? wait = null)
     {
         try
         {
-            Exception? error = await _loader.RefreshAsync().WaitAsync(ReadWait, time);
+            Exception? error = await _loader.RefreshAsync().WaitAsync(wait ?? ReadWait, time);
             await Task.Yield(); // frees the loader for the next read
             return error;
         }

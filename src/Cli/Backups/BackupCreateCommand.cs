@@ -5,10 +5,12 @@ using KRaftSharp.Backup.Creating;
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Cli.Backups;
 
@@ -72,6 +74,12 @@ internal sealed class BackupCreateCommand
                 PointSummary point = await session.WatchAsync(maxStall, CreateAsync, cancellation);
                 hasAdded = true;
                 Print(context, session, point);
+                if (point.Number == 1 && !await HasSchemasAsync(context, cancellation))
+                {
+                    session.Note(
+                        "a hosted schema registry is not part of a backup; 'kraftsharp schemas copy' copies one");
+                }
+
                 await KnownLosses.WarnAsync(context, cancellation);
                 MetricsFile.Write(context.Value(_metrics), session.Archive.Name, point);
                 if (every is null && point.Unmatched + point.IncompleteTopics > 0)
@@ -148,13 +156,27 @@ internal sealed class BackupCreateCommand
         }
     }
 
+    /// <summary>Returns true if the cluster is known to keep its schemas in a topic.</summary>
+    private static async Task<bool> HasSchemasAsync(ToolContext context, CancellationToken cancellation)
+    {
+        try
+        {
+            await using KafkaAdmin admin = context.SideAdmin(context.DetailTimeout);
+            return (await admin.Topics.ListAsync(includeInternal: true, cancellation))
+                .Any(topic => topic.Name == SchemasTopic.Name);
+        }
+        catch (KafkaException)
+        {
+            return false;
+        }
+    }
+
     private static void Print(ToolContext context, BackupSession session, PointSummary point)
     {
         Cell time = BackupSession.TimeOf(point.Time);
         if (point.Number == 1)
         {
             session.Note($"began a new backup in {session.Archive.Name}");
-            session.Note("a hosted schema registry is not part of a backup; 'kraftsharp schemas copy' copies one");
         }
 
         if (context.Screen.IsTsv)

@@ -120,7 +120,8 @@ internal static class ClusterCommand
                 orderby one.Key
                 from dir in one.Value
                 select (one.Key, dir);
-            context.Screen.Show(context.Value(replicas) ? ReplicasOf(found) : DirsOf(found));
+            context.Screen.Show(
+                context.Value(replicas) ? ReplicasOf(found, context.Screen.IsForPerson) : DirsOf(found));
         });
     }
 
@@ -139,13 +140,13 @@ internal static class ClusterCommand
         return report;
     }
 
-    private static Report ReplicasOf(IEnumerable<(int Broker, LogDirDescription Dir)> found)
+    private static Report ReplicasOf(IEnumerable<(int Broker, LogDirDescription Dir)> found, bool largestFirst)
     {
         Report report = new("broker", "partition", "size", "lag", "future", "folder");
         foreach ((int broker, LogDirDescription dir) in found)
         {
-            foreach (LogDirReplica replica in dir.Replicas.OrderBy(one => one.Partition.Topic, StringComparer.Ordinal)
-                .ThenBy(one => one.Partition.Partition))
+            foreach (LogDirReplica replica in dir.Replicas.OrderByDescending(one => largestFirst ? one.SizeBytes : 0)
+                .ThenBy(one => one.Partition.Topic, StringComparer.Ordinal).ThenBy(one => one.Partition.Partition))
             {
                 report.Add(
                     broker, replica.Partition.ToString(), Cell.Bytes(replica.SizeBytes), replica.OffsetLag,

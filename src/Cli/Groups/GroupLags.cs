@@ -86,11 +86,9 @@ internal static class GroupLags
         KafkaAdmin admin, string id, GroupType type, IReadOnlyList<GroupMember> members, CancellationToken cancellation)
     {
         Dictionary<TopicPartition, string> owners = [];
-
-        // A streams group's members have tasks of subtopologies, not partitions.
-        foreach (GroupMember member in type == GroupType.Streams ? [] : members)
+        foreach (GroupMember member in members)
         {
-            foreach (TopicPartition partition in member.Assignment)
+            foreach (TopicPartition partition in member.TaskPartitions ?? member.Assignment)
             {
                 owners[partition] = member.InstanceId ?? member.Id;
             }

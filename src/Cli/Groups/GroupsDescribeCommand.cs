@@ -56,6 +56,12 @@ internal static class GroupsDescribeCommand
                 GroupLag total = GroupLag.Sum(rows.Select(row => row.Lag));
                 string? caveat = context.Screen.IsForPerson ? total.Note() : total.Caveat();
                 caveats.AddRange(caveat is null ? [] : [$"{id}: {caveat}"]);
+                if (context.Screen.IsForPerson && result.Value.Type == GroupType.Share
+                    && rows.Any(row => row.Committed >= 0 && row.LogEnd - row.Committed > row.Lag.Counted))
+                {
+                    caveats.Add($"{id}: The lag leaves out the records after the start offset that are done.");
+                }
+
                 Page page = Describe(result.Value, rows, GroupLags.CellOf(total, context.Screen), context.Screen);
                 rebalances.AddTo(page, id);
                 pages.Add(progress.IsEmpty ? page : page.Fact("progress", progress.StateOf(id, total))
@@ -79,7 +85,8 @@ internal static class GroupsDescribeCommand
     {
         bool isForPerson = screen.IsForPerson;
         Dictionary<string, string> clients = ClientNames(group);
-        Report offsets = new("topic", "partition", "committed", "log end", "lag", isForPerson ? "client" : "member")
+        string position = isForPerson && group.Type == GroupType.Share ? "start offset" : "committed";
+        Report offsets = new("topic", "partition", position, "log end", "lag", isForPerson ? "client" : "member")
         {
             Heading = ["topic"],
         };

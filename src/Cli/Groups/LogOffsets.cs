@@ -1,7 +1,6 @@
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -14,20 +13,4 @@ internal static class LogOffsets
         CancellationToken cancellation = default) => await admin.Logs.ListOffsetsAsync(
             partitions.Except(await TopicLookup.LeaderlessAsync(admin, partitions, cancellation)), spec,
             readCommitted: false, cancellation);
-
-    public static async Task<ResetPlan<TopicPartition>> PlanResetAsync(
-        KafkaAdmin admin, Dictionary<TopicPartition, ResetTarget> targets,
-        IReadOnlyDictionary<TopicPartition, long> committed, CancellationToken cancellation = default)
-    {
-        long? time = targets.Values.FirstOrDefault().Timestamp;
-        var atTime = time is null ? null : await ListAsync(OffsetSpec.Raw(time.Value));
-        return OffsetReset.Plan(
-            targets, committed, await ListAsync(OffsetSpec.Earliest), await ListAsync(OffsetSpec.Latest), atTime);
-
-        async Task<Dictionary<TopicPartition, long>> ListAsync(OffsetSpec spec) =>
-            (await FindAsync(admin, targets.Keys, spec, cancellation)).ToDictionary(
-                pair => pair.Key, pair => pair.Value.IsOk
-                    ? pair.Value.Value.Offset
-                    : throw new KafkaException(pair.Value.Error, $"partition '{pair.Key}': {pair.Value.Text}"));
-    }
 }

@@ -9,6 +9,8 @@ namespace KRaftSharp.Cli.Groups;
 /// another order. Cells are separated by commas, semicolons or tabs and can be quoted.</remarks>
 internal static class OffsetFile
 {
+    private static readonly string[][] OtherTables = [["member", "client", "host"], ["rebalanced", "why"]];
+
     /// <summary>Returns the offsets that apply to <paramref name="group"/>.</summary>
     /// <exception cref="FormatException">A row is malformed or contradicts another, or no row applies.</exception>
     public static Dictionary<TopicPartition, long> Parse(string name, string text, string group, Action<string> warn)
@@ -16,6 +18,7 @@ internal static class OffsetFile
         Dictionary<TopicPartition, long> offsets = [];
         SortedSet<string> otherGroups = new(StringComparer.Ordinal);
         Columns? columns = null;
+        bool isOtherTable = false;
         using StringReader lines = new(text);
         for (int number = 1; lines.ReadLine() is { } line; number++)
         {
@@ -29,7 +32,20 @@ internal static class OffsetFile
             List<string> cells = Split(line, separator);
             if (Columns.FromHeader(cells, separator) is { } header)
             {
-                columns = header;
+                (columns, isOtherTable) = (header, false);
+                continue;
+            }
+
+            // 'groups describe --output tsv' adds tables of members and rebalances.
+            isOtherTable |= columns is not null && OtherTables.Any(names => !names.Except(cells).Any());
+            if (isOtherTable)
+            {
+                continue;
+            }
+
+            if (columns is { IsDescription: true } && cells.ElementAtOrDefault(columns.Offset) is "" or "-")
+            {
+                warn($"{name}, line {number}: skipped a partition without a committed offset");
                 continue;
             }
 
@@ -85,13 +101,19 @@ internal static class OffsetFile
 
     private sealed record Columns(char Separator, int Count, int Group, int Topic, int Partition, int Offset)
     {
+        /// <summary>True for the table of <c>groups describe</c>.</summary>
+        public bool IsDescription { get; private init; }
+
         public static Columns? FromHeader(List<string> cells, char separator)
         {
             List<string> names = cells.ConvertAll(cell => string.Concat(cell.Where(char.IsLetter)).ToLowerInvariant());
             Columns columns = new(
                 separator, cells.Count, names.FindIndex(name => name.Contains("group", StringComparison.Ordinal)),
                 Find("topic", "topicname"), Find("partition", "partitionid"),
-                Find("newoffset", "offset", "currentoffset", "committed"));
+                Find("newoffset", "offset", "currentoffset", "committed"))
+            {
+                IsDescription = names.Contains("committed") && names.Contains("logend"),
+            };
             return columns is { Topic: >= 0, Partition: >= 0, Offset: >= 0 } ? columns : null;
 
             int Find(params string[] spellings) =>

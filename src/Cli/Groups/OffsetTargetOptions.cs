@@ -1,10 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Input;
-using KRaftSharp.Client;
-using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
-using KRaftSharp.Operations.Effects;
-using KRaftSharp.Protocol;
+using KRaftSharp.Operations.Resetting;
 
 namespace KRaftSharp.Cli.Groups;
 
@@ -47,80 +44,16 @@ internal sealed class OffsetTargetOptions
 
     private Option[] All => [_earliest, _latest, _current, _offset, _time, _shift, _duration, _file, _source];
 
-    /// <summary>Returns the group whose offsets are copied, or null.</summary>
-    public string? SourceOf(ToolContext context) => context.Value(_source);
-
     public void AddTo(Command command) => Array.ForEach(All, command.Add);
 
-    /// <summary>Returns the target offset of each partition, clamped to the range of its log.</summary>
-    /// <param name="named">The partitions on the command line; none for all of the file or of the group.</param>
-    public async Task<Dictionary<TopicPartition, long>> ResolveAsync(
-        ToolContext context, KafkaAdmin admin, string group, HashSet<TopicPartition> named,
-        IReadOnlyDictionary<TopicPartition, long> current, CancellationToken cancellation)
+    /// <exception cref="ArgumentException">The options give no target, or several.</exception>
+    public ResetRequest RequestFor(ToolContext context, string group) => new(group, Parse(context))
     {
-        ResetTarget target = Parse(context);
-        IEnumerable<KeyValuePair<TopicPartition, long>>? given = null;
-        if (context.Value(_file) is { } file)
-        {
-            given = OffsetFile.Parse(file.Name, TextFile.Read(file.FullName), group, context.Warn);
-        }
-        else if (SourceOf(context) is { } source)
-        {
-            var copied = await OffsetsOfAsync(admin, source, cancellation);
-            string[] lacking =
-                [.. (named.Count == 0 ? current.Keys : named).Except(copied.Keys).Select(one => $"{one}")];
-            if (lacking.Length > 0)
-            {
-                throw new ToolException(
-                    $"nothing was reset: group '{source}' has no offset for {string.Join(", ", lacking)}",
-                    "name only the other partitions after the group id, such as orders:0,1");
-            }
-
-            given = copied;
-        }
-        else if (named.Count == 0)
-        {
-            string[] stored = [.. current.Keys.Select(one => one.Topic)];
-            var topics = await admin.Topics.DescribeAsync(stored.Distinct(), cancellation);
-            Confirmation.Tell(context, GroupEffects.OfResetWithoutTopics(
-                target, stored, name => topics[name].IsOk ? topics[name].Value.Partitions.Count : 0));
-        }
-
-        Dictionary<TopicPartition, ResetTarget> targets = given is not null
-            ? given.Where(pair => named.Count == 0 || named.Contains(pair.Key))
-                .ToDictionary(pair => pair.Key, pair => new ResetTarget(ResetKind.Offset, pair.Value))
-            : (named.Count == 0 ? current.Keys : named).ToDictionary(partition => partition, _ => target);
-        return await LogOffsets.PlanResetAsync(admin, targets, current, cancellation) switch
-        {
-            { Leaderless: [_, ..] offline } => throw new ToolException(
-                $"nothing was reset: there is no leader for {string.Join(", ", offline)}",
-                "start their brokers, or name only the other partitions", ErrorCode.LeaderNotAvailable),
-            { Uncommitted: [_, ..] missing } => throw new ToolException(
-                $"the group has no committed offset for {string.Join(", ", missing)}",
-                "use --to-earliest, --to-latest, --to-offset or --to-datetime instead"),
-            var plan => plan.Offsets.ToDictionary(pair => pair.Key, pair => pair.Value.Offset),
-        };
-    }
-
-    private static async Task<Dictionary<TopicPartition, long>> OffsetsOfAsync(
-        KafkaAdmin admin, string source, CancellationToken cancellation)
-    {
-        IReadOnlyList<GroupListing> groups = await admin.Groups.ListAvailableAsync(cancellation: cancellation);
-        bool isShare = groups.Any(one => one.Id == source && one.Type == GroupType.Share);
-        var offsets = await GroupLags.OffsetsAsync(admin, source, isShare, cancellation);
-        if (offsets.Values.Any(one => one.Offset == GroupLags.Unreadable))
-        {
-            throw new ToolException(
-                $"nothing was reset: some offsets of group '{source}' cannot be read now", "try again",
-                ErrorCode.CoordinatorNotAvailable);
-        }
-
-        return GroupLags.Committed(offsets) is { Count: > 0 } committed ? committed : throw new ToolException(
-            $"group '{source}' has no offsets to copy",
-            Hints.Suggest(source, groups.Select(one => one.Id).Except([source]))
-            ?? "name the group to change first, and the group with the offsets after --to-group",
-            ErrorCode.GroupIdNotFound);
-    }
+        SourceGroup = context.Value(_source),
+        Offsets = context.Value(_file) is { } file
+            ? OffsetFile.Parse(file.Name, TextFile.Read(file.FullName), group, context.Warn)
+            : null,
+    };
 
     private ResetTarget Parse(ToolContext context) =>
         Array.FindAll(All, option => context.Arguments.GetResult(option) is { Implicit: false }) switch

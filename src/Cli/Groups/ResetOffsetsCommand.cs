@@ -3,7 +3,8 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Operations.Effects;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Resetting;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Groups;
@@ -35,32 +36,31 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
         string group = context.Required(_group);
-        await using KafkaAdmin admin = context.Admin();
-        IReadOnlyList<GroupListing> groups = await admin.Groups.ListAvailableAsync(cancellation: cancellation);
-        bool isShare = groups.Any(one => one.Id == group && one.Type == GroupType.Share);
-        Dictionary<TopicPartition, long> current =
-            GroupLags.Committed(await GroupLags.OffsetsAsync(admin, group, isShare, cancellation));
-        HashSet<TopicPartition> partitions = [.. await _partitions.FindAsync(context, admin, cancellation)];
-        Dictionary<TopicPartition, long> target = await _target.ResolveAsync(
-            context, admin, group, partitions, current, cancellation);
-        string[] known = current.Count > 0
-            ? [group]
-            : [.. groups.Select(one => one.Id).Where(id => id != _target.SourceOf(context))];
-        if (target.Count == 0)
+        ResetRequest request = _target.RequestFor(context, group) with
         {
-            throw new ToolException(
-                $"group '{group}' has no offsets to reset",
-                (known.Contains(group) ? null : Hints.Suggest(group, known))
-                ?? "add topics after the group id, or check it with 'kraftsharp groups list'",
-                ErrorCode.GroupIdNotFound);
+            Topics = context.Value(_partitions) is [_, ..] named ? Array.ConvertAll(named, TopicLookup.Parse) : null,
+        };
+        await using KafkaAdmin admin = context.Admin();
+        ResetFacts facts = new(admin, cancellation);
+        PlannedReset plan;
+        try
+        {
+            plan = await GroupReset.PlanAsync(facts, request, DateTimeOffset.UtcNow);
+        }
+        catch (RefusalException error)
+        {
+            throw error.UnknownTopic is { } topic
+                ? await TopicLookup.UnknownAsync(admin, topic, cancellation)
+                : ToolException.Of(error);
         }
 
-        Confirmation.Tell(context, GroupEffects.OfReset(group, known, moves: target.Except(current).Any()));
+        Confirmation.Tell(context, plan.Effects);
+        Dictionary<TopicPartition, long> target = new(plan.After);
         bool execute = context.Value(_execute);
         IReadOnlyDictionary<TopicPartition, Outcome>? results = execute
-            ? await ApplyAsync(admin, group, isShare, target, cancellation)
+            ? await ApplyAsync(admin, group, await facts.IsShareAsync(group), target, cancellation)
             : null;
-        Print(context, current, target, results);
+        Print(context, plan.Before, target, results);
         PlanChecks checks = new(admin, cancellation);
         if (results is null)
         {
@@ -88,7 +88,7 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
                 group, target.ToDictionary(pair => pair.Key, pair => new OffsetAndMetadata(pair.Value)), cancellation);
 
     private static void Print(
-        ToolContext context, Dictionary<TopicPartition, long> current, Dictionary<TopicPartition, long> target,
+        ToolContext context, IReadOnlyDictionary<TopicPartition, long> current, Dictionary<TopicPartition, long> target,
         IReadOnlyDictionary<TopicPartition, Outcome>? results)
     {
         Report report = new("topic", "partition", "from", "to", "moves", "done");

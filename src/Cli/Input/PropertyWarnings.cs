@@ -25,6 +25,29 @@ internal static partial class PropertyWarnings
         return text;
     }
 
+    /// <summary>Warns of each key that a later line sets to another value.</summary>
+    /// <remarks>Scripts append lines to override a file, so a start does not warn of this.</remarks>
+    public static void CheckRepeats(string path, string text, Action<string> warn)
+    {
+        Dictionary<string, (int Line, string Value)> seen = [];
+        using StringReader lines = new(text);
+        bool continues = false;
+        for (int number = 1; lines.ReadLine() is { } line; number++)
+        {
+            bool isEntry = !continues && line.TrimStart() is [not ('#' or '!'), ..];
+            continues = (isEntry || continues) && (line.Length - line.TrimEnd('\\').Length) % 2 == 1;
+            if (isEntry && line.Split(['=', ':'], 2, StringSplitOptions.TrimEntries) is [var key, var value])
+            {
+                if (seen.TryGetValue(key, out var earlier) && earlier.Value != value)
+                {
+                    warn($"warning: {path}, line {number}: {key} is also set in line {earlier.Line}; the last counts");
+                }
+
+                seen[key] = (number, value);
+            }
+        }
+    }
+
     private static string? Of(string line) => line.Split('=', 2, StringSplitOptions.TrimEntries) switch
     {
         _ when Comment().IsMatch(line) => "the # and the text after it are part of the value; a comment needs a line "

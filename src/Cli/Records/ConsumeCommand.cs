@@ -44,14 +44,11 @@ internal sealed class ConsumeCommand
         Description = "Stop at the current end offset of each partition",
     };
 
-    private readonly Option<string> _format = new("--format", "-f")
-    {
-        Description = "json, hex, string, values as JSON from msgpack, avro, json-schema or protobuf, "
-            + "or text with %s or %v value, %x value in "
-            + "hexadecimal, %k key, %t topic, %p partition, %o offset, %T timestamp, %h headers, %S and %K lengths, "
-            + "%d deliveries, \\n, \\t",
-        DefaultValueFactory = _ => RecordFormat.Default,
-    };
+    private readonly PrintOptions _print = new(
+        "json, hex, string, values as JSON from msgpack, avro, json-schema or protobuf, "
+        + "or text with %s or %v value, %x value in "
+        + "hexadecimal, %k key, %t topic, %p partition, %o offset, %T timestamp, %h headers, %S and %K lengths, "
+        + "%d deliveries, \\n, \\t");
 
     private readonly Option<string> _isolation = new("--isolation-level")
     {
@@ -88,8 +85,8 @@ internal sealed class ConsumeCommand
         Command command = new("consume", "Print the records of topics")
         {
             consume._topics, consume._partitions, consume._fromBeginning, consume._offset, consume._since,
-            consume._maxMessages, consume._untilEnd, consume._format, consume._isolation, consume._group,
-            consume._protocol, consume._shareGroup, consume._decode, consume._registry.Url,
+            consume._maxMessages, consume._untilEnd, consume._print.Format, consume._isolation, consume._group,
+            consume._protocol, consume._shareGroup, consume._decode, consume._print.Skip, consume._registry.Url,
         };
         consume._isolation.AcceptOnlyFromAmong("read_committed", "read_uncommitted");
         consume._protocol.CompletionSources.Clear(); // the enum names would be duplicates
@@ -101,13 +98,8 @@ internal sealed class ConsumeCommand
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
         Check(context);
-        string format = context.Screen.IsJson ? RecordPrinter.Json : context.Value(_format)!;
-        using SchemaDecoder? decoder = await DecoderAsync(context, format, cancellation);
-        await using RecordPrinter printer = new(
-            SchemaFiles.TypeOf(format) is null ? format : RecordFormat.Default, context.Configuration)
-        {
-            Decoder = decoder,
-        };
+        using RemoteSchemas schemas = new(context, _registry, cancellation);
+        await using RecordPrinter printer = _print.PrinterFor(context, await DecoderAsync(context, schemas));
         long maxRecords = context.Value(_maxMessages) ?? long.MaxValue;
         try
         {
@@ -131,13 +123,14 @@ internal sealed class ConsumeCommand
 
     /// <summary>Returns a decoder if the user asks for one, or reads text on a terminal. A format with hexadecimal or
     /// lengths is about the stored bytes, so a terminal alone does not decode it.</summary>
-    private async Task<SchemaDecoder?> DecoderAsync(ToolContext context, string format, CancellationToken cancellation)
+    private async Task<SchemaDecoder?> DecoderAsync(ToolContext context, RemoteSchemas schemas)
     {
+        string format = _print.LayoutOf(context);
         RecordFormat text = new(format);
         bool isAsked = context.Value(_decode) || context.IsGiven(_registry.Url)
-            || SchemaFiles.TypeOf(context.Value(_format)) is not null;
+            || SchemaFiles.TypeOf(_print.NameOf(context)) is not null;
         bool isForPerson = context.Configuration.IsOutputTerminal && text.HasAny("svk") && !text.HasAny("xSK")
-            && !(context.IsGiven(_format) && format == RecordFormat.Default);
+            && !(context.IsGiven(_print.Format) && _print.NameOf(context) == RecordFormat.Default);
         if (!isAsked && !isForPerson)
         {
             return null;
@@ -145,14 +138,14 @@ internal sealed class ConsumeCommand
 
         bool decodesKeys = (isForPerson || context.Value(_decode))
             && (text.HasAny("k") || format == RecordPrinter.Json);
-        SchemaDecoder decoder = new(context, _registry, cancellation)
+        SchemaDecoder decoder = new(context, schemas)
         {
             Keys = decodesKeys ? SchemaDecoder.Mode.Detected : SchemaDecoder.Mode.None,
             Values = isAsked ? SchemaDecoder.Mode.Required : SchemaDecoder.Mode.Detected,
         };
         if (isAsked)
         {
-            await decoder.ConnectAsync();
+            await schemas.ConnectAsync();
         }
 
         return decoder;
@@ -299,6 +292,11 @@ internal sealed class ConsumeCommand
             return;
         }
 
+        if (context.Value(_fromBeginning))
+        {
+            context.Warn("warning: --from-beginning has no effect beside --offset");
+        }
+
         if (offset.StartsWith('@'))
         {
             DateTimeOffset time = context.Time(offset[1..]);
@@ -309,6 +307,12 @@ internal sealed class ConsumeCommand
         if (!long.TryParse(offset, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number))
         {
             throw new ArgumentException($"--offset must be a number or @time, not '{offset}'");
+        }
+
+        if (partitions.FindAll(one => number > ends[one]) is [var first, ..] shorter)
+        {
+            context.Warn($"warning: offset {number} is beyond the end of {TopicLookup.Name(shorter)}, so reading "
+                + $"starts at the end, which in '{first}' is {ends[first]}");
         }
 
         // Any offset outside the log is reset to its start, which is right only for those before it.

@@ -57,9 +57,11 @@ internal sealed class DeliveryWatch(ToolContext context, KafkaProducer producer,
             ended = delivery.Ended;
             string? reason = producer.WaitReason;
             await causes.UpdateAsync(reason);
-            await silences.UpdateAsync(reason is null && silent >= SilentSeconds + producer.Options.Linger.TotalSeconds
-                ? $"the acknowledgement of {Amounts.Of(delivery.Posted - ended, "record")}"
-                : null);
+            await silences.UpdateAsync(
+                reason is null && silent >= SilentSeconds + producer.Options.Linger.TotalSeconds
+                    ? $"the acknowledgement of {Amounts.Of(delivery.Posted - ended, "record")}"
+                    : null,
+                context.Cluster.IsThrottled ? "a quota throttles this client; 'kraftsharp quotas list' shows it" : null);
         }
     }
 }

@@ -9,7 +9,9 @@ namespace KRaftSharp.Cli.Records;
 /// <summary>Reads a record from the JSON of <see cref="JsonRecordFormat"/> or of <c>kcat -J</c>.</summary>
 /// <remarks>Any other shape is an error: an unknown field would be lost, and a missing value would become a tombstone.
 /// A key or value that is not a string is sent as its JSON text.</remarks>
-internal sealed class JsonParser : RecordParser
+/// <param name="shown">Restores the decoded parts of a line. Null sends them as they are shown.</param>
+/// <param name="warn">Receives a warning once.</param>
+internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? warn = null) : RecordParser
 {
     private const string Shape = "a record is an object such as {\"key\": \"a\", \"value\": \"b\"}; "
         + "to send each line as a value, leave out --format json";
@@ -20,13 +22,15 @@ internal sealed class JsonParser : RecordParser
         "topic", "offset", "deliveries", "tstype", "broker", "timestampType", "leaderEpoch", "sequence",
     ];
 
+    private bool _hasWarnedOfTime;
+
     public override ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template)
     {
         try
         {
             using JsonDocument document = JsonDocument.Parse(line);
             Dictionary<string, JsonProperty> fields = ReadFields(document.RootElement, isHeader: false);
-            return template with
+            ProducerRecord record = template with
             {
                 Key = fields.TryGetValue("key", out JsonProperty key) ? ReadBytes(key) : null,
                 Value = ReadBytes(fields["value"]),
@@ -36,12 +40,27 @@ internal sealed class JsonParser : RecordParser
                     ? [.. template.Headers ?? [], .. ReadHeaders(headers.Value)]
                     : template.Headers,
             };
+            if (!_hasWarnedOfTime && record.TimestampMs is null
+                && fields.TryGetValue("timestamp", out var time) && time.Value.ValueKind == JsonValueKind.Number)
+            {
+                _hasWarnedOfTime = true;
+                warn?.Invoke("warning: a record without a timestamp (-1) gets the current time");
+            }
+
+            return Restore(Restore(record, fields, "key"), fields, "value");
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             throw new FormatException($"invalid JSON (each line must hold one object): {error.Message}", error);
         }
     }
+
+    private ProducerRecord Restore(ProducerRecord record, Dictionary<string, JsonProperty> fields, string part) =>
+        shown is not null && fields.TryGetValue(part + StoredForm.Suffix, out JsonProperty stored)
+        && stored.Value.ValueKind != JsonValueKind.Null && fields.TryGetValue(part, out JsonProperty field)
+        && field.Name == part
+            ? shown.Restore(record, isKey: part == "key", field.Value, StoredForm.Read(stored))
+            : record;
 
     /// <summary>Returns the fields of a record or a header by their meaning.</summary>
     private static Dictionary<string, JsonProperty> ReadFields(JsonElement owner, bool isHeader)
@@ -61,6 +80,7 @@ internal sealed class JsonParser : RecordParser
                 "key" or "keyBase64" => "key",
                 "value" or "valueBase64" or "payload" => "value",
                 "timestamp" or "ts" when !isHeader => "timestamp",
+                "keyStored" or "valueStored" when !isHeader => name,
                 _ when !isHeader && (name is "partition" or "headers" || IgnoredFields.Contains(name)) => name,
                 _ => throw new FormatException($"unknown field \"{TextFile.Excerpt(name)}\": {shape}"),
             };

@@ -22,6 +22,8 @@ internal static class JsonRecordFormat
         }
 
         WriteContents(json, record);
+        record.StoredKey?.Write(json, "key");
+        record.StoredValue?.Write(json, "value");
         json.WriteEndObject();
         json.Flush();
         output.WriteByte((byte)'\n');

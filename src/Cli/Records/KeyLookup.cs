@@ -1,44 +1,40 @@
 using System.Diagnostics;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
-using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Server.Admin.Search.Decoding;
+using KRaftSharp.Server.Admin.Search.Matching;
 
 namespace KRaftSharp.Cli.Records;
 
-/// <summary>Reads a topic to find the partitions in which a key has a value.</summary>
+/// <summary>A key as it is stored in one partition.</summary>
+/// <param name="IdHeader">The value of the header with the key's schema id; empty if the record has none.</param>
+internal sealed record FoundKey(int Partition, byte[] Bytes, byte[] IdHeader);
+
+/// <summary>Reads a topic to find the partitions in which a key has a value, and the bytes that it has there.</summary>
 /// <remarks>A tombstone deletes a key only in its own partition, and a hash cannot tell which one that is. Of six
 /// partitions, Java puts <c>alice</c> into 3 and librdkafka into 5, and after partitions were added it can be in two.
-/// </remarks>
-internal static class KeyLookup
+/// Nor can the bytes be computed: they begin with the id of the schema that the producer had at the time.</remarks>
+/// <param name="bytes">The key as the user gave it.</param>
+/// <param name="shown">If set, each key that a search finds by it counts too.</param>
+internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, ReadOnlyMemory<byte> bytes, ShownKey? shown)
 {
-    private const string Hint = "with --partition or --partitioner, the tombstone is sent without reading the topic";
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(100);
 
-    /// <exception cref="ToolException">No partition has the key, or one cannot be read.</exception>
-    public static async Task<SortedSet<int>> FindAsync(
-        ToolContext context, string topic, ReadOnlyMemory<byte> key, CancellationToken cancellation)
-    {
-        await using KafkaAdmin admin = context.Admin(warns: false);
-        List<TopicPartition> partitions = await TopicLookup.PartitionsAsync(admin, [topic], cancellation);
-        try
-        {
-            return await ReadAsync(context, partitions, key, cancellation) is { Count: > 0 } found
-                ? found
-                : throw new ToolException($"nothing was sent, because topic '{topic}' has no value for this key", Hint);
-        }
-        catch (KafkaException error)
-        {
-            throw new ToolException(
-                $"nothing was sent, because the search for the key failed: {error.Message}", Hint, error.Code);
-        }
-    }
+    private readonly MessagePackDecoder _messagePack = new(int.MaxValue);
+    private readonly Dictionary<(int Partition, string Hex), FoundKey> _found = [];
+    private bool _hasRegistryFailed;
 
-    private static async Task<SortedSet<int>> ReadAsync(
-        ToolContext context, List<TopicPartition> partitions, ReadOnlyMemory<byte> key, CancellationToken cancellation)
+    /// <summary>Names the first key that seems to have a schema but could not be decoded; null if there is none.
+    /// </summary>
+    public string? Undecoded { get; private set; }
+
+    /// <exception cref="KafkaException">A partition cannot be read.</exception>
+    public async Task<FoundKey[]> FindAsync(List<TopicPartition> partitions, CancellationToken cancellation)
     {
         ConsumerOptions options = context.Config(warns: false).Ignore("here", "group.id", "enable.auto.commit")
             .Build(ConsumerOptions.FromProperties);
@@ -46,7 +42,6 @@ internal static class KeyLookup
             options with { OffsetReset = OffsetReset.Earliest, IsolationLevel = IsolationLevel.ReadUncommitted });
         var ends = await consumer.EndOffsetsAsync(partitions, cancellation);
         consumer.Assign(partitions);
-        SortedSet<int> found = [];
         using ProgressLine progress = new(context.Configuration);
         Stopwatch idle = Stopwatch.StartNew();
         long total = partitions.Sum(one => ends[one].Offset);
@@ -54,9 +49,9 @@ internal static class KeyLookup
         while (done < total)
         {
             using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation);
-            foreach (PartitionRecords records in fetched.Partitions.Where(one => HasValue(one, key.Span)))
+            foreach (PartitionRecords records in fetched.Partitions)
             {
-                found.Add(records.Partition.Partition);
+                Add(records);
             }
 
             long reached = partitions.Sum(one => Math.Min(consumer.Position(one) ?? 0, ends[one].Offset));
@@ -77,19 +72,52 @@ internal static class KeyLookup
             }
         }
 
-        return found;
+        return [.. _found.Values.OrderBy(one => one.Partition)];
     }
 
-    private static bool HasValue(PartitionRecords records, ReadOnlySpan<byte> key)
+    private void Add(PartitionRecords records)
     {
         foreach (RecordView record in records)
         {
-            if (record.HasKey && record.HasValue && record.Key.SequenceEqual(key))
+            ReadOnlySpan<byte> header = ShownDecoder.IdHeaderOf(record, isKey: true);
+            if (record.HasKey && record.HasValue && (record.Key.SequenceEqual(bytes.Span)
+                || (shown is not null && IsShownAs(shown, records.Partition, record, header))))
             {
-                return true;
+                int partition = records.Partition.Partition;
+                _found[(partition, Convert.ToHexString(record.Key))] = new(partition, [.. record.Key], [.. header]);
             }
+        }
+    }
+
+    private bool IsShownAs(ShownKey wanted, TopicPartition partition, in RecordView record, ReadOnlySpan<byte> header)
+    {
+        if (!SchemaFrame.IsLikely(record.Key, header))
+        {
+            return wanted.Names(record.Key, isDecoded: false)
+                || (_messagePack.Decode(record.Key) is { } json && wanted.Names(json, isDecoded: true));
+        }
+
+        SchemaFrame frame = SchemaFrame.Require(record.Key, header);
+        try
+        {
+            if (!_hasRegistryFailed && schemas.Guess(frame, partition.Topic, isKey: true) is { } schema)
+            {
+                return wanted.Names(schema.Decode(record.Key, header, withDefaults: false).Span, isDecoded: true)
+                    || (schema.Registered.Schema.Type == SchemaType.Protobuf
+                        && wanted.Names(schema.Decode(record.Key, header, withDefaults: true).Span, isDecoded: true));
+            }
+
+            Undecoded ??= Describe(partition, record.Offset, RemoteSchemas.Lacks(frame));
+        }
+        catch (Exception error) when (error is FormatException || RemoteSchemas.IsFailure(error))
+        {
+            _hasRegistryFailed = error is not FormatException;
+            Undecoded ??= Describe(partition, record.Offset, error.Message);
         }
 
         return false;
     }
+
+    private static string Describe(TopicPartition partition, long offset, string cause) =>
+        $"the key of {partition} offset {offset} seems to have a schema, but could not be decoded: {cause}";
 }

@@ -91,8 +91,7 @@ internal sealed class PartitionReading(
                     return;
                 }
 
-                printer.Print(new PrintedRecord(records.Partition, record));
-                _left--;
+                _left -= printer.Print(new PrintedRecord(records.Partition, record)) ? 1 : 0;
                 next = record.Offset + 1;
             }
         }

@@ -58,6 +58,12 @@ internal readonly ref struct PrintedRecord
 
     public ReadOnlySpan<byte> Value { get; init; }
 
+    /// <summary>Set if <see cref="Key"/> is decoded.</summary>
+    public StoredForm? StoredKey { get; init; }
+
+    /// <summary>Set if <see cref="Value"/> is decoded.</summary>
+    public StoredForm? StoredValue { get; init; }
+
     /// <summary>A copy of the headers.</summary>
     public IReadOnlyList<RecordHeader> Headers
     {

@@ -8,7 +8,9 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Server.Admin.Search.Matching;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -24,7 +26,7 @@ internal sealed class ProduceCommand
 
     private readonly Option<RecordEncoding> _format = new("--format", "-f")
     {
-        Description = "Line format: string, json (as printed by consume --format json or kcat -J), hex, "
+        Description = "Line format: string, json (as printed by consume, search or kcat -J), hex, "
             + "csv (each row becomes a JSON object), or JSON that is sent as msgpack, avro, json-schema or protobuf",
         HelpName = "format",
         CustomParser = RecordEncodings.Parse,
@@ -50,12 +52,13 @@ internal sealed class ProduceCommand
 
     private readonly Option<string?> _key = new("--key")
     {
-        Description = "The key of all records; hexadecimal with --format hex",
+        Description = "The key of all records, in the --key-format",
     };
 
     private readonly Option<bool> _tombstone = new("--tombstone")
     {
-        Description = "Delete --key: read the topic, and send a null value to each partition that has the key",
+        Description = "Delete --key, as a search shows it: read the topic, and send a null value to each partition "
+            + "that has the key",
     };
 
     private readonly Option<bool> _whole = new("--whole")
@@ -104,10 +107,11 @@ internal sealed class ProduceCommand
         ProducerOptions options = PartitionerOption.Apply(
             context.Value(_partitioner), _producerOptions.Connect(context, _transaction));
         options = options with { Partitioner = options.Partitioner ?? new FirstRoundPartitioner(Random.Shared.Next()) };
-        ProducedTopic topic = new(context, options, context.Required(_topic));
+        using RemoteSchemas schemas = new(context, _schemaOptions.Registry, cancellation);
+        ProducedTopic topic = new(context, options, context.Required(_topic), schemas);
         try
         {
-            return await ProduceAsync(context, options, topic, cancellation);
+            return await ProduceAsync(context, options, topic, schemas, cancellation);
         }
         catch (KafkaException error)
         {
@@ -147,13 +151,18 @@ internal sealed class ProduceCommand
     }
 
     private async Task<int> ProduceAsync(
-        ToolContext context, ProducerOptions options, ProducedTopic topic, CancellationToken cancellation)
+        ToolContext context, ProducerOptions options, ProducedTopic topic, RemoteSchemas schemas,
+        CancellationToken cancellation)
     {
         DeliveryCounter delivery = new();
         await using Stream source = context.Value(_file) is { } file
             ? TextFile.Open(file.FullName)
             : context.Configuration.InputStream;
-        InputRecords records = await RecordsAsync(context, options, cancellation);
+        PartEncoders encoders = await _schemaOptions.EncodersAsync(
+            context, schemas, context.Required(_topic), context.Value(_format),
+            hasKeys: context.IsGiven(_key) || context.IsGiven(_separator), cancellation);
+        ProducerRecord template = TemplateOf(context, encoders.Key);
+        InputRecords records = RecordsOf(context, options, encoders, template);
         try
         {
             await using KafkaProducer producer = KafkaProducer.Create(options);
@@ -161,7 +170,7 @@ internal sealed class ProduceCommand
             bool isChecked = !isTombstone
                 && await CheckFileAsync(context, records, topic, producer, source, cancellation);
             RecordSource read = isTombstone
-                ? await TombstonesAsync(context, cancellation)
+                ? await TombstonesAsync(context, topic, schemas, template, cancellation)
                 : SourceOf(context, records, source, cancellation);
             if (!isTombstone && context.Value(_file) is null && context.Configuration.IsInputTerminal)
             {
@@ -199,25 +208,29 @@ internal sealed class ProduceCommand
         return delivery.FirstError is null ? 0 : throw delivery.FirstError;
     }
 
-    private async Task<RecordSource> TombstonesAsync(ToolContext context, CancellationToken cancellation)
+    private async Task<RecordSource> TombstonesAsync(
+        ToolContext context, ProducedTopic topic, RemoteSchemas schemas, ProducerRecord template,
+        CancellationToken cancellation)
     {
-        ProducerRecord tombstone = TemplateOf(context);
-        if (context.IsGiven(_partition) || context.IsGiven(_partitioner))
+        ShownKey? shown =
+            _schemaOptions.HasExactKeys(context, context.Value(_format)) ? null : new(context.Value(_key)!);
+        Tombstones tombstones = new(context, schemas, template, shown)
         {
-            return (_, take) => take(tombstone).AsTask();
-        }
-
-        SortedSet<int> found = await KeyLookup.FindAsync(context, tombstone.Topic, tombstone.Key!.Value, cancellation);
-        if (!context.Value(_quiet) && !context.Screen.IsJson)
+            IsVerbose = !context.Value(_quiet) && !context.Screen.IsJson,
+        };
+        ProducerRecord[] records = await (context.IsGiven(_partition) || context.IsGiven(_partitioner)
+            ? tombstones.PlaceAsync(cancellation)
+            : tombstones.FindAsync(cancellation));
+        if (await topic.LimitsAsync(cancellation) is { AreKnown: true, IsCompacted: false })
         {
-            context.Warn($"found the key in partition {string.Join(" and ", found)}");
+            Confirmation.Tell(context, RecordEffects.OfIdleTombstone(template.Topic));
         }
 
         return async (_, take) =>
         {
-            foreach (int partition in found)
+            foreach (ProducerRecord record in records)
             {
-                await take(tombstone with { Partition = partition });
+                await take(record);
             }
         };
     }
@@ -233,7 +246,7 @@ internal sealed class ProduceCommand
             await producer.CommitTransactionAsync(cancellation);
         }
         catch (Exception error) when (error is FormatException or InvalidDataException or ToolException
-            or KafkaException { IsAbortable: true })
+            or SchemaRegistryException or KafkaException { IsAbortable: true })
         {
             await producer.AbortTransactionAsync(cancellation);
             throw;
@@ -254,7 +267,8 @@ internal sealed class ProduceCommand
                 await topic.PrepareAsync(producer, cancellation);
             }
 
-            await topic.RequirePartitionAsync(record.Partition, cancellation);
+            await topic.RequirePartitionAsync(record.Partition, cancellation, hasSent: delivery.Posted > 0);
+            await topic.CheckSchemasAsync(record);
             if (isCopy)
             {
                 topic.CheckPlacement(record);
@@ -281,16 +295,13 @@ internal sealed class ProduceCommand
         await producer.FlushAsync(cancellation);
     }
 
-    private async Task<InputRecords> RecordsAsync(
-        ToolContext context, ProducerOptions options, CancellationToken cancellation)
+    private InputRecords RecordsOf(
+        ToolContext context, ProducerOptions options, PartEncoders encoders, ProducerRecord template)
     {
-        ProducerRecord template = TemplateOf(context);
         RecordEncoding format = context.Value(_format);
         CsvLayout? layout = _csvOptions.Read(context, format, context.Value(_allowsMissingKey));
-        RecordParser parser = RecordParser.For(
-            format, context.Value(_separator),
-            await _schemaOptions.EncoderAsync(context, template.Topic, format, cancellation),
-            needsKey: !context.Value(_allowsMissingKey));
+        RecordParser parser =
+            RecordParser.For(format, context.Value(_separator), encoders, needsKey: !context.Value(_allowsMissingKey));
         return new(options, format, parser, layout, template)
         {
             IsWhole = context.Value(_whole),
@@ -340,19 +351,18 @@ internal sealed class ProduceCommand
             await records.ReadAsync(unpacked ?? source, warn, take, cancellation);
         };
 
-    private ProducerRecord TemplateOf(ToolContext context)
+    private ProducerRecord TemplateOf(ToolContext context, PartEncoder key)
     {
         RecordHeader[] headers =
         [
             .. KeyValueOption.Parse(context.Value(_headers)).Select(
                 pair => new RecordHeader(pair.Key, Encoding.UTF8.GetBytes(pair.Value))),
         ];
-        byte[]? key = context.Value(_key) is { } text ? Encoding.UTF8.GetBytes(text) : null;
         return new()
         {
             Topic = context.Required(_topic),
             Partition = context.Value(_partition),
-            Key = key is not null && context.Value(_format) == RecordEncoding.Hex ? RecordParser.FromHex(key) : key,
+            Key = context.Value(_key) is { } text ? key(Encoding.UTF8.GetBytes(text)) : (ReadOnlyMemory<byte>?)null,
             Headers = headers.Length > 0 ? headers : null,
         };
     }

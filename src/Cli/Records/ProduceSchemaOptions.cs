@@ -1,16 +1,16 @@
-using System.Buffers;
 using System.CommandLine;
-using System.Text;
 using System.Text.Unicode;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Registry.State;
+using KRaftSharp.Schemas;
+using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Cli.Records;
 
-/// <summary>The options with which <c>produce</c> encodes JSON values by a schema.</summary>
+/// <summary>The options with which <c>produce</c> encodes keys and values by their schemas.</summary>
 internal sealed class ProduceSchemaOptions
 {
-    private readonly RegistryOption _registry = new();
     private readonly Option<string[]> _references = SchemaFiles.ReferenceOption();
     private readonly Option<string?> _subject = new("--subject") { Description = "Subject (default: TOPIC-value)" };
     private readonly Option<string?> _message =
@@ -22,40 +22,143 @@ internal sealed class ProduceSchemaOptions
         HelpName = "file",
     };
 
-    private Option[] All => [_file, _references, _subject, _message, _registry.Url];
-
-    public void AddTo(Command command) => Array.ForEach(All, command.Add);
-
-    /// <summary>Returns the conversion of a value, or null if the format has no schema.</summary>
-    public async Task<Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>?> EncoderAsync(
-        ToolContext context, string topic, RecordEncoding encoding, CancellationToken cancellation)
+    private readonly Option<string?> _keyFormat = new("--key-format")
     {
-        if (SchemaFiles.TypeOf(RecordEncodings.Names[(int)encoding]) is not { } type)
+        Description = "schema encodes keys by the subject TOPIC-key (default: schema if that exists and the values "
+            + "have one; hex with --format hex; else string)",
+    };
+
+    private readonly Option<bool> _plain = new("--as-shown")
+    {
+        Description = "With --format json, send decoded keys and values as JSON instead of in their stored format",
+    };
+
+    public ProduceSchemaOptions() => _keyFormat.AcceptOnlyFromAmong("string", "hex", "schema");
+
+    public RegistryOption Registry { get; } = new();
+
+    private Option[] OfValues => [_file, _references, _subject, _message];
+
+    public void AddTo(Command command) => Array.ForEach([.. OfValues, _keyFormat, _plain, Registry.Url], command.Add);
+
+    /// <summary>True if the user gives the bytes of keys, in hexadecimal.</summary>
+    public bool HasExactKeys(ToolContext context, RecordEncoding encoding) =>
+        context.Value(_keyFormat) is { } given ? given == "hex" : encoding == RecordEncoding.Hex;
+
+    /// <param name="hasKeys">True if the options give the records a key.</param>
+    public async Task<PartEncoders> EncodersAsync(
+        ToolContext context, RemoteSchemas schemas, string topic, RecordEncoding encoding, bool hasKeys,
+        CancellationToken cancellation)
+    {
+        SchemaType? type = SchemaFiles.TypeOf(RecordEncodings.Names[(int)encoding]);
+        if (type is null && Array.Find(OfValues, context.IsGiven) is { } given)
         {
-            return Array.Find(All, context.IsGiven) is { } given
-                ? throw new ArgumentException($"{given.Name} requires --format avro, json-schema or protobuf")
-                : null;
+            throw new ArgumentException($"{given.Name} requires --format avro, json-schema or protobuf");
         }
 
-        using SchemaRegistryClient registry = await _registry.ConnectAsync(context, cancellation);
-        SchemaSerializer<string?> serializer = await JsonTextSerdes.SerializerAsync(
-            registry, new SchemaSerializerOptions(topic) { Subject = context.Value(_subject) },
-            context.Value(_file) is { } path ? SchemaFiles.Read(path, type, context.Value(_references)) : null,
-            context.Value(_message), cancellation);
-        if (serializer.Schema is var used && used.Schema.Type != type)
+        Usage.RejectIf(context.IsGiven(_keyFormat) && !hasKeys, "--key-format requires --key or --key-separator");
+        Usage.RejectIf(context.Value(_plain) && encoding != RecordEncoding.Json, "--as-shown requires --format json");
+        PartEncoder value = type is null
+            ? RecordParser.Unchanged
+            : await ValueEncoderAsync(context, schemas, topic, type.Value, cancellation);
+        PartEncoder key = context.Value(_keyFormat) switch
         {
-            throw new ArgumentException($"{used.Subject} needs --format {SchemaFiles.Formats[(int)used.Schema.Type]}");
-        }
-
-        return json =>
-        {
-            ArrayBufferWriter<byte> output = new();
-            serializer.Serialize(
-                Utf8.IsValid(json.Span)
-                    ? Encoding.UTF8.GetString(json.Span)
-                    : throw new FormatException("the text is not valid UTF-8; save the input as UTF-8"),
-                output);
-            return output.WrittenMemory;
+            _ when HasExactKeys(context, encoding) => RecordParser.FromHex,
+            "schema" => await KeyEncoderAsync(schemas, topic, warn: null) ?? throw new ToolException(
+                $"there is no subject '{SubjectNames.OfTopic(topic, isKey: true)}'",
+                "register the schema of the keys with 'kraftsharp schemas register'"),
+            null when type is not null && hasKeys =>
+                await KeyEncoderAsync(schemas, topic, context.Warn) ?? RecordParser.Unchanged,
+            _ => RecordParser.Unchanged,
         };
+        return new(key, value, new JsonParser(context.Value(_plain) ? null : new(schemas, context.Warn), context.Warn));
+    }
+
+    private static PartEncoder EncoderOf(LoadedSchema schema, string? message, bool isKey)
+    {
+        byte[] prefix = SchemaCodec.PrefixOf(schema.Parsed, schema.Registered.Id, message);
+        return json => SchemaCodec.Encode(
+            schema.Parsed,
+            Utf8.IsValid(json.Span)
+                ? json
+                : throw new FormatException("the text is not valid UTF-8; save the input as UTF-8"),
+            prefix, [], isKey);
+    }
+
+    /// <summary>Returns null if the topic has no subject for its keys.</summary>
+    /// <param name="warn">Set if the user has not asked for the schema. A key that does not fit is then sent as text.
+    /// </param>
+    private static async Task<PartEncoder?> KeyEncoderAsync(RemoteSchemas schemas, string topic, Action<string>? warn)
+    {
+        if (await schemas.LatestAsync(SubjectNames.OfTopic(topic, isKey: true)) is not { } latest)
+        {
+            return null;
+        }
+
+        PartEncoder encode = EncoderOf(await schemas.ParseAsync(latest), message: null, isKey: true);
+        bool hasWarned = false;
+        return text =>
+        {
+            try
+            {
+                return EncodeKey(encode, text);
+            }
+            catch (FormatException error) when (warn is not null)
+            {
+                if (!hasWarned)
+                {
+                    hasWarned = true;
+                    warn($"warning: keys that do not fit '{latest.Subject}' are sent as text; {error.Message}");
+                }
+
+                return text;
+            }
+        };
+    }
+
+    // As in a search, the key of a schema of the type string needs no quotes.
+    private static ReadOnlyMemory<byte> EncodeKey(PartEncoder encode, ReadOnlyMemory<byte> text)
+    {
+        try
+        {
+            return encode(text);
+        }
+        catch (FormatException error)
+        {
+            try
+            {
+                JsonOutput quoted = new();
+                quoted.String(text.Span);
+                return encode(quoted.Written);
+            }
+            catch (FormatException)
+            {
+                throw new FormatException($"the key: {error.Message}", error);
+            }
+        }
+    }
+
+    private async Task<PartEncoder> ValueEncoderAsync(
+        ToolContext context, RemoteSchemas schemas, string topic, SchemaType type, CancellationToken cancellation)
+    {
+        SchemaRegistryClient registry = await schemas.ConnectAsync();
+        string subject = context.Value(_subject) ?? SubjectNames.OfTopic(topic, isKey: false);
+        RegisteredSchema used;
+        if (context.Value(_file) is { } path)
+        {
+            // A mistake in the file or in the name of the message must show before the schema is registered.
+            SchemaDefinition schema = SchemaFiles.Read(path, type, context.Value(_references));
+            SchemaCodec.PrefixOf(await registry.ParseAsync(schema, subject, cancellation), 0, context.Value(_message));
+            used = await registry.RegisterAsync(subject, schema, normalize: false, cancellation);
+        }
+        else
+        {
+            used = await registry.GetVersionAsync(subject, null, cancellation);
+        }
+
+        return used.Schema.Type == type
+            ? EncoderOf(await schemas.ParseAsync(used), context.Value(_message), isKey: false)
+            : throw new ArgumentException(
+                $"{used.Subject} needs --format {SchemaFiles.Formats[(int)used.Schema.Type]}");
     }
 }

@@ -4,13 +4,15 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
+using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Cli.Records;
 
 /// <summary>The topic that <c>produce</c> writes to. Tells the user that it was created or could not be, or that a
 /// record does not fit it.</summary>
-internal sealed class ProducedTopic(ToolContext context, ProducerOptions options, string name)
+internal sealed class ProducedTopic(ToolContext context, ProducerOptions options, string name, RemoteSchemas schemas)
 {
     private const long DefaultRetentionMs = 7 * TimeSpan.MillisecondsPerDay;
 
@@ -28,6 +30,8 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     private bool _isMissing;
     private bool _hasWarnedOfAge;
     private bool _hasWarnedOfPlacement;
+    private bool _hasPlainKey;
+    private bool _hasPlainValue;
 
     /// <summary>Returns the limits, or null if the topic does not exist yet or may not be described.</summary>
     public async ValueTask<TopicLimits?> LimitsAsync(CancellationToken cancellation)
@@ -53,7 +57,9 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     }
 
     /// <summary>Refuses a missing partition, for which the producer would wait until <c>max.block.ms</c>.</summary>
-    public async ValueTask RequirePartitionAsync(int? partition, CancellationToken cancellation)
+    /// <param name="hasSent">True if earlier records of a pipe are in the topic, which a second run would repeat.
+    /// </param>
+    public async ValueTask RequirePartitionAsync(int? partition, CancellationToken cancellation, bool hasSent = false)
     {
         for (int lookups = 0; _view is { Partitions.Count: var count } && partition >= count; lookups++)
         {
@@ -62,7 +68,9 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
                 throw new ToolException(
                     $"topic '{name}' has partitions 0 to {count - 1}, not {partition}",
                     $"place the records by key with {PartitionerOption.Choices}, or add partitions with "
-                    + $"'kraftsharp topics alter {name} --partitions {partition + 1L}'",
+                    + $"'kraftsharp topics alter {name} --partitions {partition + 1L}'"
+                    + (hasSent ? ". A second run repeats the records that were sent: if the topic has no others, first "
+                        + $"empty it with 'kraftsharp topics delete-records {name} --all'" : ""),
                     ErrorCode.UnknownTopicOrPartition);
             }
 
@@ -83,6 +91,23 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
             context.Warn("warning: the records keep the partition numbers of the input, which do not fit their keys in "
                 + $"the {count} partitions of topic '{name}'. New records of a key can go to another partition than "
                 + $"its old ones. To place the records by key, use {PartitionerOption.Choices}.");
+        }
+    }
+
+    /// <summary>Warns of the first key and the first value without a schema, if the topic has a subject for them.
+    /// </summary>
+    public async ValueTask CheckSchemasAsync(ProducerRecord record)
+    {
+        if (!_hasPlainValue && IsPlain(record.Value, record, isKey: false))
+        {
+            _hasPlainValue = true;
+            await WarnOfPlainAsync(isKey: false, "--format avro, json-schema or protobuf");
+        }
+
+        if (!_hasPlainKey && IsPlain(record.Key, record, isKey: true))
+        {
+            _hasPlainKey = true;
+            await WarnOfPlainAsync(isKey: true, "--key-format schema with --key or --key-separator");
         }
     }
 
@@ -117,6 +142,17 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
         {
             context.Warn($"topic '{name}' does not exist");
             context.Cluster.Rights.Note(error.Code, AclOperation.Create, AclResourceType.Topic, name);
+        }
+    }
+
+    private static bool IsPlain(ReadOnlyMemory<byte>? part, in ProducerRecord record, bool isKey) =>
+        part is { } data && !SchemaFrame.IsLikely(data.Span, RemoteSchemas.IdHeaderOf(record.Headers, isKey));
+
+    private async Task WarnOfPlainAsync(bool isKey, string option)
+    {
+        if (await schemas.HasSubjectAsync(name, isKey))
+        {
+            context.Warn($"warning: {RecordEffects.OfPlainData(name, isKey).Text} To encode it, use {option}.");
         }
     }
 

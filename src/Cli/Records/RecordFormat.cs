@@ -61,6 +61,9 @@ internal sealed class RecordFormat
         Flush(text);
     }
 
+    /// <summary>True if the format prints the same text for each record.</summary>
+    public bool IsConstant => _parts.TrueForAll(part => part.Text is not null);
+
     /// <summary>True if the format has one of these specifiers.</summary>
     public bool HasAny(string letters) =>
         _parts.Exists(part => letters.Contains(part.Letter, StringComparison.Ordinal));

@@ -5,29 +5,34 @@ using KRaftSharp.Server.Admin.Search.Decoding;
 
 namespace KRaftSharp.Cli.Records;
 
+/// <summary>Converts the text of a key or value to its bytes.</summary>
+/// <exception cref="FormatException">The text does not fit the format.</exception>
+internal delegate ReadOnlyMemory<byte> PartEncoder(ReadOnlyMemory<byte> text);
+
+/// <param name="Lines">The parser for whole records in JSON.</param>
+internal sealed record PartEncoders(PartEncoder Key, PartEncoder Value, RecordParser Lines);
+
 /// <summary>Parses an input line into a record.</summary>
 internal abstract class RecordParser
 {
     /// <param name="encoding">The encoding of a line.</param>
     /// <param name="separator">The separator between key and value, or null if lines have no key.</param>
-    /// <param name="bySchema">Encodes a value, for the formats that have a schema.</param>
+    /// <param name="encoders">The conversions that the options ask for, beyond those of the encoding.</param>
     /// <param name="needsKey">False to send a line without the separator as a record without a key.</param>
-    public static RecordParser For(
-        RecordEncoding encoding, string? separator, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? bySchema = null,
-        bool needsKey = true)
+    public static RecordParser For(RecordEncoding encoding, string? separator, PartEncoders encoders, bool needsKey)
     {
         byte[]? between = separator is { Length: > 0 }
             ? Encoding.UTF8.GetBytes(separator.Replace("\\t", "\t", StringComparison.Ordinal))
             : null;
         return encoding switch
         {
-            RecordEncoding.Json when between is null => new JsonParser(),
+            RecordEncoding.Json when between is null => encoders.Lines,
             RecordEncoding.Json => throw new ArgumentException("--key-separator cannot be used with --format json"),
             RecordEncoding.Csv when between is not null =>
                 throw new ArgumentException("--format csv takes its key from --key-column, not --key-separator"),
-            RecordEncoding.Msgpack => new LineParser(between, needsKey, Unchanged, MessagePackJson.FromJson),
-            RecordEncoding.Hex => new LineParser(between, needsKey, FromHex, FromHex),
-            _ => new LineParser(between, needsKey, Unchanged, bySchema ?? Unchanged),
+            RecordEncoding.Msgpack => new LineParser(between, needsKey, encoders.Key, MessagePackJson.FromJson),
+            RecordEncoding.Hex => new LineParser(between, needsKey, encoders.Key, FromHex),
+            _ => new LineParser(between, needsKey, encoders.Key, encoders.Value),
         };
     }
 
@@ -39,7 +44,7 @@ internal abstract class RecordParser
     /// <summary>True if a line of white space is no record, although the format could send it.</summary>
     public virtual bool Skips(ReadOnlySpan<byte> blankLine) => false;
 
-    private static ReadOnlyMemory<byte> Unchanged(ReadOnlyMemory<byte> bytes) => bytes;
+    public static ReadOnlyMemory<byte> Unchanged(ReadOnlyMemory<byte> bytes) => bytes;
 
     public static ReadOnlyMemory<byte> FromHex(ReadOnlyMemory<byte> text)
     {
@@ -53,9 +58,7 @@ internal abstract class RecordParser
         }
     }
 
-    private sealed class LineParser(
-        byte[]? separator, bool needsKey, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> key,
-        Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> value) : RecordParser
+    private sealed class LineParser(byte[]? separator, bool needsKey, PartEncoder key, PartEncoder value) : RecordParser
     {
         public override bool Skips(ReadOnlySpan<byte> blankLine) =>
             separator is not null && needsKey && blankLine.IndexOf(separator) < 0;

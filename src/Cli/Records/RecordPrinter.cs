@@ -10,7 +10,6 @@ internal sealed class RecordPrinter : IAsyncDisposable
 {
     public const string Json = "json";
     public const string NoTsv = "--output tsv is for tables; choose columns with --format, such as '%k\\t%s\\n'";
-    private const string MessagePack = "msgpack";
     private const int FlushBytes = 64 * 1024;
 
     private readonly ToolConfiguration _output;
@@ -24,24 +23,41 @@ internal sealed class RecordPrinter : IAsyncDisposable
     public RecordPrinter(string format, ToolConfiguration output)
     {
         _output = output;
-        _isMessagePack = format == MessagePack;
-        _text = format is Json or MessagePack ? null : new RecordFormat(format, output.IsOutputTerminal);
+        _isMessagePack = format == StoredForm.MessagePack;
+        _text = format is Json or StoredForm.MessagePack ? null : new RecordFormat(format, output.IsOutputTerminal);
         _json = new Utf8JsonWriter(_line, JsonText.OneLine);
     }
 
     /// <summary>Converts keys and values to JSON by their schemas, if set.</summary>
     public SchemaDecoder? Decoder { get; init; }
 
+    /// <summary>If set, it receives the error of a record that does not match the format, which is then skipped.
+    /// </summary>
+    public Action<string>? OnSkipped { get; init; }
+
+    /// <summary>True if the format is about the stored bytes of a value, so a decoded one would be wrong.</summary>
+    public bool NeedsStoredValue => _isMessagePack || (_text is not null && _text.HasAny("x") && !_text.HasAny("sv"));
+
+    /// <returns>False if the record was skipped.</returns>
     /// <exception cref="FormatException">The value does not match the format.</exception>
-    public void Print(in PrintedRecord record)
+    public bool Print(in PrintedRecord record)
     {
         try
         {
             Write(Decoder is null ? record : Decoder.Decode(record));
+            return true;
         }
         catch (FormatException error)
         {
-            throw new FormatException($"{record.Partition} offset {record.Offset}: {error.Message}", error);
+            string message = $"{record.Partition} offset {record.Offset}: {error.Message}";
+            if (OnSkipped is null)
+            {
+                throw new FormatException($"{message}; --skip-message-on-error continues after such a record", error);
+            }
+
+            Flush();
+            OnSkipped(message);
+            return false;
         }
     }
 

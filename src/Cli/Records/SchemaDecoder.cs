@@ -1,23 +1,22 @@
-using System.Text;
 using KRaftSharp.Cli.Subjects;
-using KRaftSharp.Client;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Cli.Records;
 
 /// <summary>Converts the keys and values of <c>consume</c> to JSON by their schemas.</summary>
-internal sealed class SchemaDecoder(ToolContext context, RegistryOption option, CancellationToken cancellation)
-    : IDisposable
+internal sealed class SchemaDecoder(ToolContext context, RemoteSchemas schemas)
 {
-    private SchemaRegistryClient? _registry;
-    private SchemaDeserializer<string>? _deserializer;
+    private readonly HashSet<(string Topic, bool IsKey)> _decoded = [];
+    private readonly HashSet<(string Topic, bool IsKey)> _warned = [];
 
     /// <summary>Specifies which keys or values are decoded.</summary>
     internal enum Mode
     {
         None,
 
-        /// <summary>Those that seem to have a schema id, up to the first failure, which gets a warning.</summary>
+        /// <summary>Those that seem to have a schema id. The others are printed as they are, and the first of them that
+        /// fails, or that follows decoded ones, gets a warning.</summary>
         Detected,
 
         /// <summary>All of them. A failure is an error.</summary>
@@ -28,52 +27,68 @@ internal sealed class SchemaDecoder(ToolContext context, RegistryOption option, 
 
     public Mode Values { get; set; }
 
-    /// <summary>Returns the record with JSON for its decoded parts. Blocks only for the first record of each schema.
-    /// </summary>
-    public PrintedRecord Decode(scoped in PrintedRecord record) => record with
+    /// <summary>Returns the record with JSON for its decoded parts.</summary>
+    public PrintedRecord Decode(scoped in PrintedRecord record)
     {
-        Key = record.HasKey ? Decode(record, isKey: true) : default,
-        Value = record.HasValue ? Decode(record, isKey: false) : default,
-    };
-
-    public void Dispose() => _registry?.Dispose();
-
-    public async Task ConnectAsync()
-    {
-        _registry ??= await option.ConnectAsync(context, cancellation);
-        _deserializer ??= JsonTextSerdes.Deserializer(_registry);
+        (ReadOnlyMemory<byte> Json, StoredForm Stored)? key = record.HasKey ? Decode(record, isKey: true) : null;
+        (ReadOnlyMemory<byte> Json, StoredForm Stored)? value = record.HasValue ? Decode(record, isKey: false) : null;
+        return record with
+        {
+            Key = key is null ? record.Key : key.Value.Json.Span,
+            Value = value is null ? record.Value : value.Value.Json.Span,
+            StoredKey = key?.Stored,
+            StoredValue = value?.Stored,
+        };
     }
 
-    // Ids start at 1 and stay small, which tells them from most other binary values.
-    private static bool HasSchemaId(in PrintedRecord record, bool isKey) =>
-        (isKey ? record.Key : record.Value) is [0, 0, _, _, _, ..] and not [0, 0, 0, 0, 0, ..]
-        || record.Headers.Any(
-            header => header.Key.Span.SequenceEqual(isKey ? "__key_schema_id"u8 : "__value_schema_id"u8));
-
-    private ReadOnlySpan<byte> Decode(scoped in PrintedRecord record, bool isKey)
+    private (ReadOnlyMemory<byte>, StoredForm)? Decode(scoped in PrintedRecord record, bool isKey)
     {
-        Mode mode = isKey ? Keys : Values;
-        ReadOnlySpan<byte> bytes = isKey ? record.Key : record.Value;
-        if (mode == Mode.None || (mode == Mode.Detected && !HasSchemaId(record, isKey)))
+        (Mode mode, string topic) = (isKey ? Keys : Values, record.Partition.Topic);
+        if (mode == Mode.None)
         {
-            return bytes;
+            return null;
+        }
+
+        ReadOnlySpan<byte> bytes = isKey ? record.Key : record.Value;
+        ReadOnlySpan<byte> header = RemoteSchemas.IdHeaderOf(record.Headers, isKey);
+        if (mode == Mode.Detected && !SchemaFrame.IsLikely(bytes, header))
+        {
+            Warn(record, isKey, _decoded.Contains((topic, isKey)) ? "has no schema, unlike earlier ones" : null);
+            return null;
         }
 
         try
         {
-            ConnectAsync().GetAwaiter().GetResult();
-            return Encoding.UTF8.GetBytes(_deserializer!
-                .DeserializeAsync(bytes.ToArray(), record.Partition.Topic, isKey, record.Headers, cancellation)
-                .AsTask().GetAwaiter().GetResult()!);
+            SchemaFrame frame = SchemaFrame.Require(bytes, header);
+            LoadedSchema schema =
+                (mode == Mode.Required ? schemas.Find(frame, topic, isKey) : schemas.Guess(frame, topic, isKey))
+                ?? throw new FormatException(RemoteSchemas.Lacks(frame));
+            ReadOnlyMemory<byte> json = schema.Decode(bytes, header, withDefaults: context.Screen.IsForPerson);
+            _decoded.Add((topic, isKey));
+            RegisteredSchema known = schema.Registered;
+            string format = SchemaFiles.Formats[(int)known.Schema.Type];
+            return (json, new(format, bytes.ToArray(), known.Id > 0 ? known.Id : null, known.Guid));
         }
         catch (Exception error) when (
-            mode == Mode.Detected && error is FormatException or IOException or ToolException or KafkaException)
+            mode == Mode.Detected && (error is FormatException || RemoteSchemas.IsFailure(error)))
         {
-            (Keys, Values) = isKey ? (Mode.None, Values) : (Keys, Mode.None);
-            context.Warn(
-                $"{(isKey ? "keys" : "values")} are printed as they are: {record.Partition} offset {record.Offset} "
-                + $"seems to have a schema, but could not be decoded: {error.Message}");
-            return bytes;
+            if (error is not FormatException)
+            {
+                // Each further schema would wait for the registry again.
+                (Keys, Values) = isKey ? (Mode.None, Values) : (Keys, Mode.None);
+            }
+
+            Warn(record, isKey, $"seems to have a schema, but could not be decoded: {error.Message}");
+            return null;
+        }
+    }
+
+    private void Warn(scoped in PrintedRecord record, bool isKey, string? problem)
+    {
+        if (problem is not null && _warned.Add((record.Partition.Topic, isKey)))
+        {
+            context.Warn($"some {(isKey ? "keys" : "values")} are printed as they are: {record.Partition} offset "
+                + $"{record.Offset} {problem}");
         }
     }
 }

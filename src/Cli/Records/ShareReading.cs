@@ -1,10 +1,13 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Sharing;
 using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Records;
 
-/// <summary><c>consume --share-group</c>: accepts each record after printing it, and releases the rest.</summary>
+/// <summary><c>consume --share-group</c>: accepts each record after printing it, rejects a skipped one, and releases
+/// the rest.</summary>
 internal static class ShareReading
 {
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(500);
@@ -40,6 +43,7 @@ internal static class ShareReading
                     + $"again: {error.Message}");
             }
         };
+        await NoteStartAsync(context, group, cancellation);
         consumer.Subscribe(topics);
         try
         {
@@ -51,6 +55,33 @@ internal static class ShareReading
         }
     }
 
+    /// <summary>Tells a person that a new group skips the old records, which would look like an empty topic.</summary>
+    private static async Task NoteStartAsync(ToolContext context, string group, CancellationToken cancellation)
+    {
+        const string Key = "share.auto.offset.reset";
+        if (!Confirmation.IsWatched(context))
+        {
+            return;
+        }
+
+        try
+        {
+            await using KafkaAdmin admin = context.SideAdmin(context.DetailTimeout);
+            ConfigResource resource = new(ConfigResourceType.Group, group);
+            var configs = (await admin.Configs.DescribeAsync([resource], new ConfigDetail(), cancellation))[resource];
+            if (configs.IsOk && configs.Value.Any(entry => entry is { Name: Key, Value: "latest" })
+                && (await admin.Groups.ListAvailableAsync(cancellation: cancellation)).All(one => one.Id != group))
+            {
+                context.Warn($"the new share group '{group}' starts at the end, and prints only new records. For old "
+                    + $"ones, first run 'kraftsharp configs alter group NAME --set {Key}=earliest' with another name");
+            }
+        }
+        catch (KafkaException)
+        {
+            // The consumer meets the same error, and reports it.
+        }
+    }
+
     private static async Task PrintAsync(
         KafkaShareConsumer consumer, long left, RecordPrinter printer, WaitWarnings waits,
         CancellationToken cancellation)
@@ -59,19 +90,23 @@ internal static class ShareReading
         {
             IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(PollTime, cancellation);
             await waits.UpdateAsync(consumer.WaitReason);
-            int count = (int)Math.Min(records.Count, left);
-            foreach (ConsumerRecord record in records.Take(count))
+            AcknowledgeType[] results = new AcknowledgeType[records.Count];
+            for (int i = 0; i < records.Count; i++)
             {
-                printer.Print(new PrintedRecord(record));
+                results[i] = left switch
+                {
+                    0 => AcknowledgeType.Release,
+                    _ when printer.Print(new PrintedRecord(records[i])) => AcknowledgeType.Accept,
+                    _ => AcknowledgeType.Reject,
+                };
+                left -= results[i] == AcknowledgeType.Accept ? 1 : 0;
             }
 
             printer.Flush();
             for (int i = 0; i < records.Count; i++)
             {
-                consumer.Acknowledge(records[i], i < count ? AcknowledgeType.Accept : AcknowledgeType.Release);
+                consumer.Acknowledge(records[i], results[i]);
             }
-
-            left -= count;
         }
     }
 }

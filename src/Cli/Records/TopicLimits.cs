@@ -18,12 +18,13 @@ internal sealed class TopicLimits(IReadOnlyDictionary<string, string?> configs, 
     private readonly long? _maxPastMs = Number(configs, MaxPastKey);
     private readonly long? _maxFutureMs = Number(configs, MaxFutureKey);
     private readonly long? _retentionMs = Number(configs, "retention.ms");
-    private readonly bool _isCompacted = HasPolicy(configs, "compact");
     private readonly bool _deletes = HasPolicy(configs, "delete");
     private readonly bool _keepsTimestamps = configs.GetValueOrDefault("message.timestamp.type") != "LogAppendTime";
 
     /// <summary>False if the settings could not be read, as without DESCRIBE_CONFIGS.</summary>
     public bool AreKnown => configs.Count > 0;
+
+    public bool IsCompacted { get; } = HasPolicy(configs, "compact");
 
     /// <summary>The age of a producer's timestamp at which its record expires; null if it is unknown.</summary>
     public long? RetentionMs =>
@@ -32,7 +33,7 @@ internal sealed class TopicLimits(IReadOnlyDictionary<string, string?> configs, 
     /// <exception cref="KafkaException">The broker would reject the record, with this error code.</exception>
     public void Check(in ProducerRecord record, long nowMs)
     {
-        if (_isCompacted && record.Key is null)
+        if (IsCompacted && record.Key is null)
         {
             throw new KafkaException(
                 ErrorCode.InvalidRecord, $"the record has no key, which the compacted topic '{record.Topic}' needs");

@@ -6,10 +6,13 @@ internal sealed class WaitWarnings(ToolContext context, string? hint = null)
 {
     private bool _isWaiting;
 
-    public Task UpdateAsync(string? waitReason)
+    /// <param name="betterHint">Replaces the usual hint.</param>
+    public Task UpdateAsync(string? waitReason, string? betterHint = null)
     {
         bool isNew = waitReason is not null && !_isWaiting;
         _isWaiting = waitReason is not null;
-        return isNew ? CommandErrors.PrintWaitAsync(context, $"waiting for {waitReason}", hint) : Task.CompletedTask;
+        return isNew
+            ? CommandErrors.PrintWaitAsync(context, $"waiting for {waitReason}", betterHint ?? hint)
+            : Task.CompletedTask;
     }
 }

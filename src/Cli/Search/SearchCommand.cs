@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using KRaftSharp.Cli.Records;
-using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
 
@@ -25,7 +24,7 @@ internal sealed class SearchCommand
         Description = "Ignore case in the text, key, headers and compared values",
     };
 
-    private readonly Option<string?> _key = new("--key", "-k") { Description = "Only this exact key" };
+    private readonly Option<string?> _key = new("--key", "-k") { Description = "Only this whole key" };
     private readonly Option<string[]> _headers = new("--header", "-H") { Description = "NAME[=VALUE]; repeatable" };
 
     private readonly Option<string[]> _where = new("--where", "-w")
@@ -57,11 +56,7 @@ internal sealed class SearchCommand
         DefaultValueFactory = _ => "read_committed",
     };
 
-    private readonly Option<string> _format = new("--format", "-f")
-    {
-        Description = "As for consume: json, hex, msgpack, or text such as '%p %o %k %s\\n'",
-        DefaultValueFactory = _ => RecordFormat.Default,
-    };
+    private readonly PrintOptions _print = new("As for consume: json, hex, msgpack, or text such as '%p %o %k %s\\n'");
 
     private readonly AdminEndpoints _endpoints = new();
 
@@ -72,7 +67,8 @@ internal sealed class SearchCommand
         {
             search._topic, search._text, search._regex, search._ignoreCase, search._key, search._headers, search._where,
             search._partitions, search._since, search._until, search._fromOffset, search._toOffset, search._newest,
-            search._follow, search._max, search._raw, search._isolation, search._format, search._endpoints.Urls,
+            search._follow, search._max, search._raw, search._isolation, search._print.Format, search._print.Skip,
+            search._endpoints.Urls,
         };
         search._isolation.AcceptOnlyFromAmong("read_committed", "read_uncommitted");
         search._topic.CompleteWith(Completions.Topics(options));
@@ -82,9 +78,7 @@ internal sealed class SearchCommand
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
         string topic = context.Required(_topic), query = QueryOf(context);
-        string format = context.Screen.IsJson ? RecordPrinter.Json : context.Value(_format)!;
-        await using RecordPrinter printer = new(
-            SchemaFiles.TypeOf(format) is null ? format : RecordFormat.Default, context.Configuration);
+        await using RecordPrinter printer = _print.PrinterFor(context);
         SearchStream stream =
             new(context, printer, topic, context.Value(_newest), context.Value(_max) ?? long.MaxValue);
         Uri[] given = _endpoints.Given(context);
@@ -132,7 +126,7 @@ internal sealed class SearchCommand
             ("from_offset", context.Value(_fromOffset)), ("to_offset", context.Value(_toOffset)),
             ("order", context.Value(_newest) ? "newest" : "oldest"), ("limit", context.Value(_max) ?? 0),
             ("ignore_case", context.Value(_ignoreCase)), ("follow", context.Value(_follow)),
-            ("raw", context.Value(_raw)),
+            ("raw", context.Value(_raw)), ("msgpack", _print.LayoutOf(context) == StoredForm.MessagePack ? true : null),
             ("committed", !"read_uncommitted".Equals(isolation, StringComparison.OrdinalIgnoreCase)),
         ];
         Usage.RejectIf(context.Value(_max) < 1, "--max-messages must be 1 or more");

@@ -2,7 +2,9 @@ using System.Text;
 using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client;
+using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
@@ -95,13 +97,32 @@ internal sealed class SearchStream(
 
         _lastOffsets[partition] = offset;
         _printed++;
-        printer.Print(new PrintedRecord(
+        (JsonElement key, JsonElement value) = (hit.GetProperty("key"), hit.GetProperty("value"));
+        StoredForm? stored = StoredOf(value);
+        PrintedRecord record = new(
             new TopicPartition(topic, partition), offset, hit.GetProperty("timestamp_ms").GetInt64(),
-            BytesOf(hit.GetProperty("key")), BytesOf(hit.GetProperty("value")),
+            BytesOf(key), printer.NeedsStoredValue && stored is not null ? stored.Bytes : BytesOf(value),
             [
                 .. hit.GetProperty("headers").EnumerateArray().Select(header =>
                     new RecordHeader(header.GetProperty("name").GetString()!, BytesOf(header.GetProperty("value")))),
-            ]));
+            ]);
+        printer.Print(record with { StoredKey = StoredOf(key), StoredValue = stored });
+    }
+
+    /// <summary>Returns null unless the node has decoded the key or value.</summary>
+    private static StoredForm? StoredOf(JsonElement field)
+    {
+        if (field.ValueKind == JsonValueKind.Null || !field.TryGetProperty("base64", out JsonElement bytes))
+        {
+            return null;
+        }
+
+        return field.TryGetProperty("schema", out JsonElement schema)
+            ? new(
+                SchemaFiles.Formats[(int)Enum.Parse<SchemaType>(schema.GetProperty("type").GetString()!, true)],
+                bytes.GetBytesFromBase64(), schema.GetProperty("id").GetInt32(),
+                schema.TryGetProperty("guid", out JsonElement guid) ? guid.GetGuid() : null)
+            : new(StoredForm.MessagePack, bytes.GetBytesFromBase64());
     }
 
     /// <returns>True if the search is complete.</returns>

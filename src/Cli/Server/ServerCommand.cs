@@ -1,6 +1,7 @@
 using System.CommandLine;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Configuration;
 using KRaftSharp.Server.Hosting;
@@ -71,6 +72,15 @@ internal static class ServerCommand
                 Complete(source.ReadForCheck(arguments, output.WarnOfFile), source.HasFile(arguments), data);
             setup.Warnings.ToList().ForEach(output.Warn);
             ServerCheck.Run(setup.Config, output.Warn);
+            foreach (string key in setup.Config.UnknownKeys)
+            {
+                if (SimilarNames.Of(key, BrokerConfigs.All.All.Concat(OwnConfigs.All.All).Select(one => one.Name))
+                    is [var similar, ..] && similar != key)
+                {
+                    output.Warn($"configuration {key}: did you mean {similar}?");
+                }
+            }
+
             output.Write();
             arguments.InvocationConfiguration.Output.WriteLine($"the settings of node {setup.Config.NodeId} are valid");
             return 0;

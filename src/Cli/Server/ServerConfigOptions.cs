@@ -49,13 +49,13 @@ internal sealed class ServerConfigOptions
     /// </summary>
     /// <exception cref="NodeConfigException">A source cannot be read.</exception>
     public NodeInput ReadForCheck(ParseResult arguments, Action<string> warn) =>
-        ReadInto(new(_sources), arguments, warn);
+        ReadInto(new(_sources), arguments, warn, namesRepeats: true);
 
     /// <summary>Adds all sources. After an error, the input has those before it.</summary>
     /// <exception cref="NodeConfigException">A source cannot be read.</exception>
-    public NodeInput ReadInto(NodeInput input, ParseResult arguments, Action<string> warn)
+    public NodeInput ReadInto(NodeInput input, ParseResult arguments, Action<string> warn, bool namesRepeats = false)
     {
-        input.Add(arguments.GetValue(_config) is { } file ? ReadFile(file, warn) : []);
+        input.Add(arguments.GetValue(_config) is { } file ? ReadFile(file, warn, namesRepeats) : []);
         IDictionary variables = Environment.GetEnvironmentVariables();
         input.Add(EnvironmentProperties.Parse(
             variables.Keys.Cast<string>().ToDictionary(name => name, name => (string?)variables[name] ?? "")));
@@ -75,11 +75,12 @@ internal sealed class ServerConfigOptions
         return input;
     }
 
-    private Dictionary<string, string> ReadFile(FileInfo file, Action<string> warn)
+    private Dictionary<string, string> ReadFile(FileInfo file, Action<string> warn, bool namesRepeats)
     {
         try
         {
             string text = TextFile.Decode(_sources.ReadBytes(file.FullName));
+            PropertyWarnings.CheckRepeats(file.ToString(), namesRepeats ? text : "", warn);
             return PropertyText.Parse(PropertyWarnings.Check(file.ToString(), text, warn));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)

@@ -27,6 +27,9 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
 
     public MissingRights Rights { get; } = new();
 
+    /// <summary>True if a quota has delayed the command noticeably.</summary>
+    public bool IsThrottled => Volatile.Read(ref _throttles) > 0;
+
     /// <summary>Completes with a message when only another cluster responds.</summary>
     public Task<string> Replaced => _replaced.Task;
 

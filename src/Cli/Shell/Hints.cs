@@ -108,6 +108,5 @@ internal static class Hints
     };
 
     /// <summary>Returns a question that offers the similar names, or null if there are none.</summary>
-    public static string? Suggest(string wrong, IEnumerable<string> known) =>
-        SimilarNames.Of(wrong, known) is [_, ..] similar ? $"did you mean '{string.Join("' or '", similar)}'?" : null;
+    public static string? Suggest(string wrong, IEnumerable<string> known) => SimilarNames.Hint(wrong, known);
 }

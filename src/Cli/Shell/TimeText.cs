@@ -38,7 +38,7 @@ internal static partial class TimeText
         };
         return ms <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
             ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(ms, 0))
-            : throw Invalid(text, "it is after the year 9999; a number must be in milliseconds, which have 13 digits");
+            : throw Invalid(text, UnixTime.Mistake(ms)!);
     }
 
     /// <summary>Returns the time in the local zone, and its distance from now.</summary>
@@ -51,7 +51,8 @@ internal static partial class TimeText
 
     private static long ParseNumber(string text) => text switch
     {
-        { Length: 9 or 10 } => throw Invalid(text, $"it looks like Unix seconds; in milliseconds it is {text}000"),
+        _ when long.TryParse(text, CultureInfo.InvariantCulture, out long number)
+            && UnixTime.Mistake(number) is { } mistake => throw Invalid(text, mistake),
         { Length: >= 6 and <= 11 } or (['2', '0', ..] and { Length: 4 or 12 or 14 }) =>
             throw Invalid(text, "it can be a date or Unix milliseconds; write a time such as 2026-01-31T10:00Z"),
         _ => long.TryParse(text, CultureInfo.InvariantCulture, out long ms) ? ms : long.MaxValue,

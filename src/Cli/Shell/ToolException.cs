@@ -1,3 +1,4 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli;
@@ -9,4 +10,6 @@ internal sealed class ToolException(string message, string hint, ErrorCode error
     public string Hint => hint;
 
     public ErrorCode Error => error;
+
+    public static ToolException Of(RefusalException refusal) => new(refusal.Message, refusal.Remedy, refusal.Error);
 }

@@ -21,12 +21,11 @@ internal sealed class RegistryOption
     /// <summary>Connects to the URLs that the user gave, which can be any service, or else to the cluster's registry.
     /// </summary>
     /// <exception cref="ToolException">No registry of the cluster was found.</exception>
-    public async Task<SchemaRegistryClient> ConnectAsync(ToolContext context, CancellationToken cancellation)
-    {
-        string? given = context.Value(Url) ?? context.Profile?.Registry
-            ?? context.Config(warns: false).ForRegistry()["url"] ?? context.Variable(ClusterOptions.RegistryVariable);
-        return Connect(context.Config(warns: false), given ?? await DiscoverAsync(context, cancellation));
-    }
+    public async Task<SchemaRegistryClient> ConnectAsync(ToolContext context, CancellationToken cancellation) =>
+        Connect(context.Config(warns: false), GivenUrls(context) ?? await DiscoverAsync(context, cancellation));
+
+    public string? GivenUrls(ToolContext context) => context.Value(Url) ?? context.Profile?.Registry
+        ?? context.Config(warns: false).ForRegistry()["url"] ?? context.Variable(ClusterOptions.RegistryVariable);
 
     // An address in a broker's config can lead elsewhere: its port was taken, or the broker runs in a container.
     private static async Task<string> DiscoverAsync(ToolContext context, CancellationToken cancellation)

@@ -158,8 +158,34 @@ internal sealed class SchemasCommand(ClusterOptions options)
                     : RegistryErrors.Incompatible($"incompatible with {subject}", reasons);
             }
 
+            Confirmation.Tell(context, await EffectsOfCheckAsync(registry, subject, cancellation));
             context.Done($"compatible with {subject}", ("subject", subject), ("compatible", true));
         });
+
+    /// <summary>Says so if a check has passed only because there was nothing to compare.</summary>
+    private static async Task<Effect[]> EffectsOfCheckAsync(
+        SchemaRegistryClient registry, string subject, CancellationToken cancellation)
+    {
+        const string Nothing = "Nothing was compared";
+        bool isNew = await VersionsAsync(registry, subject, cancellation) is [];
+        try
+        {
+            if (isNew)
+            {
+                string question = await QuestionAsync(registry, subject, cancellation);
+                return [Effect.Notice($"{Nothing}: there is no subject '{subject}', so any schema passes.{question}")];
+            }
+
+            return await registry.GetCompatibilityAsync(subject, cancellation) == "NONE"
+                ? [Effect.Notice($"{Nothing}: the compatibility level of '{subject}' is NONE.")]
+                : [];
+        }
+        catch (SchemaRegistryException)
+        {
+            // A hosted registry can allow the check, but not the list of subjects or their configs.
+            return isNew ? [Effect.Notice($"{Nothing}: there is no subject '{subject}'.")] : [];
+        }
+    }
 
     private Command Delete()
     {

@@ -72,6 +72,13 @@ internal static class ConfigEdits
             .. resource.Type == ConfigResourceType.Group
                 ? GroupEffects.OfConfigs(resource.Name, await facts.GroupsAsync())
                 : [],
+            .. resource.Type == ConfigResourceType.Topic && keys.Contains("min.insync.replicas")
+                && (await admin.Topics.DescribeAsync([resource.Name], cancellation))[resource.Name]
+                    is { IsOk: true } topic
+                ? TopicEffects.OfMinIsr(
+                    resource.Name, topic.Value.Partitions.Min(one => one.Replicas.Count),
+                    changes.Select(one => (one.Name, one.Value)))
+                : [],
             .. ConfigEffects.Of(await LossAsync(context, resource, changes, cancellation)),
         ];
         PrintInWords(context, changes);

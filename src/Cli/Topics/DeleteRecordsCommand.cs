@@ -2,6 +2,8 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Topics;
 
@@ -20,10 +22,11 @@ internal static class DeleteRecordsCommand
             Description = $"Delete the records older than this time: {TimeText.Examples}",
         };
         Option<bool> all = new("--all") { Description = "Delete every acknowledged record" };
+        Option<bool> dryRun = new("--dry-run") { Description = "Count the records without deleting them" };
         Confirmation confirmation = new();
         Command command = new("delete-records", "Delete the oldest records of partitions")
         {
-            where, before, time, all, confirmation.Yes,
+            where, before, time, all, dryRun, confirmation.Yes,
         };
         return command.Run(options, async (context, cancellation) =>
         {
@@ -43,20 +46,51 @@ internal static class DeleteRecordsCommand
             Dictionary<TopicPartition, long> limits = moment is null
                 ? partitions.ToDictionary(partition => partition, _ => offset ?? Deletions.AllRecords)
                 : await LimitsAsync(context, admin, partitions, moment.Value, cancellation);
+            bool isDryRun = context.Value(dryRun);
+            var planned = isDryRun ? await TryAsync(context, admin, limits, cancellation) : null;
             ChangeReport changes = await confirmation.ReviewAsync(
-                context, await Deletions.OfRecordsAsync(context, limits, cancellation),
-                partitions.Select(one => one.Topic), isDryRun: false, cancellation);
+                context, await Deletions.OfRecordsAsync(context, limits, isDryRun, cancellation),
+                partitions.Select(one => one.Topic), isDryRun, cancellation);
             foreach ((TopicPartition partition, Outcome<long> result) in
-                (await admin.Logs.DeleteRecordsAsync(limits, cancellation)).OrderBy(
+                (planned ?? await admin.Logs.DeleteRecordsAsync(limits, cancellation)).OrderBy(
                     pair => pair.Key.Topic, StringComparer.Ordinal).ThenBy(pair => pair.Key.Partition))
             {
                 long start = result.IsOk ? result.Value : -1;
                 changes.Add(
-                    result, $"{partition} starts at {start}", ("partition", partition.ToString()),
-                    ("logStart", Cell.Known(start)));
+                    result, $"{partition} {(isDryRun ? "would start" : "starts")} at {start}",
+                    ("partition", partition.ToString()), ("logStart", Cell.Known(start)));
             }
 
             return context.Finish(changes);
+        });
+    }
+
+    /// <summary>Returns the log start offsets that the deletion would lead to, or its errors.</summary>
+    private static async Task<IReadOnlyDictionary<TopicPartition, Outcome<long>>> TryAsync(
+        ToolContext context, KafkaAdmin admin, Dictionary<TopicPartition, long> limits, CancellationToken cancellation)
+    {
+        const string Key = "cleanup.policy";
+        ConfigResource[] topics = [.. limits.Keys.Select(one => ConfigResource.Topic(one.Topic)).Distinct()];
+        var configs = await admin.Configs.DescribeAsync(topics, new ConfigDetail { Keys = [Key] }, cancellation);
+        foreach (ConfigResource topic in topics)
+        {
+            await new PlanChecks(admin, cancellation).RequireOnTopicAsync(topic.Name, AclOperation.Delete);
+            string policy = configs[topic] is { IsOk: true, Value: [{ Value: { } value }] } ? value : "delete";
+            if (RecordDeletion.Refusal(topic.Name, Has("delete"), Has("compact")) is { } refusal)
+            {
+                throw ToolException.Of(refusal);
+            }
+
+            bool Has(string part) => policy.Contains(part, StringComparison.Ordinal);
+        }
+
+        var starts = await TopicLookup.OffsetsAsync(context, admin, limits.Keys, OffsetSpec.Earliest, cancellation);
+        var ends = await TopicLookup.OffsetsAsync(context, admin, starts.Keys, OffsetSpec.Latest, cancellation);
+        return ends.ToDictionary(one => one.Key, one => limits[one.Key] switch
+        {
+            Deletions.AllRecords => Outcome.Of(one.Value),
+            >= 0 and long limit when limit <= one.Value => Outcome.Of(Math.Max(limit, starts[one.Key])),
+            _ => Outcome.Failed<long>(ErrorCode.OffsetOutOfRange, $"the log ends at {one.Value}"),
         });
     }
 

@@ -36,10 +36,10 @@ internal static class Deletions
 
     /// <param name="limits">The offset before which each partition loses its records.</param>
     public static async Task<IEnumerable<Effect>> OfRecordsAsync(
-        ToolContext context, Dictionary<TopicPartition, long> limits, CancellationToken cancellation) =>
+        ToolContext context, Dictionary<TopicPartition, long> limits, bool isDryRun, CancellationToken cancellation) =>
         from topic in await CountAsync(context, limits, cancellation)
         from effect in TopicEffects.OfDeletedRecords(topic.Key, topic.Value.Deleted, topic.Value.Kept)
-        where effect.Kind != EffectKind.Loss || IsTold(context, topic.Key)
+        where effect.Kind != EffectKind.Loss || isDryRun || IsTold(context, topic.Key)
         select effect;
 
     private static bool IsTold(ToolContext context, string topic) =>

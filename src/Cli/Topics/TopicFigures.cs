@@ -35,6 +35,10 @@ internal sealed class TopicFigures(Numbers starts, Numbers ends, Numbers sizes)
 
     public Cell SizeOf(TopicView topic) => Cell.Bytes(Sum(topic, sizes) ?? -1);
 
+    /// <summary>Puts the largest topics first, and those of unknown size last.</summary>
+    public IEnumerable<TopicView> BySize(IEnumerable<TopicView> topics) =>
+        topics.OrderByDescending(topic => Sum(topic, sizes));
+
     /// <summary>Returns the <see cref="Columns"/> of a partition.</summary>
     public Cell[] Of(TopicPartition partition) =>
     [

@@ -2,6 +2,7 @@ using System.Globalization;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Topics;
@@ -50,9 +51,7 @@ internal static class TopicLookup
             {
                 partitions.Add((uint)index < (uint)count
                     ? new TopicPartition(name, index)
-                    : throw new ToolException(
-                        $"topic '{name}' has partitions 0 to {count - 1}, not {index}",
-                        $"'kraftsharp topics describe {name}' shows them", ErrorCode.UnknownTopicOrPartition));
+                    : throw ToolException.Of(RefusalException.OfPartition(name, count, index)));
             }
         }
 
@@ -119,7 +118,8 @@ internal static class TopicLookup
     private static ToolException NoPatterns(string name, ErrorCode error) =>
         new($"topic '{name}' does not exist", PatternHint, error);
 
-    private static (string Topic, int[]? Partitions) Parse(string text)
+    /// <summary>Splits <c>topic:0,1</c>. A topic alone has null for its partitions.</summary>
+    public static (string Topic, int[]? Partitions) Parse(string text)
     {
         int colon = text.LastIndexOf(':');
         return colon < 0

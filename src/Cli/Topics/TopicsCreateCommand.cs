@@ -46,8 +46,9 @@ internal static class TopicsCreateCommand
                 }),
             ];
             var results = await admin.Topics.CreateAsync(wanted, checkOnly, cancellation);
-            Confirmation.Tell(
-                context, results.Where(one => one.Value.IsOk).SelectMany(one => TopicEffects.OfCreation(one.Key)));
+            Confirmation.Tell(context, results.Where(one => one.Value.IsOk).SelectMany(one =>
+                TopicEffects.OfCreation(one.Key).Concat(TopicEffects.OfMinIsr(
+                    one.Key, one.Value.Value.ReplicationFactor, settings.Select(set => (set.Name, set.Value))))));
             if (context.Value(ifNotExists))
             {
                 await WarnOfDifferencesAsync(

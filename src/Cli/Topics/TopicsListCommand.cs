@@ -30,10 +30,11 @@ internal static class TopicsListCommand
         {
             Description = "Only topics with a replica on a stopped broker or a failed disk",
         };
+        Option<bool> bySize = new("--largest-first") { Description = "Sort by size instead of by name" };
         NameArgument name = new("topics");
         Command command = new("list", "List topics with their sizes; with several filters, those that match any")
         {
-            name, isInternal, underReplicated, underMinIsr, atMinIsr, unavailable, offline,
+            name, isInternal, underReplicated, underMinIsr, atMinIsr, unavailable, offline, bySize,
         };
         return command.Run(options, async (context, admin, cancellation) =>
         {
@@ -52,7 +53,8 @@ internal static class TopicsListCommand
                 : null;
             TopicView[] shown = [.. topics.Where(topic => !isFiltered || Matches(topic))];
             context.Screen.Show(await ReportAsync(
-                context, shown, all is [] ? "there are no topics" : "no topic matches the filters", cancellation));
+                context, shown, all is [] ? "there are no topics" : "no topic matches the filters",
+                context.Value(bySize), cancellation));
 
             bool Matches(TopicView topic)
             {
@@ -71,7 +73,7 @@ internal static class TopicsListCommand
     private static int Leaderless(TopicView topic) => topic.Partitions.Count(one => one.LeaderId < 0);
 
     private static async Task<Report> ReportAsync(
-        ToolContext context, TopicView[] topics, string empty, CancellationToken cancellation)
+        ToolContext context, TopicView[] topics, string empty, bool bySize, CancellationToken cancellation)
     {
         Task<TierCells> asked = TierCells.ReadAsync(context, topic: null, cancellation);
         TopicFigures figures = await TopicFigures.ReadAsync(context, topics, cancellation);
@@ -96,7 +98,7 @@ internal static class TopicsListCommand
                 .. topics.Sum(Leaderless) > 0 && topics.Sum(Behind) > 0 ? (string[])["out of sync"] : [],
             ],
         };
-        foreach (TopicView topic in topics)
+        foreach (TopicView topic in bySize ? figures.BySize(topics) : topics)
         {
             (int behind, int leaderless) = (Behind(topic), Leaderless(topic));
             report.Add(

@@ -10,6 +10,10 @@ internal static class SimilarNames
     public static string Question(string wrong, IEnumerable<string> known) =>
         Of(wrong, known) is [_, ..] similar ? $" Did you mean '{string.Join("' or '", similar)}'?" : "";
 
+    /// <summary>Returns the question as a remedy, or null if no name is similar.</summary>
+    public static string? Hint(string wrong, IEnumerable<string> known) =>
+        Of(wrong, known) is [_, ..] similar ? $"did you mean '{string.Join("' or '", similar)}'?" : null;
+
     /// <summary>Returns up to three similar names, the closest first.</summary>
     public static IReadOnlyList<string> Of(string wrong, IEnumerable<string> known)
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 
@@ -16,6 +17,17 @@ internal static class TopicEffects
                 + "settings of its own. Leave it out, unless you mean to choose its partitions for good."),
         ]
         : [];
+
+    /// <summary>Warns if the given settings of a topic ask for more in-sync replicas than it has.</summary>
+    /// <param name="replicas">The fewest of any partition; 0 or less if that is not known.</param>
+    public static IEnumerable<Effect> OfMinIsr(
+        string topic, int replicas, IEnumerable<(string Key, string? Value)> settings) =>
+        from one in settings
+        where one.Key == "min.insync.replicas" && replicas > 0
+            && int.TryParse(one.Value, CultureInfo.InvariantCulture, out int wanted) && wanted > replicas
+        select Effect.Notice(
+            $"min.insync.replicas={one.Value} is more than the {Amounts.Of(replicas, "replica")} of topic '{topic}'. "
+            + "Each replica must then be in sync, so writes with acks=all fail while one of its brokers is down.");
 
     /// <summary>Names what an existing topic has in place of the values that its creation asks for.</summary>
     public static IEnumerable<Effect> OfRepeatedCreation(

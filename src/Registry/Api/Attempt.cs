@@ -65,6 +65,7 @@ internal sealed record Attempt(RegistryResponse Response, RegistryChange? Change
         RegistryResponse response = new(value is null ? 204 : 200, contentType, [])
         {
             Changes = call.Change.Records.ConvertAll(SubjectChange.Of),
+            Warning = call.Warning,
         };
         long size = Footprint.Of(value);
         if (size > ResponseChunks.MaxWholeBytes && call.Request.Budget is not null)

@@ -39,6 +39,9 @@ internal sealed record RegistryCall(
 {
     public RegistryState State => Change.State;
 
+    /// <summary>Becomes the <see cref="RegistryResponse.Warning"/>.</summary>
+    public string? Warning { get; set; }
+
     /// <summary>The subject in the path, or the whole context if the path has none.</summary>
     public string Scope => SubjectNames.Qualify(Target.Context, Arguments.FirstOrDefault() ?? "");
 
@@ -96,9 +99,7 @@ internal sealed record RegistryCall(
         .Skip(Query("offset") is { Length: > 0 } offset ? Number(offset) : 0)
         .Take(Query("limit") is { Length: > 0 } text && Number(text) is > 0 and int limit ? Math.Min(limit, max) : max);
 
-    public string Unalias(string subject) => State.Configs.GetValueOrDefault(subject)?.Alias is { } alias
-        ? SubjectNames.Qualify(SubjectNames.ContextOf(subject), alias)
-        : subject;
+    public string Unalias(string subject) => State.Unalias(subject);
 
     /// <summary>Parses a version, and returns a JSON value that is made of it.</summary>
     public T FromParsed<T>(SchemaVersion version, Func<ParsedSchema, T> make) =>

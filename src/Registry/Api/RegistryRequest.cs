@@ -17,7 +17,8 @@ public sealed record RegistryRequest(string Method, string Target, ReadOnlyMemor
     /// <summary>Reads a body that has not arrived yet. Called only for an allowed request.</summary>
     public Func<ValueTask<byte[]>>? ReadBody { get; init; }
 
-    /// <summary>Sees a body before its route runs, and can throw a <see cref="RegistryException"/>.</summary>
+    /// <summary>Sees a request with a body, or a write with a query, before its route runs. It can throw a
+    /// <see cref="RegistryException"/>.</summary>
     public Func<RoutedBody, ValueTask>? CheckBody { get; init; }
 
     /// <summary>Null does all work on the calling thread, and returns a large response whole.</summary>
@@ -34,6 +35,9 @@ public sealed record RegistryResponse(int Status, string ContentType, byte[] Bod
 {
     /// <summary>Replaces the body of a large response. Each piece is valid until the next is taken.</summary>
     public IEnumerable<ReadOnlyMemory<byte>>? Pieces { get; init; }
+
+    /// <summary>A caveat for the caller, which the body of Confluent's API has no place for.</summary>
+    public string? Warning { get; init; }
 
     /// <summary>The changes that the request has made. Registering a known schema changes nothing.</summary>
     public IReadOnlyList<SubjectChange> Changes { get; init; } = [];

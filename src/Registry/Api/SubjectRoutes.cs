@@ -143,6 +143,14 @@ internal static class SubjectRoutes
                 : new SchemaCandidate(call.Change, call.Subject, body, call.Flag("normalize"));
             candidate.Validate();
             messages = candidate.Check(versions, inherits: false);
+            if (call.State.Latest(call.Subject) is null)
+            {
+                call.Warning = $"Nothing was compared, because there is no subject '{call.Subject}'";
+            }
+            else if (call.Change.ConfigOf(call.Subject).Level?.Known == CompatibilityLevel.None)
+            {
+                call.Warning = $"Nothing was compared, because the compatibility level of '{call.Subject}' is NONE";
+            }
         }
         catch (RegistryException error) when (error.Code == (int)RegistryError.InvalidSchema && call.Flag("verbose"))
         {

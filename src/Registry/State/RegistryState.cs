@@ -64,6 +64,11 @@ internal sealed record RegistryState
         return found is { IsDeleted: true } && !withDeleted ? null : found;
     }
 
+    /// <summary>Returns the subject for which a name is an alias, or else the name.</summary>
+    public string Unalias(string subject) => Configs.GetValueOrDefault(subject)?.Alias is { } alias
+        ? SubjectNames.Qualify(SubjectNames.ContextOf(subject), alias)
+        : subject;
+
     public SchemaVersion? Latest(string subject) => VersionsOf(subject).LastOrDefault();
 
     public IEnumerable<SchemaVersion> WithId(string context, int id) => Indexed((context, id));
@@ -76,6 +81,10 @@ internal sealed record RegistryState
     public IEnumerable<string> Namesakes(string subject) => SubjectNames.IsQualified(subject)
         ? [subject]
         : Contexts.Select(context => SubjectNames.Qualify(context, subject));
+
+    /// <summary>Finds the version that a record names. The subject is preferred, and selects the context.</summary>
+    public SchemaVersion? Find(SchemaFrame frame, string subject) =>
+        frame.Guid is { } guid ? WithGuid(guid).MaxBy(one => one.Subject == subject) : FindById(frame.Id, subject);
 
     /// <summary>Finds a version with an id. The subject selects the context, and may be empty.</summary>
     public SchemaVersion? FindById(int id, string subject)

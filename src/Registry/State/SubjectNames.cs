@@ -9,6 +9,9 @@ public static class SubjectNames
     public const string Global = ":.__GLOBAL:";
     public const string AnyContext = ":*:";
 
+    /// <summary>Returns the subject of a topic's keys or values, by Confluent's default strategy.</summary>
+    public static string OfTopic(string topic, bool isKey) => topic + (isKey ? "-key" : "-value");
+
     public static bool IsQualified(string subject) => subject is [':', '.', ..];
 
     public static string ContextOf(string subject) => IsQualified(subject) ? subject.Split(':', 3)[1] : DefaultContext;

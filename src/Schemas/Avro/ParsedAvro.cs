@@ -37,10 +37,10 @@ internal sealed class ParsedAvro : ParsedSchema
         new AvroComparison(options).Run(_root, ((ParsedAvro)writer)._root);
 
     protected override void ReadPayload(
-        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit) =>
+        ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>
         new AvroDecoder(output, limit).Decode(_root, payload);
 
     protected override void WritePayload(
-        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit) =>
+        JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit) =>
         output.Write(new AvroEncoder(limit).Encode(_root, value));
 }

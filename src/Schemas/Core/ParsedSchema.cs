@@ -35,8 +35,12 @@ internal abstract class ParsedSchema
     /// <summary>Writes a payload as JSON.</summary>
     /// <param name="messagePath">The indexes of a Protobuf message. Other languages ignore them.</param>
     /// <param name="limit">Default: in proportion to the payload.</param>
-    public void Decode(ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit? limit = null) =>
-        ReadPayload(payload, messagePath, output, limit ?? new WorkLimit(WorkLimit.StepsFor(payload.Length)));
+    /// <param name="withDefaults">True to add the fields that Protobuf leaves out for their default values.</param>
+    public void Decode(
+        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit? limit = null,
+        bool withDefaults = false) => ReadPayload(
+            payload, new(messagePath, withDefaults), output,
+            limit ?? new WorkLimit(WorkLimit.StepsFor(payload.Length)));
 
     /// <summary>Returns a payload as JSON text.</summary>
     public string Decode(ReadOnlySpan<byte> payload, int[] messagePath)
@@ -48,24 +52,31 @@ internal abstract class ParsedSchema
 
     /// <summary>Validates JSON in UTF-8 and converts it to a payload. After an error the output has a part.</summary>
     /// <param name="limit">Default: in proportion to the text.</param>
+    /// <param name="omitsDefaults">True to leave out the default values that Protobuf's libraries leave out.</param>
     public void Encode(
-        ReadOnlyMemory<byte> json, int[] messagePath, IBufferWriter<byte> output, WorkLimit? limit = null)
+        ReadOnlyMemory<byte> json, int[] messagePath, IBufferWriter<byte> output, WorkLimit? limit = null,
+        bool omitsDefaults = false)
     {
         limit ??= new WorkLimit(WorkLimit.OperationSteps + WorkLimit.StepsFor(json.Length));
         long held = limit.HeldBytes;
         limit.Scan(json.Length);
         limit.Hold(json.Length + (IndexBytesPerToken * JsonInput.MaxTokens(json.Span)));
         using JsonDocument document = JsonInput.Open(json);
-        WritePayload(document.RootElement, messagePath, output, limit);
+        WritePayload(document.RootElement, new(messagePath, !omitsDefaults), output, limit);
         limit.ReleaseTo(held);
     }
 
     protected abstract void ReadPayload(
-        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit);
+        ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit);
 
     protected abstract void WritePayload(
-        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit);
+        JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit);
 }
+
+/// <summary>The choices that only Protobuf has when a payload is converted.</summary>
+/// <param name="Path">The indexes of the message in its file.</param>
+/// <param name="HasDefaults">True if the result spells out default values.</param>
+internal readonly record struct MessageForm(int[] Path, bool HasDefaults);
 
 /// <summary>The other forms in which a client can ask for a schema.</summary>
 internal enum SchemaFormat

@@ -24,6 +24,15 @@ internal readonly record struct SchemaFrame(int Id, Guid? Guid)
         };
     }
 
+    /// <exception cref="FormatException">The data has no schema id.</exception>
+    public static SchemaFrame Require(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header) =>
+        Read(data, header) ?? throw new FormatException("the data has no schema id, neither in front nor in a header");
+
+    /// <summary>Guesses, without a registry, whether data has a schema id. Ids start at 1 and stay small, which tells
+    /// them from most other binary values.</summary>
+    public static bool IsLikely(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header) =>
+        Read(data, header) is { } frame && (!header.IsEmpty || frame.Id is > 0 and < 1 << 24);
+
     /// <summary>Returns the position of the payload in the data from which this frame was read.</summary>
     public int PayloadStart(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, bool hasPath, out int[] messagePath)
     {

@@ -41,11 +41,11 @@ internal sealed class ParsedJsonSchema : ParsedSchema
         new JsonComparison(options).Run(_root, ((ParsedJsonSchema)writer)._root);
 
     protected override void ReadPayload(
-        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit) =>
+        ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>
         CompactJson.Copy(payload, output, limit);
 
     protected override void WritePayload(
-        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit)
+        JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit)
     {
         if ((JsonKeys.FindRepeatedName(value, limit) ?? new JsonValidator(limit).Check(_root, value)) is { } error)
         {

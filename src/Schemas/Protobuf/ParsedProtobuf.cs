@@ -77,12 +77,12 @@ internal sealed class ParsedProtobuf : ParsedSchema
         Find(path) ?? throw new FormatException($"the schema has no message at index {string.Join('.', path)}");
 
     protected override void ReadPayload(
-        ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit limit) =>
-        new ProtoDecoder(output, limit).Read(MessageAt(messagePath), payload);
+        ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>
+        new ProtoDecoder(output, limit, form.HasDefaults).Read(MessageAt(form.Path), payload);
 
     protected override void WritePayload(
-        JsonElement value, int[] messagePath, IBufferWriter<byte> output, WorkLimit limit) =>
-        new ProtoEncoder(_pool, limit).Write(MessageAt(messagePath), value, output);
+        JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit) =>
+        new ProtoEncoder(_pool, limit, form.HasDefaults).Write(MessageAt(form.Path), value, output);
 
     /// <summary>Returns the pool with the limit for a new operation.</summary>
     private ProtoPool Pool()

@@ -7,7 +7,8 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>Writes one Protobuf message as JSON with the declared field names.</summary>
-internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit)
+/// <param name="withDefaults">True to add the <see cref="ProtoBlock.ImplicitFields"/> that the bytes lack.</param>
+internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool withDefaults)
 {
     /// <summary>The key for the bytes of all fields that the schema lacks.</summary>
     public const string UnknownKey = "@unknown";
@@ -50,13 +51,20 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit)
         WireMessage message = new(type, parts, limit);
         output.StartObject();
         int start = output.Length;
+
+        // As input, {"fields":{}} is a Struct with one entry, so an empty Struct must stay {}.
+        ReadOnlySpan<ProtoField> defaults =
+            withDefaults && type.FullName != WellKnownTypes.Struct ? type.ImplicitFields : [];
         foreach ((ProtoField field, IEnumerable<ArraySegment<byte>> values, _) in message.Fields())
         {
+            WriteDefaults(ref defaults, before: field.Number);
             _path.Enter(field.Key);
             output.Name(limit.Charge(field.Key));
             ReadField(field, values);
             _path.Leave();
         }
+
+        WriteDefaults(ref defaults, before: int.MaxValue);
 
         // For a Value, {} stands for an empty Struct, so one without a kind needs another form.
         if (message.Unknown.Any() || (output.Length == start && type.FullName == WellKnownTypes.Value))
@@ -66,6 +74,20 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit)
 
         output.EndObject();
         limit.ReleaseTo(held);
+    }
+
+    /// <summary>Takes the fields up to a number from the list, and writes those below it, which the bytes lack.
+    /// </summary>
+    private void WriteDefaults(ref ReadOnlySpan<ProtoField> fields, int before)
+    {
+        for (; fields is [var field, ..] && field.Number <= before; fields = fields[1..])
+        {
+            if (field.Number < before)
+            {
+                output.Name(limit.Charge(field.Key));
+                ReadField(field, []);
+            }
+        }
     }
 
     private void ReadUnknown(IEnumerable<ArraySegment<byte>> parts)

@@ -10,7 +10,8 @@ namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>Converts JSON to one Protobuf message, by Protobuf's JSON mapping.</summary>
 /// <param name="pool">The types that an Any can hold.</param>
-internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit)
+/// <param name="keepsDefaults">False to leave out a field without presence if it has its default value.</param>
+internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit, bool keepsDefaults)
 {
     private const string TypeKey = "@type";
 
@@ -200,7 +201,12 @@ internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit)
         }
         else if (!field.IsRepeated)
         {
+            int start = _output.Written.Length;
             WriteValue(field, json);
+            if (!keepsDefaults && field.IsImplicit)
+            {
+                _output.RemoveIfZero(start);
+            }
         }
         else
         {

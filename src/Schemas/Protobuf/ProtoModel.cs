@@ -28,6 +28,7 @@ internal sealed class ProtoBlock(BlockKind kind, string name)
 {
     private Dictionary<string, ProtoField>? _byName;
     private ProtoField[]? _required;
+    private ProtoField[]? _implicit;
 
     public BlockKind Kind => kind;
 
@@ -61,6 +62,16 @@ internal sealed class ProtoBlock(BlockKind kind, string name)
     public bool IsClosed { get; set; }
 
     public ProtoField[] RequiredFields => _required ??= [.. Fields.Where(one => one.IsRequired)];
+
+    /// <summary>The linked fields that have a value even if the bytes lack them, by number.</summary>
+    public ProtoField[] ImplicitFields => _implicit ??=
+    [
+        .. from one in Fields
+           where one is { IsImplicit: true, Number: > 0 and <= ProtoField.MaxNumber }
+               && ByNumber.GetValueOrDefault(one.Number) == one
+           orderby one.Number
+           select one,
+    ];
 
     public int MaxNumber => kind == BlockKind.Enum ? int.MaxValue : ProtoField.MaxNumber;
 
@@ -145,6 +156,11 @@ internal sealed class ProtoField(FieldLabel? label, string type, string name, in
     public bool IsRepeated => label == FieldLabel.Repeated || MapKey is not null;
 
     public bool IsRequired => label == FieldLabel.Required || (Features.IsRequired && !IsRepeated && Oneof is null);
+
+    /// <summary>True if the field has no presence: missing in the bytes, it is empty, 0, false or the first value of
+    /// its enum. An extension, whose key is in brackets, always has presence.</summary>
+    public bool IsImplicit => IsRepeated
+        || (Features.IsImplicit && label is null && Oneof is null && !IsMessage && !Key.StartsWith('['));
 
     public bool IsMap => IsRepeated
         && Target is { IsMapEntry: true, Fields: [{ IsRepeated: false } key, { IsRepeated: false }] }

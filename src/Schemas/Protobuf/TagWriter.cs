@@ -71,6 +71,14 @@ internal sealed class TagWriter(WorkLimit limit) : IBufferWriter<byte>
         prefix.CopyTo(all);
     }
 
+    /// <summary>Takes back the last field, which begins at a position, if its number or its length is 0.</summary>
+    public void RemoveIfZero(int start)
+    {
+        ReadOnlySpan<byte> field = Written[start..];
+        PayloadBytes.ReadVarint(ref field);
+        _length = field.ContainsAnyExcept((byte)0) ? _length : start;
+    }
+
     public void Advance(int count) => _length += count;
 
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;

@@ -13,8 +13,8 @@ internal static partial class WellKnownTypes
     public const string Any = Package + "Any";
     public const string Value = Package + "Value";
     public const string NullValue = Package + "NullValue";
+    public const string Struct = Package + "Struct";
     private const string Package = ".google.protobuf.";
-    private const string Struct = Package + "Struct";
     private const string ListValue = Package + "ListValue";
     private const string Timestamp = Package + "Timestamp";
     private const string Duration = Package + "Duration";

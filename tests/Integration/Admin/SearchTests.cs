@@ -44,6 +44,36 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
         starts, (await cluster.SearchAsync("orders", query)).End["warnings"]!.AsArray().Select(one => $"{one}"),
         (start, warning) => warning.StartsWith(start, StringComparison.Ordinal));
 
+    /// <summary>The leaders of the three partitions are read locally, through a peer, and with Fetch.</summary>
+    [Fact]
+    public async Task Search_RecordsBehindOpenTransactions_AreNamedAndCanBeRead()
+    {
+        await cluster.CreateAsync("open");
+        await cluster.SendAsync("open", 0, 1, 2);
+        await using KafkaProducer slow = KafkaProducer.Create(
+            new ProducerOptions { BootstrapServers = cluster.Bootstrap, TransactionalId = "slow" });
+        await slow.InitTransactionsAsync();
+        slow.BeginTransaction();
+        await SearchCluster.SendAsync(slow, "open", [3, 4, 5]);
+        await cluster.SendAsync("open", 6, 7, 8);
+
+        JsonNode end = (await cluster.SearchAsync("open", "key=k7")).End;
+        ToolRun latest = await cluster.ToolAsync("search", "open", "--newest-first", "-n", "1");
+
+        Assert.Equal(
+            ["0 1 3", "1 1 3", "2 1 3"],
+            end["unread"]!.AsArray().Select(one => $"{one!["partition"]} {one["offset"]} {one["end_offset"]}"));
+        Assert.Equal(0, latest.Code);
+        Assert.Matches("open transaction.*partition 2 from offset 1.*read_uncommitted", latest.Error);
+        foreach (string query in (string[])["committed=false", "to_offset=0"])
+        {
+            Assert.Equal("[]", $"{(await cluster.SearchAsync("open", query)).End["warnings"]}");
+        }
+
+        await slow.CommitTransactionAsync();
+        await SearchCluster.UntilAsync(async () => $"{(await cluster.SearchAsync("open", "")).End["unread"]}" == "[]");
+    }
+
     [Fact]
     public async Task Tool_PartWithoutEffect_WarnsOnceAndSucceeds()
     {

@@ -224,6 +224,12 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.SubmitAsync("value:", "dialog [role=alert]");
         await page.FillAsync("Value", """{"id":9007199254740993,"n":3}""");
         await page.SubmitAsync("""AVRO {"id":9007199254740993,"n":3}""", ".records");
+        await page.BeginAsync("Export", "Format", "jsonl");
+        IDownload file = await page.Page.RunAndWaitForDownloadAsync(() => page.SubmitAsync("Exported"));
+        await file.SaveAsAsync(cluster.PathOf("decoded"));
+        await cluster.ToolAsync("produce", "console-avro", "--format", "json", "--file", cluster.PathOf("decoded"));
+        string stored = await cluster.ToolAsync("consume", "console-avro", "-f", "hex", "--from-beginning", "-e");
+        Assert.Matches(@"^(00\w+)\n\1\s*$", stored);
         await page.GoAsync("events?filter=subject+console-avro");
         await page.ShowsAsync("subject console-avro-value: registered version 2", "main");
     }

@@ -20,4 +20,17 @@ public sealed class PropertyWarningsTests
 
         Assert.Matches(expected, warnings);
     }
+
+    [Theory]
+    [InlineData("a=1\nb=2\n a : 3", "line 3: a is also set in line 1")]
+    [InlineData("a=1\na=1\n#a=2", "^$")]
+    [InlineData("one=x \\\n user=a\ntwo=x \\\n user=b", "^$")]
+    public void CheckRepeats_WarnsOfAKeyWithTwoValues(string text, string expected)
+    {
+        string warnings = "";
+
+        PropertyWarnings.CheckRepeats("f", text, warning => warnings += warning);
+
+        Assert.Matches(expected, warnings);
+    }
 }

@@ -5,6 +5,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Resetting;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Configs;
 
@@ -32,7 +33,7 @@ internal sealed class OffsetTargets(KafkaAdmin admin, KafkaArguments args, ToolC
         string missing = targets.Keys.Where(one => topics[one.Topic].Error == ErrorCode.UnknownTopicOrPartition
             || topics[one.Topic].Value.Find(one.Partition) is null).Joined();
         ResetPlan<TopicPartition> plan = missing == ""
-            ? await LogOffsets.PlanResetAsync(admin, targets, current)
+            ? await GroupReset.LocateAsync(new ResetFacts(admin), targets, current)
             : throw new CommandException($"The partitions \"{missing}\" do not exist");
         foreach ((TopicPartition one, (long offset, long wanted)) in plan.Offsets)
         {

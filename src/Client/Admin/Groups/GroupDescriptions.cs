@@ -88,6 +88,13 @@ internal static class GroupDescriptions
                         subtopology => subtopology.SourceTopics)],
                     Assignment = Tasks(member.Assignment),
                     Target = Tasks(member.TargetAssignment),
+                    TaskPartitions =
+                    [
+                        .. from task in Tasks(member.Assignment)
+                           join part in @group.Topology?.Subtopologies ?? [] on task.Topic equals part.SubtopologyId
+                           from topic in part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(one => one.Name))
+                           select new TopicPartition(topic, task.Partition),
+                    ],
                 })],
             })));
 

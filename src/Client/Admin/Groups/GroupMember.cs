@@ -8,6 +8,9 @@ public sealed record GroupMember(string Id, string ClientId, string Host)
 
     public string? RackId { get; init; }
 
+    /// <summary>In a streams group, the partitions that the assigned tasks read; otherwise null.</summary>
+    internal IReadOnlyList<TopicPartition>? TaskPartitions { get; init; }
+
     /// <summary>The member epoch; -1 in classic groups.</summary>
     public int Epoch { get; init; } = -1;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using KRaftSharp.Mirror.Commands;
 using KRaftSharp.Quorum.Configs;
@@ -38,23 +39,24 @@ internal static class AdminShapes
     {
         [typeof(ProduceBody)] = Record,
         [typeof(ProduceBatchEntryBody)] = Record,
-        [typeof(ProduceDataBody)] = new([])
-        {
-            Content = ["data"],
-            Tolerated = ["subject", "subject_name_strategy", "schema_version", "schema"],
-            Review = ReviewData,
-        },
+        [typeof(ProduceDataBody)] = new([]) { Content = ["data"], Review = ReviewData },
         [typeof(ProduceHeaderBody)] = new([]) { Decisive = "value" },
-        [typeof(NameValueBody)] = new([]) { Decisive = "value" },
+        [typeof(NameValueBody)] = new([])
+        {
+            Decisive = "value",
+            Example = """{"configs":[{"name":"retention.ms","value":"-1"}]}""",
+        },
         [typeof(MoveBody)] = new([]) { Decisive = "replicas", Tolerated = ["adding_replicas", "removing_replicas"] },
         [typeof(ElectBody)] = new([]) { Decisive = "partitions" },
         [typeof(SwitchMirrorBody)] = new([]) { Decisive = "topics" },
         [typeof(TokenBody)] = new([]) { Tolerated = ["max_ms"] },
         [typeof(CreateTopicBody)] = new([]) { Review = ReviewTopic },
+        [typeof(UpdateTopicBody)] = new([]) { Review = ReviewGrowth },
         [typeof(UpdateConfigBody)] = new([]) { Review = ReviewSetting },
         [typeof(ResetOffsetsBody)] = new([])
         {
             Decisive = "topics",
+            Example = """{"to":"offset","value":5,"topics":["orders"],"partitions":[0]}""",
             Review = body => body.Idle("value", body["to"]?.Text is "earliest" or "latest", "with earliest or latest"),
         },
         [typeof(AlterConfigBody)] = new([])
@@ -83,7 +85,7 @@ internal static class AdminShapes
     {
         if (body.Known.ContainsKey("data"))
         {
-            return body.Idle("schema_id", body["type"] is not null, "beside 'type'");
+            return body.Idle("schema_id", body["type"]?.Text == "BINARY", "beside 'type'");
         }
 
         // In "value":{"type":"click"}, the caller has sent a document without wrapping it in "data", and would store
@@ -98,6 +100,24 @@ internal static class AdminShapes
         body["value"] is not null && body.Unknown.Exists(one => one.Name == "operation" && one.Text != "SET")
             ? throw new FieldException("The field 'operation' is unknown here. This route always sets the value")
             : [];
+
+    // A client may send a whole topic back, in which "configs" is a link and the replication factor is the present one.
+    private static IEnumerable<string> ReviewGrowth(BodyObject body)
+    {
+        bool isResponse = body.Unknown.Exists(one => one.Name is "kind" or "topic_id" or "cluster_id");
+        foreach (JsonMember member in isResponse ? [] : body.Unknown.Where(one => one.Kind != JsonTokenType.Null))
+        {
+            FieldName name = new(member.Name);
+            if (name.MayMean(new("configs")) || name.MayMean(new("replication_factor"))
+                || TopicSettings.Value.Any(name.IsVariantOf))
+            {
+                throw new FieldException($"The field '{name.Text}' is unknown here. This route only adds partitions. "
+                    + "Change settings with configs:alter, and replicas with /v1/reassignments");
+            }
+        }
+
+        return [];
+    }
 
     private static IEnumerable<string> ReviewTopic(BodyObject body)
     {

@@ -21,12 +21,22 @@ internal sealed record BodyShape(IReadOnlyList<BodyField> Fields)
     /// <summary>A field whose absence means "all" or "delete". Without it, only notes are ignored.</summary>
     public string? Decisive { get; init; }
 
+    /// <summary>True if the route changes everything of its kind, so a parameter that selects a part is rejected.
+    /// </summary>
+    public bool ChangesAll { get; init; }
+
     /// <summary>The fields that hold a user's data. Without any of them, even a note may be that data.</summary>
     public string[] Content { get; init; } = [];
 
     /// <summary>Returns warnings about fields that have no effect beside the others, or throws a
     /// <see cref="FieldException"/> if they contradict each other.</summary>
     public Func<BodyObject, IEnumerable<string>>? Review { get; init; }
+
+    /// <summary>A correct use, for the message about a field that cannot be placed.</summary>
+    public string? Example { get; init; }
+
+    /// <summary>True for a record, its key or value, or a batch of records.</summary>
+    public bool HoldsRecords => Content.Length > 0 || Fields.Any(one => one.Shape?.HoldsRecords == true);
 
     public BodyField? Find(string name) => Fields.FirstOrDefault(field => field.Name.Text == name);
 }

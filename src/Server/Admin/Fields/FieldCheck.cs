@@ -15,6 +15,10 @@ internal sealed class FieldCheck(RequestUrl url)
     public const string StrayBody = "The body is ignored, because this route takes none";
 
     private const string NoLimit = "It would not limit the change";
+
+    private const string NameSchema = "Name the schema beside 'data' in the key or value, with schema_id, subject, "
+        + "subject_name_strategy, schema_version or schema";
+
     private const int MaxWarnings = 8;
     private const int MaxExtraFields = 100_000;
     private const int MaxFormBytes = 4096;
@@ -59,7 +63,10 @@ internal sealed class FieldCheck(RequestUrl url)
                 advice ??= $"Write '{field.Name.Text}' in the body";
             }
 
-            advice ??= shape == BodyShape.None && Selectors.Any(name.IsSpeltLike) ? NoLimit : null;
+            bool selects = (Selectors.Any(name.IsVariantOf) || name.Text is "id" || name.NamesSchema)
+                && !url.Arguments.Contains(url.Query(given));
+            advice ??= (shape == BodyShape.None || shape.ChangesAll) && selects ? NoLimit : null;
+            advice ??= shape.HoldsRecords && name.NamesSchema ? NameSchema : null;
             Decide($"The query parameter '{name.Text}'", advice);
         }
 
@@ -73,6 +80,9 @@ internal sealed class FieldCheck(RequestUrl url)
 
     private static string ListFields(BodyObject owner) =>
         $"The fields here are {string.Join(", ", owner.Shape.Fields.Select(field => field.Name.Text))}";
+
+    private static string ShowExample(BodyObject owner) =>
+        owner.Shape.Example is { } example ? $". For example: {example}" : "";
 
     private static string? AdviseSpelling(FieldName name, BodyObject owner)
     {
@@ -117,7 +127,7 @@ internal sealed class FieldCheck(RequestUrl url)
 
         if (owner.Shape.Decisive is { } decisive && !owner.Known.ContainsKey(decisive))
         {
-            return $"It may stand for '{decisive}', which is missing. {ListFields(owner)}";
+            return $"It may stand for '{decisive}', which is missing. {ListFields(owner)}{ShowExample(owner)}";
         }
 
         return owner.Known.Count == 0 ? ListFields(owner) : null;
@@ -216,6 +226,7 @@ internal sealed class FieldCheck(RequestUrl url)
 
         string? advice = AdviseSpelling(name, owner) ?? AdviseUrl(name, member.Text, owner)
             ?? AdviseTarget(member, owner) ?? AdviseExclusion(name, owner);
+        advice ??= owner.Shape.HoldsRecords && name.NamesSchema ? NameSchema : null;
         if (advice is not null || name.IsNote)
         {
             return advice;

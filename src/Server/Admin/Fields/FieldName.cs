@@ -32,6 +32,7 @@ internal sealed class FieldName
         ["topics"] = WordsOf("topic pattern include exclude whitelist allowlist"),
         ["timestamp"] = WordsOf("ts time date"),
         ["value"] = WordsOf("val payload"),
+        ["schema_id"] = WordsOf("guid"),
         ["type"] = WordsOf("format encoding election unclean"),
         ["operation"] = WordsOf("op action delete"),
         ["operations"] = WordsOf("ops actions"),
@@ -57,6 +58,7 @@ internal sealed class FieldName
         _letters = string.Concat(Text.Where(char.IsLetterOrDigit)).ToLowerInvariant();
         _core = Array.FindAll(words, word => !Fillers.Contains(word));
         _alphabet = _letters.Aggregate(0u, (bits, letter) => bits | (1u << (letter % 32)));
+        NamesSchema = words.Any(word => word is "schema" or "subject");
         IsNote = text is ['_' or '$' or '@' or '/' or '#', ..] || words is ["x", _, ..]
             || words.Any(NoteWords.Contains);
     }
@@ -66,6 +68,9 @@ internal sealed class FieldName
 
     /// <summary>True for a name such as comment or trace_id, which describes a request and asks for nothing.</summary>
     public bool IsNote { get; }
+
+    /// <summary>True for a name such as value_schema_id, which in a record would decide the stored bytes.</summary>
+    public bool NamesSchema { get; }
 
     public static FieldName[] ListOf(string names) =>
         [.. names.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => new FieldName(name))];
@@ -91,9 +96,11 @@ internal sealed class FieldName
     public bool IsVariantOf(FieldName known) =>
         IsSpeltLike(known) || (_core.Length > 0 && _core.AsSpan().SequenceEqual(known._core));
 
-    /// <summary>True for a variant, a part or a synonym of the known name.</summary>
+    /// <summary>True for a variant, a part or a synonym of the known name, or for topic_configs beside configs.
+    /// </summary>
     public bool MayMean(FieldName known) => IsSpeltLike(known) || (_core.Length > 0
-        && (_core.All(known._core.Contains) || Synonyms.GetValueOrDefault(known.Text, []).Contains(_core[0])));
+        && (_core.All(known._core.Contains) || (_core is ["topic", _, ..] && _core.AsSpan(1).SequenceEqual(known._core))
+            || Synonyms.GetValueOrDefault(known.Text, []).Contains(_core[0])));
 
     /// <summary>True for a name that takes items out of a known list, such as exclude_partitions.</summary>
     public bool Excludes(FieldName known) => _core is ["exclude" or "excluded" or "except" or "skip", _, ..]

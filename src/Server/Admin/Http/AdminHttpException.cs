@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Server.Admin.Budget;
 
@@ -52,6 +53,9 @@ internal sealed class AdminHttpException(int status, int code, string message) :
         budget.CountRejection(error.Limit);
         return error.IsTemporary ? new(503, LimitCode, error.Message) : new(413, 41301, error.Message);
     }
+
+    public static AdminHttpException Of(RefusalException refusal) => Of(
+        refusal.Error, $"{char.ToUpperInvariant(refusal.Message[0])}{refusal.Message[1..]}; {refusal.Remedy}");
 
     public static AdminHttpException BadRequest(string message) => new(400, 40002, message);
 

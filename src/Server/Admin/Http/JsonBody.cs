@@ -36,8 +36,36 @@ internal static class JsonBody
             throw AdminHttpException.BadRequest(IsTooDeep(json)
                 ? $"The JSON is nested deeper than the maximum depth of {AdminJson.MaxDepth}{position}. "
                     + "Send such a record with the type STRING or BINARY."
-                : $"Invalid request body: malformed or unexpected JSON{position}");
+                : $"Invalid request body: malformed or unexpected JSON{position}{Expectation(error, type)}");
         }
+    }
+
+    /// <summary>Returns a sentence on the type that belongs at the place of an error, or nothing for a syntax error.
+    /// </summary>
+    private static string Expectation(JsonException error, JsonTypeInfo body)
+    {
+        JsonTypeInfo? type = error.InnerException is JsonException ? null : body;
+        foreach (string step in (error.Path ?? "").Split(['$', '.', '['], StringSplitOptions.RemoveEmptyEntries))
+        {
+            Type? inner = type?.ElementType ?? type?.Properties.FirstOrDefault(one => one.Name == step)?.PropertyType;
+            type = inner is null ? null : body.Options.GetTypeInfo(Nullable.GetUnderlyingType(inner) ?? inner);
+        }
+
+        string? expected = type switch
+        {
+            { Kind: JsonTypeInfoKind.Enumerable } => "a list in [ ]",
+            { Kind: JsonTypeInfoKind.Object or JsonTypeInfoKind.Dictionary } => "an object in { }",
+            _ when type?.Type == typeof(DateTimeOffset) => "a time as a string, such as \"2026-01-31T10:00:00Z\"",
+            _ => Type.GetTypeCode(type?.Type) switch
+            {
+                TypeCode.String => "a string in quotes",
+                TypeCode.Boolean => "true or false",
+                TypeCode.Int16 or TypeCode.Int32 or TypeCode.Int64 => "a whole number that is not too large",
+                TypeCode.Double => "a number",
+                _ => null,
+            },
+        };
+        return expected is null ? "" : $". This must be {expected}";
     }
 
     // The serializer does not check the items of lists. The key and value of a record may hold any JSON.

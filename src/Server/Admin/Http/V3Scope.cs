@@ -48,7 +48,8 @@ internal sealed class V3Scope(AdminCall call, string clusterId)
     /// <exception cref="AdminHttpException">The topic does not exist.</exception>
     public TopicImage Topic(MetadataImage image) => image.Topics.TryGet(call.Route("topic_name"), out TopicImage? topic)
         ? topic
-        : throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, null);
+        : throw AdminHttpException.Of(
+            ErrorCode.UnknownTopicOrPartition, $"There is no topic {call.Route("topic_name")}");
 
     /// <summary>Returns the partition named in the path.</summary>
     public PartitionRegistration Partition(TopicImage topic) =>

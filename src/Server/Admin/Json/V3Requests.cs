@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace KRaftSharp.Server.Admin.Json;
 
@@ -37,9 +38,18 @@ internal sealed record ProduceBody(
 /// <param name="Value">In base64; null for none.</param>
 internal sealed record ProduceHeaderBody(string Name, string? Value = null);
 
-/// <param name="Type">BINARY (base64), STRING or JSON.</param>
-/// <param name="SchemaId">The schema that encodes the data, if no type is given.</param>
-internal sealed record ProduceDataBody(string? Type = null, JsonElement? Data = null, int? SchemaId = null);
+/// <summary>A key or value. The fields after the data name a schema, as a <see cref="Registry.SchemaChoice"/> does.
+/// </summary>
+/// <param name="Type">BINARY (base64), STRING or JSON for plain data; else none, AVRO, JSONSCHEMA or PROTOBUF.</param>
+internal sealed record ProduceDataBody(
+    string? Type = null, JsonElement? Data = null, int? SchemaId = null, string? Subject = null,
+    string? SubjectNameStrategy = null, int? SchemaVersion = null, string? Schema = null,
+    string? ProtobufMessage = null)
+{
+    internal bool NamesSchema =>
+        (SchemaId ?? SchemaVersion) is not null
+        || (Subject ?? SubjectNameStrategy ?? Schema ?? ProtobufMessage) is not null;
+}
 
 internal sealed record ProduceBatchBody(IReadOnlyList<ProduceBatchEntryBody> Entries);
 
@@ -57,7 +67,18 @@ internal sealed record RecordResult(
     int ErrorCode, string? Message, string? ClusterId, string? TopicName, int? PartitionId, long? Offset,
     DateTimeOffset? Timestamp, ProducedDataResult? Key, ProducedDataResult? Value);
 
-internal sealed record ProducedDataResult(string Type, int Size);
+/// <summary>A key or value as it was stored. Only one with a schema has the optional fields.</summary>
+internal sealed record ProducedDataResult(string Type, int Size)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Subject { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? SchemaId { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? SchemaVersion { get; init; }
+}
 
 internal sealed record ProduceBatchResult(
     IReadOnlyList<ProduceBatchSuccess> Successes, IReadOnlyList<ProduceBatchFailure> Failures);

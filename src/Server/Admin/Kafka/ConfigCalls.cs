@@ -1,4 +1,6 @@
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
@@ -9,6 +11,22 @@ namespace KRaftSharp.Server.Admin.Kafka;
 /// <summary>Reads and changes the configs of topics, brokers and groups.</summary>
 internal sealed class ConfigCalls(KafkaGateway kafka)
 {
+    /// <summary>Awaits a change of configs, and adds to its rejection the key that a mistyped one may stand for.
+    /// </summary>
+    public static async Task SuggestOnErrorAsync(
+        Client.Admin.ConfigResourceType type, IEnumerable<(string Key, string? Value)> settings, Task change)
+    {
+        try
+        {
+            await change;
+        }
+        catch (AdminHttpException error) when (error.Error is ErrorCode.InvalidConfig or ErrorCode.InvalidRequest
+            && ConfigEffects.Suggest(type, settings) is { } question)
+        {
+            throw AdminHttpException.Of(error.Error, $"{error.Message}. {question}");
+        }
+    }
+
     /// <summary>Replaces a value with a unit, such as 30d, by the plain number.</summary>
     /// <exception cref="AdminHttpException">The value is no amount of the key's kind.</exception>
     public static string? Resolve(string key, string? value)

@@ -43,10 +43,8 @@ internal sealed class GroupCalls(KafkaGateway kafka)
                 groups, new ConsumerGroupDescribeRequest { GroupIds = ids }, GroupDescriptions.Read),
             "SHARE" => DescribeAsync<ShareGroupDescribeResponse>(
                 groups, new ShareGroupDescribeRequest { GroupIds = ids }, GroupDescriptions.Read),
-            "STREAMS" => kafka.CallAsync(
-                groups[0].Coordinator, new StreamsGroupDescribeRequest { GroupIds = ids },
-                (StreamsGroupDescribeResponse response) =>
-                    groups.Join(response.Groups, listed => listed.Id, one => one.GroupId, OfStreams).ToArray()),
+            "STREAMS" => DescribeAsync<StreamsGroupDescribeResponse>(
+                groups, new StreamsGroupDescribeRequest { GroupIds = ids }, GroupDescriptions.Read),
             _ => DescribeAsync<DescribeGroupsResponse>(
                 groups, new DescribeGroupsRequest { Groups = ids }, GroupDescriptions.Read),
         };
@@ -191,23 +189,6 @@ internal sealed class GroupCalls(KafkaGateway kafka)
             listed with { State = group.State }, group.Assignor, hasEpochs ? group.Epoch : null,
             [.. group.Members.Select(member => new AdminGroupMember(
                 member.Id, member.InstanceId, member.ClientId, member.Host, hasEpochs ? member.Epoch : null,
-                [.. member.Assignment.Select(one => (one.Topic, one.Partition))]))]));
-    }
-
-    // The client reports the tasks of a streams group. A lag needs the partitions that those tasks read.
-    private static Outcome<AdminGroupDescription> OfStreams(
-        ListedGroup listed, StreamsGroupDescribeResponse.DescribedGroup group)
-    {
-        Dictionary<string, List<string>> sources = (group.Topology?.Subtopologies ?? []).ToDictionary(
-            part => part.SubtopologyId,
-            part => part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(topic => topic.Name)).ToList());
-        return Outcome.Of(group.ErrorCode, group.ErrorMessage, new AdminGroupDescription(
-            listed with { State = group.GroupState }, group.AssignorName ?? "", group.GroupEpoch,
-            [.. group.Members.Select(member => new AdminGroupMember(
-                member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, member.MemberEpoch,
-                [.. from tasks in member.Assignment.ActiveTasks
-                    from topic in sources.GetValueOrDefault(tasks.SubtopologyId) ?? []
-                    from partition in tasks.Partitions
-                    select (topic, partition)]))]));
+                [.. (member.TaskPartitions ?? member.Assignment).Select(one => (one.Topic, one.Partition))]))]));
     }
 }

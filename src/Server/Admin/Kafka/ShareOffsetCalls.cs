@@ -31,7 +31,7 @@ internal sealed class ShareOffsetCalls(KafkaGateway kafka)
                         from partition in topic.Partitions
                         let isKnown = partition.ErrorCode == ErrorCode.None
                         select (Key: (topic.TopicName, partition.PartitionIndex), Value: new ShareOffset(
-                            isKnown ? partition.StartOffset : -1, partition.Lag < 0 ? null : partition.Lag)))
+                            isKnown ? partition.StartOffset : -1, partition.Lag < 0 ? null : partition.Lag, isKnown)))
                     .ToDictionary(entry => entry.Key, entry => entry.Value);
             }));
     }
@@ -71,4 +71,5 @@ internal sealed class ShareOffsetCalls(KafkaGateway kafka)
 
 /// <param name="Start">The offset below which all records are complete, or -1 if it is not known.</param>
 /// <param name="Lag">The number of unacknowledged records from the start offset, or null if unknown.</param>
-internal readonly record struct ShareOffset(long Start, long? Lag);
+/// <param name="IsKnown">False if the share coordinator cannot tell the offset now.</param>
+internal readonly record struct ShareOffset(long Start, long? Lag, bool IsKnown = true);

@@ -17,8 +17,10 @@ internal sealed class TopicCalls(KafkaGateway kafka)
     {
         CreateTopicsRequest request = PeerMessages.CreateTopics([topic], KafkaGateway.RequestTimeout);
         request.ValidateOnly = validateOnly;
-        await kafka.ChangeAsync(request, (CreateTopicsResponse response) =>
-            (response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage));
+        await ConfigCalls.SuggestOnErrorAsync(
+            Client.Admin.ConfigResourceType.Topic, topic.Configs.Select(one => (one.Name, one.Value)),
+            kafka.ChangeAsync(request, (CreateTopicsResponse response) =>
+                (response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage)));
     }
 
     public async Task DeleteAsync(string topic, bool isDryRun)

@@ -23,6 +23,9 @@ internal static class RegistryExchange
 
     private const string NoDryRun = "The schema registry has no dry run. Use its compatibility check";
 
+    // These parameters shape a response, or Confluent's clients send them with every write of some kind.
+    private static readonly string[] Common = ["format", "referenceFormat", "findTags", "context", "dryRun", "forward"];
+
     /// <summary>The registry's API as routes of the admin endpoint, for the console.</summary>
     public static IEnumerable<AdminRoute> Routes(LocalRegistry registry, EventLog events) =>
         from method in (string[])["GET", "POST", "PUT", "DELETE"]
@@ -56,6 +59,7 @@ internal static class RegistryExchange
         };
         RegistryResponse response = await registry.Api.HandleAsync(request);
         news.Tell(response);
+        http.Warn(response.Warning is { } warning ? [warning] : []);
         if (response.Status is StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed)
         {
             NameRoutes(http, target);
@@ -82,6 +86,13 @@ internal static class RegistryExchange
         };
         try
         {
+            string[] unknown = [.. call.Http.Request.Query.Keys.Except(query.Select(one => one.Text).Concat(Common))];
+            if (body.IsWrite && unknown.Length > 0)
+            {
+                await call.CheckAsync(
+                    call.Http.Request.QueryString.Value!.Length, url, check => check.OfQuery(unknown, shape));
+            }
+
             await call.CheckAsync(body.Json.Length, url, check =>
                 body.IsWrite || shape != BodyShape.None ? check.OfBody(body.Json, shape) : [FieldCheck.StrayBody]);
         }

@@ -55,10 +55,12 @@ internal sealed class RegistryShapes
         Add(schema, "normalize", "POST compatibility/subjects/*/versions", "POST compatibility/subjects/*/versions/*");
         Add(tagging, "normalize force", "POST subjects/*/versions/*/tags");
         Add(config, "", "PUT config/*");
-        Add(config with { Review = body => [.. RejectSubject(body), .. config.Review(body)] }, "", "PUT config");
+        Add(
+            config with { Review = body => [.. RejectSubject(body), .. config.Review(body)], ChangesAll = true }, "",
+            "PUT config");
         BodyShape mode = Shape("mode") with { Decisive = "mode" };
         Add(mode, "force", "PUT mode/*");
-        Add(mode with { Review = RejectSubject }, "force", "PUT mode");
+        Add(mode with { Review = RejectSubject, ChangesAll = true }, "force", "PUT mode");
         Add(associations, "", "POST associations", "PUT associations");
         Add(BodyShape.None, "permanent", "DELETE subjects/*", "DELETE subjects/*/versions/*");
         Add(BodyShape.None, "recursive", "DELETE mode", "DELETE mode/*");

@@ -79,11 +79,12 @@ internal sealed class LeaderScans(AdminServices services)
             if (services.Node.Replicas?.Get(query.Topic.Id, range.Partition) is Partition partition
                 && partition.View is { IsLeader: true } view && !view.IsBehind(partition.HighWatermark))
             {
+                long highWatermark = partition.Log.HighWatermark;
                 PartitionReader records = PartitionReader.ForConsumer(partition, query.Scan.IsCommitted);
                 var result = await LocalScan.RunAsync(records, query.Scan, range, _pool, hasTime, cancellation);
                 if (partition.View.LeaderEpoch == view.LeaderEpoch)
                 {
-                    return result;
+                    return result.NoteUnread(range, records.EndOffset, highWatermark);
                 }
             }
         }

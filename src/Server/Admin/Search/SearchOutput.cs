@@ -7,6 +7,7 @@ using System.Text.Unicode;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Search.Decoding;
 using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
 
@@ -92,54 +93,42 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 
     private IEnumerable<long> Start(int partition, SearchHit hit)
     {
-        (Decoded? key, Decoded? value) = (Shorten(Decode(hit, isKey: true)), Decode(hit, isKey: false));
+        (ShownJson? key, ShownJson? value) = (Shorten(Decode(hit, isKey: true)), Decode(hit, isKey: false));
         string?[] fields = FieldsOf(hit.Value, value);
         value = Shorten(value);
         _decoded.Resize((key?.Json.Length ?? 0L) + (value?.Json.Length ?? 0));
         return Write(partition, hit, key, value, fields);
     }
 
-    private string?[] FieldsOf(byte[]? stored, Decoded? decoded)
+    private string?[] FieldsOf(byte[]? stored, ShownJson? shown)
     {
-        if (query.ShownFields.Length == 0)
+        string?[] fields = new string?[query.ShownFields.Length];
+        ReadOnlySpan<byte> json =
+            fields.Length > 0 ? query.Scan.Filter.Decoder.FieldsOf(stored, shown, TurnMeter.SpendCheck) : [];
+        for (int i = 0; i < fields.Length; i++)
         {
-            return [];
+            TurnMeter.Spend(json.Length);
+            fields[i] = query.ShownFields[i].Select(json);
         }
 
-        byte[]? json = decoded?.Json ?? query.Scan.Filter.MessagePack?.Decode(stored, TurnMeter.SpendCheck) ?? stored;
-        return Array.ConvertAll(query.ShownFields, field =>
-        {
-            TurnMeter.Spend(json?.Length ?? 0);
-            return field.Select(json);
-        });
+        return fields;
     }
 
-    private Decoded? Decode(SearchHit hit, bool isKey)
+    private ShownJson? Decode(SearchHit hit, bool isKey)
     {
-        RecordFilter filter = query.Scan.Filter;
-        if ((isKey ? hit.Key : hit.Value) is not { } bytes || !filter.Decodes)
-        {
-            return null;
-        }
-
         byte[]? id = hit.Headers.FindLast(header => Ascii.Equals(RecordDecoder.HeaderName(isKey), header.Name))?.Value;
-        if (filter.Decoder?.Decode(query.Topic.Name, isKey, bytes, id, TurnMeter.SpendCheck) is { } known)
-        {
-            return new Decoded(known.Json, (known.Id, known.Type, known.Subject, known.Version));
-        }
-
-        return filter.ShowsMessagePack && filter.MessagePack?.Decode(bytes, TurnMeter.SpendCheck) is { } json
-            ? new Decoded(json, null)
+        return (isKey ? hit.Key : hit.Value) is { } bytes
+            ? query.Scan.Filter.Decoder.Decode(bytes, isKey, id, TurnMeter.SpendCheck)
             : null;
     }
 
     // One more byte shows that the preview is cut.
-    private Decoded? Shorten(Decoded? decoded) => decoded?.Json.Length - 1 > query.Preview
-        ? decoded! with { Json = decoded.Json[..(query.Preview + 1)] }
-        : decoded;
+    private ShownJson? Shorten(ShownJson? shown) => shown is var (json, schema) && json.Length - 1 > query.Preview
+        ? new(json[..(query.Preview + 1)], schema is null ? null : schema with { Json = [] })
+        : shown;
 
     /// <summary>Writes the line of a hit. Yields the size of each piece of its strings.</summary>
-    private IEnumerable<long> Write(int partition, SearchHit hit, Decoded? key, Decoded? value, string?[] fields)
+    private IEnumerable<long> Write(int partition, SearchHit hit, ShownJson? key, ShownJson? value, string?[] fields)
     {
         _json.WriteStartObject();
         _json.WriteString("type"u8, "record"u8);
@@ -202,7 +191,7 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         _ => "text",
     };
 
-    private IEnumerable<long> Write(string name, byte[]? stored, Decoded? decoded)
+    private IEnumerable<long> Write(string name, byte[]? stored, ShownJson? decoded)
     {
         if (stored is null)
         {
@@ -233,7 +222,7 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 
         if (decoded is not null)
         {
-            WriteOrigin(decoded);
+            WriteOrigin(decoded.Value.Schema);
             foreach (long piece in query.Preview == int.MaxValue ? WriteString("base64", stored, asBase64: true) : [])
             {
                 yield return piece;
@@ -243,9 +232,9 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         _json.WriteEndObject();
     }
 
-    private void WriteOrigin(Decoded decoded)
+    private void WriteOrigin(DecodedRecord? schema)
     {
-        if (decoded.Schema is not { } schema)
+        if (schema is null)
         {
             _json.WriteString("encoding"u8, "msgpack"u8);
             return;
@@ -256,11 +245,9 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         _json.WriteString("type"u8, schema.Type);
         _json.WriteString("subject"u8, schema.Subject);
         _json.WriteNumber("version"u8, schema.Version);
+        _json.WriteString("guid"u8, schema.Guid);
         _json.WriteEndObject();
     }
-
-    /// <param name="Schema">Null for MessagePack.</param>
-    private sealed record Decoded(byte[] Json, (int Id, string Type, string Subject, int Version)? Schema);
 }
 
 /// <param name="Type">progress, or end in the last line.</param>
@@ -269,11 +256,11 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 /// <param name="Waiting">The partitions that are being retried.</param>
 /// <param name="FetchedFrom">The leaders that were read with Fetch requests.</param>
 /// <param name="WaitingCause">The last error of the first partition that is being retried.</param>
-/// <param name="Warnings">The parts of the search that had no effect.</param>
+/// <param name="Warnings">The parts of the search that had no effect, and the records that it has not read.</param>
 internal sealed record SearchProgress(
     string Type, long Hits, long ScannedRecords, long ScannedBytes, long TotalBytes, long BytesPerSecond,
     long ElapsedMs, string Older, string Newer, bool HasMore, int[] Waiting, int[] FetchedFrom, SearchError[] Errors,
-    string? WaitingCause, string[] Warnings);
+    string? WaitingCause, string[] Warnings, UnsearchedRange[] Unread);
 
 internal sealed record SearchError(int Partition, string Message);
 

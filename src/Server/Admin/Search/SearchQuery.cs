@@ -1,3 +1,4 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
@@ -32,22 +33,25 @@ internal sealed class SearchQuery
             _ => throw AdminHttpException.BadRequest("order must be newest or oldest, and oldest with follow"),
         };
         bool ignoresCase = call.Flag("ignore_case");
-        (long? fromMs, long? atMs) = (Number("from_ms"), Number("at_ms"));
+        (long? fromMs, long? atMs) = (Time("from_ms"), Time("at_ms"));
         RecordFilter filter = new(topic.Name)
         {
             Patterns =
             [
-                .. Conditions("text", Literal),
-                .. Conditions("regex", text => new TextPattern(text, isRegex: true, ignoresCase), max: 1),
+                .. Conditions("text", text => new ShownText(text, isRegex: false, ignoresCase)),
+                .. Conditions("regex", text => new ShownText(text, isRegex: true, ignoresCase), max: 1),
             ],
-            Key = Conditions("key", Literal, max: 1).FirstOrDefault(),
+            Key = Conditions("key", text => new ShownKey(text, ignoresCase), max: 1).FirstOrDefault(),
             Headers = Conditions("header", text =>
                 text.Split('=', 2) is [var name, var value] ? (Literal(name), Literal(value)) : (Literal(text), null)),
             Fields = JsonConditions(ignoresCase),
-            MessagePack = new MessagePackDecoder(call.Budget.Node.Registry.MaxDecodedBytes),
-            ShowsMessagePack = call.Flag("msgpack"),
+            Decoder = new(topic.Name)
+            {
+                MessagePack = new MessagePackDecoder(call.Budget.Node.Registry.MaxDecodedBytes),
+                ShowsMessagePack = call.Flag("msgpack"),
+            },
             FromMs = fromMs ?? long.MinValue,
-            ToMs = Number("to_ms") ?? long.MaxValue,
+            ToMs = Time("to_ms") ?? long.MaxValue,
         };
         Scan = new ScanOptions(
             filter, isBackward, call.Query("committed") is null || call.Flag("committed"),
@@ -78,13 +82,13 @@ internal sealed class SearchQuery
         new("text", "string", "Text in the key, the value or a header. Repeatable."),
         new("regex", "string", "A regular expression for the key, the value or a header."),
         new("ignore_case", "boolean", "Ignore case in text, regex, key, header and the values of where."),
-        new("key", "string", "The exact key."),
+        new("key", "string", "The whole key. In JSON, its spaces and escapes do not count."),
         new("header", "string", "A header: name, or name=value. Repeatable."),
         new("where", "string", "A condition on the JSON value, such as $.total > 100. Repeatable."),
         new("from_ms", "integer", "The lowest timestamp."),
         new("to_ms", "integer", "The highest timestamp."),
         new("at_ms", "integer", "Start at this time instead of an end of the topic."),
-        new("committed", "boolean", "Omit records of open and aborted transactions (default true)."),
+        new("committed", "boolean", "Omit aborted records, and stop at an open transaction (default true)."),
         new("raw", "boolean", "Do not decode records by their schemas."),
         new("msgpack", "boolean", "Show keys and values in MessagePack as JSON, and search that text too."),
         new("order", "string", "newest (default) or oldest first."),
@@ -112,6 +116,8 @@ internal sealed class SearchQuery
 
     public bool Follows { get; }
 
+    public bool IsRaw => _call.Flag("raw");
+
     public bool StartsAtEnd => Follows && (FromOffset ?? Scan.StartMs) is null && _call.Query("order") is null;
 
     public long? FromOffset { get; }
@@ -123,7 +129,7 @@ internal sealed class SearchQuery
     public bool HasRange =>
         (FromOffset ?? ToOffset ?? Scan.StartMs ?? Scan.EndMs) is not null || Scan.Filter.ToMs < long.MaxValue;
 
-    /// <summary>Names the conditions that were ignored because they are empty.</summary>
+    /// <summary>Names the conditions that are empty, and the times that are not in milliseconds.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
     public long Limit { get; }
@@ -145,16 +151,16 @@ internal sealed class SearchQuery
         from parameter in ScanParameters
         from value in _call.Http.Request.Query[parameter.Name]
         select $"{parameter.Name}={Uri.EscapeDataString(value ?? "")}&")
-        + $"topic_id={Topic.Id}&seen={Scan.Seen}{(Scan.Filter.Decoder is null ? "&raw=true" : "")}";
+        + $"topic_id={Topic.Id}&seen={Scan.Seen}{(Scan.Filter.Decoder.Schemas is null ? "&raw=true" : "")}";
 
     /// <summary>Loads the current schemas, if there are any and the caller may read them.</summary>
     public async Task LoadSchemasAsync(AdminServices services)
     {
-        RecordDecoder? decoder = !_call.Flag("raw") && services.Image.Topics.ByName.ContainsKey(SchemasTopic.Name)
+        RecordDecoder? decoder = !IsRaw && services.Image.Topics.ByName.ContainsKey(SchemasTopic.Name)
             && _call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name)
             ? await services.Registry.Api.CreateDecoderAsync()
             : null;
-        Scan = Scan with { Filter = Scan.Filter with { Decoder = decoder } };
+        Scan = Scan with { Filter = Scan.Filter with { Decoder = Scan.Filter.Decoder with { Schemas = decoder } } };
     }
 
     /// <summary>Passes the <see cref="Evidence"/> so far to the next rounds.</summary>
@@ -168,6 +174,17 @@ internal sealed class SearchQuery
 
     private long? Number(string name) =>
         _call.Query(name) is null ? null : Math.Min(_call.QueryLong(name, 0), long.MaxValue - 1);
+
+    private long? Time(string name)
+    {
+        long? ms = Number(name);
+        if (ms is { } given && UnixTime.Mistake(given) is { } mistake)
+        {
+            _warnings.Add($"{name}={given} is probably not meant: {mistake}.");
+        }
+
+        return ms;
+    }
 
     private T[] Conditions<T>(string name, Func<string, T> parse, int max = MaxConditions)
     {

@@ -31,7 +31,12 @@ internal sealed class SearchRun(
     private readonly SortedSet<int> _fetchedFrom = [];
 
     private readonly SearchWarnings _warnings =
-        new(query.Scan.Filter, query.HasRange, isContinued: (query.After ?? query.Before) is not null);
+        new(query.Scan.Filter, query.HasRange, isContinued: (query.After ?? query.Before) is not null)
+        {
+            IsRaw = query.IsRaw,
+        };
+
+    private readonly OpenTransactions _transactions = new(services.Time, query.Follows);
 
     private TopicImage _topic = query.Topic;
     private long?[]? _after = query.After;
@@ -170,6 +175,7 @@ internal sealed class SearchRun(
 
         merge.Add(result);
         _warnings.Add(result);
+        _transactions.Add(result);
         _failing.Remove(result.Partition);
         _failed.Remove(result.Partition);
         _scannedBytes += result.ScannedBytes;
@@ -193,6 +199,9 @@ internal sealed class SearchRun(
         int[] waiting = [.. _failing.Keys.Except(_failed.Keys)];
         bool isScanning = merge is { HitsLeft: > 0, HasMore: true };
         bool isComplete = !merge.HasMore && !query.Follows && _failed.Count + _skipped.Count == 0;
+
+        // The newest hit can pass for the latest record, so its reader is warned at once.
+        bool namesUnread = !isScanning || (query.Scan.IsBackward && merge.HitsLeft < query.Limit);
         output.Write(new SearchProgress(
             type, query.Limit - merge.HitsLeft, _scannedRecords, _scannedBytes, _scannedBytes + merge.RemainingBytes,
             (long)(_scannedBytes / Math.Max(elapsed.TotalSeconds, 0.001)), (long)elapsed.TotalMilliseconds,
@@ -200,7 +209,11 @@ internal sealed class SearchRun(
             waiting, [.. _fetchedFrom],
             [.. _failed.Concat(_skipped).Select(error => new SearchError(error.Key, error.Value))],
             waiting.Select(partition => _failing[partition].Cause).FirstOrDefault(),
-            [.. query.Warnings, .. isScanning ? [] : _warnings.Describe(isComplete)]));
+            [
+                .. query.Warnings, .. namesUnread ? _transactions.Describe() : [],
+                .. isScanning ? [] : _warnings.Describe(isComplete),
+            ],
+            _transactions.Unread));
 
         static string Format(long?[] cursor) => string.Join('.', cursor.Select(one => one is null ? "-" : $"{one}"));
     }

@@ -11,7 +11,11 @@ namespace KRaftSharp.Server.Admin.Search;
 internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange, bool isContinued)
 {
     private string? _unreadable;
+    private string? _undecoded;
     private bool _hasHits;
+
+    /// <summary>True if the caller has asked for the stored bytes.</summary>
+    public bool IsRaw { get; init; }
 
     /// <summary>The facts that no further round needs to look for.</summary>
     public long Seen { get; private set; } = isContinued ? Evidence.All : 0;
@@ -22,6 +26,7 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         Seen |= result.Seen ?? Evidence.All;
         _hasHits |= result.Hits.Count > 0;
         _unreadable ??= result.UnreadableOffset is { } at ? $"offset {at} of partition {result.Partition}" : null;
+        _undecoded ??= result.UndecodedOffset is { } first ? $"offset {first} of partition {result.Partition}" : null;
     }
 
     /// <param name="isComplete">True if the whole range was scanned, and no more records are awaited.</param>
@@ -29,7 +34,7 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
     {
         string none = isComplete ? "No searched record" : "So far, no searched record";
         IEnumerable<string?> warnings = Has(Evidence.Record)
-            ? filter.Patterns.Select(OfText).Concat(OfKeyAndHeaders(none)).Concat(OfFields(none))
+            ? filter.Patterns.Select(OfText).Concat(OfKeyAndHeaders(none)).Concat(OfFields(none)).Append(OfSchemas())
             : [OfEmptyRange(isComplete)];
         return warnings.OfType<string>().Distinct();
     }
@@ -43,7 +48,7 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         false => null,
     };
 
-    private string? OfText(TextPattern pattern) => pattern.Text switch
+    private string? OfText(ShownText pattern) => pattern.Text switch
     {
         _ when _hasHits || isContinued => null,
         var text when LikeCondition().IsMatch(text) =>
@@ -52,6 +57,11 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
             $"'{text}' was searched as literal text. Alternatives and wildcards need a regular expression (--regex).",
         _ => null,
     };
+
+    private string? OfSchemas() => _undecoded is null || IsRaw || (filter.Key is null && filter.Patterns is [])
+        ? null
+        : $"Records that seem to have a schema were searched only as bytes, as at {_undecoded}. To be decoded, they "
+            + "must fit a schema of this cluster's registry, and you need READ on _schemas.";
 
     private IEnumerable<string?> OfKeyAndHeaders(string none) => filter.Headers
         .Select((header, i) => Has(Evidence.Header(i)) ? null : $"{none} has a header named '{header.Name.Text}'.")
@@ -96,7 +106,8 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         {
             _ when Has(Evidence.Comparable(condition.Index)) => null,
             { HasAmbiguousValue: true } => $"In {condition.Text}, the value was compared as literal text, not as a "
-                + "number, list, pattern or field. Write a number like 1000.5, and join whole conditions with 'or'.",
+                + "number, date, list, pattern or field. Write a number like 1000.5 and a date like 2026-03-15, and "
+                + "join whole conditions with 'or'.",
             _ => $"{none} has {condition.ComparedType} in {condition.Path}, "
                 + $"so {condition.Text} compares different types.",
         };

@@ -39,6 +39,12 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
         [
             .. ConfigEffects.Of(
                 resource, current.GetValueOrDefault(resource.Name), changes, Facts(changes.Select(one => one.Name))),
+            .. resource.Type == ConfigResourceType.Topic
+                && services.Image.Topics.TryGet(resource.Name, out Metadata.TopicImage? topic)
+                ? TopicEffects.OfMinIsr(
+                    topic.Name, topic.Partitions.Values.Min(one => one.Replicas.Length),
+                    changes.Select(one => (one.Name, one.Value)))
+                : [],
             .. ConfigEffects.Of(loss),
         ]);
     }

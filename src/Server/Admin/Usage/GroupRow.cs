@@ -124,7 +124,10 @@ internal sealed record GroupRow(
             _ when Unassigned.Length == Topics.Length => (GroupProgress.NoProgress, "No progress"),
             _ when Behind.IsCaughtUp(emptyLag) => (GroupProgress.CaughtUp, "Caught up"),
             _ when Behind.Counted <= emptyLag => partial,
-            { HasStopped: true } or { Rate: 0, AwaitsCommit: false } => (GroupProgress.NoProgress, "No progress"),
+
+            // The state is from the last sample, and the members are from now.
+            { HasStopped: true } or { Members: 0, State: "Stable" } or { Rate: 0, AwaitsCommit: false } =>
+                (GroupProgress.NoProgress, "No progress"),
             { Rate: null or 0 } => (GroupProgress.Measuring, "Measuring"),
             { Slowest: null } when Behind.Counted < Rate * UsualLagSeconds =>
                 Behind.IsComplete ? (GroupProgress.KeepingUp, "Keeping up") : partial,

@@ -1,9 +1,10 @@
+using KRaftSharp.Log;
+using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
-using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
@@ -52,7 +53,12 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
             throw AdminHttpException.Of(ErrorCode.PolicyViolation, closed);
         }
 
-        CheckPolicy(topic.Name);
+        LogOptions log = services.Effective.LogOptionsOf(services.Image.Configs, topic.Name);
+        if (RecordDeletion.Refusal(topic.Name, log.IsDeleted, log.IsCompacted) is { } refusal)
+        {
+            throw AdminHttpException.Of(refusal);
+        }
+
         (string Topic, int Partition)[] keys = [.. topic.Partitions.Keys.Select(partition => (topic.Name, partition))];
         var starts = await services.Offsets.ListAsync(keys, OffsetCalls.Earliest);
         var ends = await services.Offsets.ListAsync(keys, OffsetCalls.Latest);
@@ -74,19 +80,5 @@ internal sealed class TopicSpaceRoutes(AdminServices services)
         }
 
         return AdminResponse.Ok(new(records), UsageJson.Default.DeletedRecords);
-    }
-
-    private void CheckPolicy(string topic)
-    {
-        if (TopicNames.IsInternal(topic))
-        {
-            throw AdminHttpException.Of(ErrorCode.InvalidTopic, $"Topic {topic} is internal, and cannot be emptied");
-        }
-
-        if (services.Effective.LogOptionsOf(services.Image.Configs, topic) is { IsDeleted: false } log)
-        {
-            string state = log.IsCompacted ? "is compacted" : "has no cleanup";
-            throw AdminHttpException.BadRequest($"Topic {topic} {state}. Add delete to its cleanup.policy first");
-        }
     }
 }

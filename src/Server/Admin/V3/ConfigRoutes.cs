@@ -110,8 +110,10 @@ internal sealed class ConfigRoutes(AdminServices services)
     private async Task<AdminResponse> ChangeAsync(
         AdminCall call, Resource resource, ConfigValueUpdate[] updates, bool isDryRun)
     {
-        await services.Configs.AlterAsync(resource.Type, resource.Name, updates, validateOnly: true);
         Client.Admin.ConfigResource target = new((Client.Admin.ConfigResourceType)resource.Type, resource.Name);
+        await ConfigCalls.SuggestOnErrorAsync(
+            target.Type, updates.Select(one => (one.Name, one.Value)),
+            services.Configs.AlterAsync(resource.Type, resource.Name, updates, validateOnly: true));
         Client.Admin.ConfigChange[] changes = Array.ConvertAll(updates, update => update.Value is { } value
             ? Client.Admin.ConfigChange.Set(update.Name, value)
             : Client.Admin.ConfigChange.Delete(update.Name));

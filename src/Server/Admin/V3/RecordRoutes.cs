@@ -1,9 +1,5 @@
-using System.Runtime.InteropServices;
-using System.Text;
 using System.Text.Json;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Quorum.Acls;
-using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
@@ -42,7 +38,7 @@ internal sealed class RecordRoutes(AdminServices services)
 
     private async ValueTask<AdminResponse> StreamAsync(AdminCall call)
     {
-        string topic = services.Scope(call).Topic(services.Image).Name;
+        DataEncoder data = new(services, call, services.Scope(call).Topic(services.Image).Name);
         if (call.Http.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } pace)
         {
             // A streaming client may pause between records.
@@ -56,8 +52,13 @@ internal sealed class RecordRoutes(AdminServices services)
         {
             while (await bodies.NextAsync(call.Aborted) is { } json)
             {
-                RecordResult response = await ProduceOneAsync(call, topic, json);
-                response = response with { Message = response.Message ?? call.LateWarning };
+                RecordResult response = await ProduceOneAsync(call, data, json);
+                response = response with
+                {
+                    Message = response is { ErrorCode: 200, Message: { } plain } && call.LateWarning is { } late
+                        ? $"{plain} {late}"
+                        : response.Message ?? call.LateWarning,
+                };
                 if (count++ == 0)
                 {
                     call.Http.Response.ContentType = "application/json";
@@ -80,13 +81,13 @@ internal sealed class RecordRoutes(AdminServices services)
         return count > 0 ? AdminResponse.Written : throw AdminHttpException.BadRequest("The body has no record");
     }
 
-    private async Task<RecordResult> ProduceOneAsync(AdminCall call, string topic, ReadOnlyMemory<byte> json)
+    private async Task<RecordResult> ProduceOneAsync(AdminCall call, DataEncoder data, ReadOnlyMemory<byte> json)
     {
         using MemoryLease memory = call.Budget.NewLease();
         using RegistryBudget budget = new(call.Budget);
         ProduceBody body = await call.ParseAsync(json, AdminJson.Default.ProduceBody, memory);
         return await services.Guard.IsLoggedInAsync(call)
-            ? await TryProduceAsync(call, topic, body, new RequestWork(budget))
+            ? await TryProduceAsync(call, data, body, new RequestWork(budget))
             : throw new AdminHttpException(401, 40101, "The session has ended");
     }
 
@@ -105,10 +106,11 @@ internal sealed class RecordRoutes(AdminServices services)
         List<ProduceBatchFailure> failures = [];
         using RegistryBudget budget = new(call.Budget);
         RequestWork work = new(budget);
+        DataEncoder data = new(services, call, topic);
         foreach (ProduceBatchEntryBody entry in body.Entries)
         {
             call.Aborted.ThrowIfCancellationRequested();
-            RecordResult response = await TryProduceAsync(call, topic, entry.Record, work);
+            RecordResult response = await TryProduceAsync(call, data, entry.Record, work);
             if (response.ErrorCode == 200)
             {
                 successes.Add(new ProduceBatchSuccess(
@@ -126,24 +128,27 @@ internal sealed class RecordRoutes(AdminServices services)
             new ProduceBatchResult(successes, failures), AdminJson.Default.ProduceBatchResult);
     }
 
-    private async Task<RecordResult> TryProduceAsync(AdminCall call, string topic, ProduceBody body, RequestWork work)
+    private async Task<RecordResult> TryProduceAsync(
+        AdminCall call, DataEncoder data, ProduceBody body, RequestWork work)
     {
+        string topic = data.Topic;
         try
         {
-            var (key, keyResult) = await EncodeAsync(call, topic, "key", body.Key, work);
-            var (value, valueResult) = await EncodeAsync(call, topic, "value", body.Value, work);
             List<RecordHeader> headers = [.. (body.Headers ?? []).Select(header => new RecordHeader(
-                header.Name, header.Value is null ? null : FromBase64("headers", header.Value)))];
+                header.Name, header.Value is null ? null : DataEncoder.FromBase64("headers", header.Value)))];
+            var (key, keyResult, keyWarning) = await data.EncodeAsync(isKey: true, body.Key, headers, work);
+            var (value, valueResult, valueWarning) = await data.EncodeAsync(isKey: false, body.Value, headers, work);
+            string? warning = valueWarning ?? keyWarning;
             ProducedRecord produced = await services.Records.ProduceAsync(
                 topic, body.PartitionId, key, value, headers, body.Timestamp?.ToUnixTimeMilliseconds(), call.IsDryRun);
             if (call.IsDryRun)
             {
                 return new RecordResult(
-                    200, null, services.ClusterId, topic, produced.Partition, null, null, keyResult, valueResult);
+                    200, warning, services.ClusterId, topic, produced.Partition, null, null, keyResult, valueResult);
             }
 
             return new RecordResult(
-                200, null, services.ClusterId, topic, produced.Partition, produced.Offset,
+                200, warning, services.ClusterId, topic, produced.Partition, produced.Offset,
                 DateTimeOffset.FromUnixTimeMilliseconds(produced.TimestampMs), keyResult, valueResult);
         }
         catch (Exception error) when (error is AdminHttpException or BudgetException)
@@ -156,63 +161,5 @@ internal sealed class RecordRoutes(AdminServices services)
     {
         AdminHttpException error = AdminHttpException.Of(rejection, call.Budget.Node);
         return new(error.Code, error.Message, null, null, null, null, null, null, null);
-    }
-
-    /// <summary>Converts a key or value to bytes, by a schema of the registry if it names one.</summary>
-    private async ValueTask<(ReadOnlyMemory<byte>? Bytes, ProducedDataResult? Result)> EncodeAsync(
-        AdminCall call, string topic, string what, ProduceDataBody? body, RequestWork work)
-    {
-        if (body is not { SchemaId: { } id, Type: null, Data: { } data })
-        {
-            return Encode(what, body);
-        }
-
-        call.Caller.Require(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
-        try
-        {
-            (byte[] bytes, string type) = await services.Registry.Api.EncodeAsync(
-                id, $"{topic}-{what}", JsonMarshal.GetRawUtf8Value(data).ToArray(), work);
-            return (bytes, new ProducedDataResult(type == "JSON" ? "JSONSCHEMA" : type, bytes.Length));
-        }
-        catch (FormatException error)
-        {
-            throw AdminHttpException.BadRequest($"{what}: {error.Message}");
-        }
-    }
-
-    /// <summary>Converts a key or value to bytes: BINARY from base64, STRING as UTF-8, JSON verbatim.</summary>
-    private static (ReadOnlyMemory<byte>? Bytes, ProducedDataResult? Result) Encode(string what, ProduceDataBody? body)
-    {
-        // A JSON null means no data, for every type.
-        if (body?.Data is not { } data)
-        {
-            return (null, null);
-        }
-
-        byte[] bytes = body.Type switch
-        {
-            "BINARY" => FromBase64(what, Text(what, data)),
-            "STRING" => Encoding.UTF8.GetBytes(Text(what, data)),
-            "JSON" or null => JsonMarshal.GetRawUtf8Value(data).ToArray(),
-            var other =>
-                throw AdminHttpException.BadRequest($"{what}: the type must be BINARY, STRING or JSON, not {other}"),
-        };
-        return (bytes, new ProducedDataResult(body.Type ?? "JSON", bytes.Length));
-    }
-
-    private static string Text(string what, JsonElement data) => data.ValueKind == JsonValueKind.String
-        ? data.GetString()!
-        : throw AdminHttpException.BadRequest($"{what}: data of this type must be a string");
-
-    private static byte[] FromBase64(string what, string text)
-    {
-        try
-        {
-            return Convert.FromBase64String(text);
-        }
-        catch (FormatException)
-        {
-            throw AdminHttpException.BadRequest($"{what}: data is not base64");
-        }
     }
 }

@@ -86,7 +86,14 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         }
 
         bool isDryRun = call.IsDryRun || body.ValidateOnly == true;
-        call.Review(TopicEffects.OfCreation(body.TopicName));
+        int replicas = topic switch
+        {
+            { Assignments: [var assigned, ..] } => assigned.BrokerIds.Count,
+            { ReplicationFactor: BrokerDefault } => services.Node.Config.GetInt("default.replication.factor"),
+            _ => topic.ReplicationFactor,
+        };
+        call.Review(TopicEffects.OfCreation(body.TopicName).Concat(
+            TopicEffects.OfMinIsr(body.TopicName, replicas, topic.Configs.Select(one => (one.Name, one.Value)))));
         await services.Topics.CreateAsync(topic, isDryRun);
         string path = $"topics/{V3Scope.Escape(body.TopicName)}";
         if (isDryRun)

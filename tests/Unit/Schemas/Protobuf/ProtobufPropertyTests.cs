@@ -51,6 +51,28 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
 
     [Theory]
     [MemberData(nameof(GeneratedClasses.All), MemberType = typeof(GeneratedClasses))]
+    public void GooglesBytes_ShownWithDefaults_HaveEachFieldWithoutPresenceAndGiveTheSameKey(string syntax)
+    {
+        ParsedSchema schema = Parse(classes.TextOf(syntax));
+
+        ForAll(syntax, RandomProtoFile.Messages, (type, value) =>
+        {
+            byte[] prefix = SchemaCodec.PrefixOf(schema, 1, type.FullName);
+            JsonOutput shown = new();
+            SchemaCodec.Decode(schema, [.. prefix, .. value.ToByteArray()], [], shown, withDefaults: true);
+            byte[] again = SchemaCodec.Encode(schema, shown.Written, prefix, [], isKey: true)[prefix.Length..];
+
+            Assert.Equal(
+                type.Fields.InFieldNumberOrder().Where(one => !one.HasPresence || one.Accessor.HasValue(value))
+                    .Select(one => one.Name),
+                System.Text.Json.JsonElement.Parse(shown.Written.Span).EnumerateObject().Select(one => one.Name)
+                    .Where(name => name[0] != '['));
+            Assert.Equal(value, type.Parser.ParseFrom(again));
+        });
+    }
+
+    [Theory]
+    [MemberData(nameof(GeneratedClasses.All), MemberType = typeof(GeneratedClasses))]
     public void TwoMessagesInOneRecord_AreMergedAsByGoogle(string syntax)
     {
         ParsedSchema schema = Parse(classes.TextOf(syntax));

@@ -1,7 +1,6 @@
 using KRaftSharp.Operations;
-using KRaftSharp.Operations.Effects;
+using KRaftSharp.Operations.Resetting;
 using KRaftSharp.Protocol;
-using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
@@ -22,7 +21,8 @@ internal sealed class GroupAdminRoutes(AdminServices services)
         new("DELETE", "/v1/groups/{group_id}", Right.DeleteGroup, "Deletes a group without members.", DeleteAsync)
         { Success = 204, Query = [AdminQuery.DryRun] },
         new("POST", "/v1/groups/{group_id}/offsets:reset", Right.ReadGroup,
-            "Resets the offsets of a group without members. Returns the old and new offsets.", ResetAsync)
+            "Resets the offsets of a group without members. Returns the old and new offsets. "
+            + "A timestamp is in Unix milliseconds.", ResetAsync)
         {
             Body = AdminJson.Default.ResetOffsetsBody, Response = AdminJson.Default.IReadOnlyListOffsetChange,
             Query = [AdminQuery.DryRun],
@@ -83,55 +83,40 @@ internal sealed class GroupAdminRoutes(AdminServices services)
     {
         string group = call.Route("group_id");
         ResetOffsetsBody body = await call.ReadAsync(AdminJson.Default.ResetOffsetsBody);
-        ResetTarget target = TargetOf(body);
-        ListedGroup? listed = await services.Groups.FindAsync(group);
-        if (listed is null && body.Topics is not { Count: > 0 })
+        ResetRequest request = new(group, TargetOf(body))
         {
-            throw AdminHttpException.Of(
-                ErrorCode.GroupIdNotFound, $"Group {group} not found. To create it, name its topics in the body.");
+            Topics = body.Topics?.Select(topic => (topic, (int[]?)null)).ToArray(),
+            Partitions = body.Partitions,
+        };
+        ResetFacts facts = new(services, call.Caller);
+        PlannedReset plan;
+        try
+        {
+            plan = await GroupReset.PlanAsync(facts, request, services.Time.GetUtcNow());
+        }
+        catch (RefusalException error)
+        {
+            throw AdminHttpException.Of(error);
         }
 
-        bool isShare = listed?.IsShare == true;
-        if (listed is not null)
+        call.Review(plan.Effects);
+        if (!call.IsDryRun && plan.After.Count > 0)
         {
-            await services.Groups.RequireEmptyAsync(listed);
+            HttpChange.Current?.Notes.OldOffsets =
+                plan.Before.ToDictionary(one => (one.Key.Topic, one.Key.Partition), one => one.Value);
+            var offsets = plan.After.Select(one => ((one.Key.Topic, one.Key.Partition), one.Value));
+            await (facts.IsShare
+                ? services.Shares.AlterAsync(group, offsets)
+                : services.Groups.CommitAsync(group, offsets));
         }
 
-        var committed = isShare
-            ? (await services.Shares.DescribeAsync(group)).Where(one => one.Value.Start >= 0)
-                .ToDictionary(one => one.Key, one => one.Value.Start)
-            : await services.Groups.CommittedAsync(group);
-        IReadOnlyList<OffsetChange> changes =
-            await PlanAsync(SelectPartitions(call, body, committed.Keys), target, committed);
-        IEnumerable<Effect> omitted = body is { Topics: null, Partitions: null }
-            ? GroupEffects.OfResetWithoutTopics(target, committed.Keys.Select(one => one.Topic), PartitionsOf)
-            : [];
-        call.Review(omitted.Concat(GroupEffects.OfReset(
-            group, listed is null ? await GroupIdsAsync() : [group], changes.Any(one => one.After != one.Before))));
-        if (!call.IsDryRun && changes.Count > 0)
-        {
-            HttpChange.Current?.Notes.OldOffsets = committed.ToDictionary();
-            var offsets = changes.Select(change => ((change.Topic, change.Partition), change.After));
-            await (isShare ? services.Shares.AlterAsync(group, offsets) : services.Groups.CommitAsync(group, offsets));
-        }
-
+        IReadOnlyList<OffsetChange> changes = [.. plan.After.Select(one => new OffsetChange(
+            one.Key.Topic, one.Key.Partition, plan.Before.TryGetValue(one.Key, out long old) ? old : null, one.Value))];
         return AdminResponse.Ok(changes, AdminJson.Default.IReadOnlyListOffsetChange);
     }
 
     private int PartitionsOf(string name) =>
         services.Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Partitions.Count : 0;
-
-    private async Task<string[]> GroupIdsAsync()
-    {
-        try
-        {
-            return [.. (await services.Groups.ListAsync()).Select(group => group.Id)];
-        }
-        catch (AdminHttpException)
-        {
-            return []; // they only serve as suggestions
-        }
-    }
 
     private static ResetTarget TargetOf(ResetOffsetsBody body) => (body.To, body.Value) switch
     {
@@ -143,49 +128,4 @@ internal sealed class GroupAdminRoutes(AdminServices services)
         _ => throw AdminHttpException.BadRequest(
             "'to' must be earliest, latest, or one of offset, shift, timestamp (milliseconds) with a value"),
     };
-
-    private List<(string Topic, int Partition)> SelectPartitions(
-        AdminCall call, ResetOffsetsBody body, ICollection<(string Topic, int Partition)> committed)
-    {
-        List<(string, int)> partitions = [];
-        foreach (string name in body.Topics ?? [.. committed.Order().Select(one => one.Topic).Distinct()])
-        {
-            call.Caller.Require(AclOperation.Read, AclResourceType.Topic, name);
-            if (services.Image.Topics.TryGet(name, out TopicImage? topic))
-            {
-                partitions.AddRange(topic.Partitions.Keys.Where(id => body.Partitions?.Contains(id) ?? true)
-                    .Select(id => (name, id)).Where(one => body.Topics is not null || committed.Contains(one)));
-            }
-            else if (body.Topics is not null)
-            {
-                throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {name}");
-            }
-        }
-
-        return [.. partitions.Distinct()];
-    }
-
-    private async Task<List<OffsetChange>> PlanAsync(
-        List<(string Topic, int Partition)> partitions, ResetTarget target, Dictionary<(string, int), long> committed)
-    {
-        var atTime = target.Timestamp is { } time ? await services.Offsets.ListAsync(partitions, time) : null;
-        ResetPlan<(string Topic, int Partition)> plan = OffsetReset.Plan(
-            partitions.ToDictionary(one => one, _ => target), committed,
-            await services.Offsets.ListAsync(partitions, OffsetCalls.Earliest),
-            await services.Offsets.ListAsync(partitions, OffsetCalls.Latest), atTime);
-        Reject(plan.Leaderless, ErrorCode.LeaderNotAvailable, "no leader that responds");
-        Reject(plan.Uncommitted, ErrorCode.InvalidRequest, "no committed offset to shift");
-        return partitions.ConvertAll(one => new OffsetChange(
-            one.Topic, one.Partition, committed.TryGetValue(one, out long before) ? before : null,
-            plan.Offsets[one].Offset));
-
-        static void Reject(IReadOnlyList<(string Topic, int Partition)> partitions, ErrorCode error, string lack)
-        {
-            if (partitions.Count > 0)
-            {
-                string names = string.Join(", ", partitions.Select(one => $"{one.Topic}-{one.Partition}"));
-                throw AdminHttpException.Of(error, $"No offset was reset, because there is {lack} for {names}");
-            }
-        }
-    }
 }

@@ -1,4 +1,5 @@
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
@@ -79,6 +80,9 @@ internal sealed class PlacementRoutes(AdminServices services)
             throw AdminHttpException.BadRequest($"Broker {broker.Id} is alive: stop it first");
         }
 
+        int replicas = services.Image.Topics.InNameOrder.Sum(
+            topic => topic.Partitions.Values.Count(partition => partition.Replicas.Contains(broker.Id)));
+        call.Review(BrokerEffects.OfRemoval(broker.Id, isRunning: false, replicas));
         await services.Kafka.ChangeAsync(
             new UnregisterBrokerRequest { BrokerId = broker.Id },
             (UnregisterBrokerResponse response) => (response.ErrorCode, response.ErrorMessage), call.IsDryRun);

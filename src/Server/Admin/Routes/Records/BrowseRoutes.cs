@@ -148,7 +148,10 @@ internal sealed class BrowseRoutes(AdminServices services)
 
         if (call.Query("timestamp") is not null)
         {
-            long found = await At(call.QueryLong("timestamp", 0));
+            long time = call.QueryLong("timestamp", 0);
+            call.Http.Warn(
+                UnixTime.Mistake(time) is { } mistake ? [$"The timestamp is probably not meant: {mistake}"] : []);
+            long found = await At(time);
             return found >= 0 ? found : await At(OffsetCalls.Latest);
         }
 

@@ -24,6 +24,9 @@ internal static class Evidence
     /// <summary>A JSON condition could not read a value.</summary>
     public const long Unreadable = 8;
 
+    /// <summary>A key or value has a schema id, but could not be decoded.</summary>
+    public const long Undecoded = 1L << (4 + (3 * MaxParts));
+
     /// <summary>A record has a header with the name of this header condition.</summary>
     public static long Header(int index) => 1L << (4 + index);
 

@@ -82,8 +82,8 @@ internal sealed partial class JsonCondition
     /// <summary>The position among the JSON conditions of the search, for its <see cref="Evidence"/>.</summary>
     public int Index { get; init; }
 
-    /// <summary>True for unquoted text that looks like something else, such as <c>1,000</c>, <c>a|b</c> or <c>a*</c>.
-    /// Only a record with that very text shows that it was meant literally.</summary>
+    /// <summary>True for unquoted text that looks like something else, such as <c>1,000</c>, <c>a|b</c>, <c>a*</c>
+    /// or <c>15.03.2026</c>. Only a record with that very text shows that it was meant literally.</summary>
     public bool HasAmbiguousValue { get; }
 
     /// <summary>The type that the comparison needs, in words.</summary>
@@ -290,7 +290,7 @@ internal sealed partial class JsonCondition
         }
     }
 
-    [GeneratedRegex(@"[,|*]|^[$\[(^%“‘]|%$")]
+    [GeneratedRegex(@"[,|*]|^[$\[(^%“‘]|%$|^\d{1,2}[./-]\d{1,2}[./-]\d{4}")]
     private static partial Regex Ambiguous();
 
     private sealed class Selection

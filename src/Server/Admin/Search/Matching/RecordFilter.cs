@@ -8,9 +8,9 @@ namespace KRaftSharp.Server.Admin.Search.Matching;
 internal sealed record RecordFilter(string Topic)
 {
     /// <summary>Each must occur in the key, the value or a header.</summary>
-    public TextPattern[] Patterns { get; init; } = [];
+    public ShownText[] Patterns { get; init; } = [];
 
-    public TextPattern? Key { get; init; }
+    public ShownKey? Key { get; init; }
 
     /// <summary>The required headers. A null value matches every value.</summary>
     public (TextPattern Name, TextPattern? Value)[] Headers { get; init; } = [];
@@ -21,24 +21,14 @@ internal sealed record RecordFilter(string Topic)
 
     public long ToMs { get; init; } = long.MaxValue;
 
-    /// <summary>If set, keys and values with a schema are matched as JSON.</summary>
-    public RecordDecoder? Decoder { get; init; }
-
-    /// <summary>If set, <see cref="Fields"/> also match values in MessagePack.</summary>
-    public MessagePackDecoder? MessagePack { get; init; }
-
-    /// <summary>True if hits show MessagePack as JSON, so that the key and the patterns must match that too.</summary>
-    public bool ShowsMessagePack { get; init; }
-
-    /// <summary>True if a record can match although its stored bytes do not.</summary>
-    public bool Decodes => Decoder is not null || ShowsMessagePack;
+    public ShownDecoder Decoder { get; init; } = new(Topic);
 
     /// <summary>Checks the bytes of a whole batch at once, which is much faster than parsing its records.</summary>
     /// <returns>False if only decoded records can match.</returns>
     public bool MayMatch(ReadOnlySpan<byte> payload)
     {
         bool mayMatch = Key is null || Key.MayOccurIn(payload);
-        foreach (TextPattern pattern in Patterns)
+        foreach (ShownText pattern in Patterns)
         {
             mayMatch = mayMatch && pattern.MayOccurIn(payload);
         }
@@ -74,27 +64,23 @@ internal sealed record RecordFilter(string Topic)
         }
 
         seen |= Evidence.Record | (record.HasKey ? Evidence.Key : 0);
-        if (!HasHeaders(record, ref seen) || !(mayMatch || Decodes))
+        if (!HasHeaders(record, ref seen))
         {
             return false;
         }
 
-        byte[]? keyJson = Key is not null || Patterns.Length > 0 ? Decode(record, isKey: true, check) : null;
-        ReadOnlySpan<byte> key = keyJson is null ? record.Key : keyJson;
-        if (Key is not null && !Key.IsEqualTo(key)
-            && !(keyJson is [(byte)'"', .., _] && Key.IsEqualTo(key[1..^1])))
+        ShownJson? key = Key is not null || Patterns.Length > 0 ? Decode(record, isKey: true, ref seen, check) : null;
+        if (Key is not null && !HasKey(Key, record, key, check))
         {
             return false;
         }
 
-        byte[]? valueJson = Fields.Length + Patterns.Length > 0 ? Decode(record, isKey: false, check) : null;
-        ReadOnlySpan<byte> value = valueJson is null ? record.Value : valueJson;
-        bool isMatch = mayMatch || keyJson is not null || valueJson is not null;
-        foreach (TextPattern pattern in Patterns)
+        ShownJson? value = Fields.Length + Patterns.Length > 0 ? Decode(record, isKey: false, ref seen, check) : null;
+        bool isMatch = mayMatch || key is not null || value is not null;
+        foreach (ShownText pattern in Patterns)
         {
-            isMatch = isMatch && ((record.HasValue && pattern.IsIn(value)) || (record.HasKey && pattern.IsIn(key))
-                || IsInHeaders(pattern, record) || IsInPacked(pattern, record.Key, keyJson)
-                || IsInPacked(pattern, record.Value, valueJson));
+            isMatch = isMatch && ((record.HasValue && IsIn(pattern, record, isKey: false, value, check))
+                || (record.HasKey && IsIn(pattern, record, isKey: true, key, check)) || IsInHeaders(pattern, record));
         }
 
         if (!isMatch || Fields.Length == 0)
@@ -103,40 +89,58 @@ internal sealed record RecordFilter(string Topic)
         }
 
         seen |= Evidence.Candidate;
-        if (valueJson is null && MessagePack?.Decode(value, check) is { } unpacked)
-        {
-            value = unpacked;
-        }
-
+        ReadOnlySpan<byte> json = Decoder.FieldsOf(record.Value, value, check);
         foreach (JsonFilter condition in Fields)
         {
-            isMatch = condition.IsMatch(value, ref seen, isNeeded: isMatch);
+            isMatch = condition.IsMatch(json, ref seen, isNeeded: isMatch);
         }
 
         return isMatch;
     }
 
-    // JSON escapes some characters, and other bytes can look like MessagePack by chance.
-    private static bool IsInPacked(TextPattern pattern, ReadOnlySpan<byte> stored, byte[]? json) =>
-        json is not null && MessagePackFrame.IsLikely(stored) && pattern.IsIn(stored);
+    private bool HasKey(ShownKey wanted, in RecordView record, ShownJson? shown, Action? check) =>
+        shown is not { } key
+            ? wanted.Names(record.Key, isDecoded: false)
+            : wanted.Names(key.Json, isDecoded: true) || (key.Schema is { IsProtobuf: true }
+                && wanted.Names(WithoutDefaults(record, isKey: true, check), isDecoded: true));
 
-    private byte[]? Decode(in RecordView record, bool isKey, Action? check) => DecodeBySchema(record, isKey, check)
-        ?? (ShowsMessagePack ? MessagePack?.Decode(isKey ? record.Key : record.Value, check) : null);
-
-    private byte[]? DecodeBySchema(in RecordView record, bool isKey, Action? check)
+    private bool IsIn(ShownText pattern, in RecordView record, bool isKey, ShownJson? shown, Action? check)
     {
-        if (Decoder is null || !(isKey ? record.HasKey : record.HasValue))
+        ReadOnlySpan<byte> stored = isKey ? record.Key : record.Value;
+        return shown switch
+        {
+            null => pattern.IsIn(stored),
+            { Json: var json } when pattern.IsIn(json) => true,
+
+            // Other bytes can look like MessagePack by chance.
+            { Schema: null } => pattern.IsIn(stored),
+            { Schema.IsProtobuf: true } => pattern.MaySpanFields && pattern.IsIn(WithoutDefaults(record, isKey, check)),
+            _ => false,
+        };
+    }
+
+    // In a pipe, 'consume' prints Protobuf without its defaults, and people copy a key or a text from there too.
+    private byte[]? WithoutDefaults(in RecordView record, bool isKey, Action? check) => Decoder.Schemas!.Decode(
+        Topic, isKey, isKey ? record.Key : record.Value, ShownDecoder.IdHeaderOf(record, isKey), check)?.Json;
+
+    private ShownJson? Decode(in RecordView record, bool isKey, ref long seen, Action? check)
+    {
+        if (!(isKey ? record.HasKey : record.HasValue))
         {
             return null;
         }
 
-        ReadOnlySpan<byte> id = default;
-        foreach (RecordHeaderView header in record.Headers)
+        ReadOnlySpan<byte> bytes = isKey ? record.Key : record.Value;
+        ReadOnlySpan<byte> id = record.HeaderCount > 0 ? ShownDecoder.IdHeaderOf(record, isKey) : default;
+        ShownJson? shown = Decoder.Decode(bytes, isKey, id, check);
+
+        // A number of eight bytes can begin like a schema id, and many topics have such keys.
+        if (shown is null && bytes.Length != sizeof(long) && RecordDecoder.HasSchemaId(bytes, id))
         {
-            id = header.Key.SequenceEqual(RecordDecoder.HeaderName(isKey)) ? header.Value : id;
+            seen |= Evidence.Undecoded;
         }
 
-        return Decoder.Decode(Topic, isKey, isKey ? record.Key : record.Value, id, check)?.Json;
+        return shown;
     }
 
     private bool HasHeaders(in RecordView record, ref long seen)
@@ -161,7 +165,7 @@ internal sealed record RecordFilter(string Topic)
         return hasAll;
     }
 
-    private static bool IsInHeaders(TextPattern pattern, in RecordView record)
+    private static bool IsInHeaders(ShownText pattern, in RecordView record)
     {
         foreach (RecordHeaderView header in record.Headers)
         {

@@ -49,6 +49,9 @@ internal sealed class FetchScan(
     private async Task<ScanResult[]> ScanAllAsync(ScanRange[] ranges, CancellationToken cancellation)
     {
         (string, int)[] keys = Array.ConvertAll(ranges, range => (topic.Name, range.Partition));
+        var watermarks = options.IsCommitted && ranges.Any(range => range.IsFirst)
+            ? await services.Offsets.ListAsync(keys, OffsetCalls.Latest).WaitAsync(cancellation)
+            : null;
         var ends = await ListAsync(OffsetCalls.Latest);
         var starts = await ListAsync(options.StartMs ?? OffsetCalls.Earliest);
         var stops = options.EndMs is { } endMs ? await ListAsync(endMs) : ends;
@@ -62,7 +65,9 @@ internal sealed class FetchScan(
             {
                 results[i] = ends.TryGetValue(keys[i], out long end) && starts.TryGetValue(keys[i], out long start)
                     && stops.TryGetValue(keys[i], out long stop)
-                    ? await ScanAsync(new(options, ranges[i], start < 0 ? end : start, stop < 0 ? end : stop), token)
+                    && (watermarks ?? ends).TryGetValue(keys[i], out long high)
+                    ? (await ScanAsync(new(options, ranges[i], start < 0 ? end : start, stop < 0 ? end : stop), token))
+                        .NoteUnread(ranges[i], end, high)
                     : new(ranges[i].Partition) { Error = $"Broker {leader} does not respond as the leader" };
             }
             catch (AdminHttpException error)

@@ -27,7 +27,7 @@ internal sealed class PartitionScan
         long to = Math.Min(range.To, end);
         long from = Math.Min(Math.Max(range.From, start), to);
         Result = new ScanResult(range.Partition) { From = from, To = to, Origin = options.IsBackward ? to : from };
-        Result.Seen = _seen = options.Seen & ~Evidence.Unreadable;
+        Result.Seen = _seen = options.Seen & ~(Evidence.Unreadable | Evidence.Undecoded);
     }
 
     /// <summary>The size limit of a hit.</summary>
@@ -91,7 +91,7 @@ internal sealed class PartitionScan
             Result.ReachedMs = batch.MaxTimestamp;
             RecordBatchView records = Decompress(batch, thread);
             bool mayMatch = records.Compression != CompressionCodec.None || _options.Filter.MayMatch(records.Payload);
-            if ((mayMatch || _options.Filter.Decodes || _options.Filter.MayAddEvidence(records.Payload, _seen))
+            if ((mayMatch || _options.Filter.Decoder.Decodes || _options.Filter.MayAddEvidence(records.Payload, _seen))
                 && FindMatches(batch, records, mayMatch, thread))
             {
                 CopyMatches(batch, records, thread);
@@ -125,6 +125,11 @@ internal sealed class PartitionScan
             if (Evidence.Has(_seen, Evidence.Unreadable))
             {
                 Result.UnreadableOffset ??= record.Offset;
+            }
+
+            if (Evidence.Has(_seen, Evidence.Undecoded))
+            {
+                Result.UndecodedOffset ??= record.Offset;
             }
 
             if (!isMatch)

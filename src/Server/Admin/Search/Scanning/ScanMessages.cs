@@ -74,12 +74,33 @@ internal sealed record ScanResult(int Partition)
     /// <summary>The offset of a record whose value the JSON conditions could not read.</summary>
     public long? UnreadableOffset { get; set; }
 
+    /// <summary>The offset of a record with a schema id that could not be decoded.</summary>
+    public long? UndecodedOffset { get; set; }
+
+    /// <summary>The part of the range that an open transaction hides. Only the first round of a range tells it.
+    /// </summary>
+    public UnsearchedRange? Unread { get; set; }
+
     /// <summary>The reason why records were skipped.</summary>
     public string? Skipped { get; set; }
 
     /// <summary>The reason why the round failed and must be retried. The other properties are then unset.</summary>
     public string? Error { get; set; }
+
+    /// <summary>Sets <see cref="Unread"/> if the range ends at the last stable offset, and records lie behind it.
+    /// </summary>
+    /// <param name="highWatermark">Read before the last stable offset, so that new records alone make no gap.</param>
+    public ScanResult NoteUnread(ScanRange range, long lastStable, long highWatermark)
+    {
+        (long from, long to) = (Math.Max(lastStable, range.From), Math.Min(highWatermark, range.To));
+        Unread = range.IsFirst && Math.Max(Origin, To) >= lastStable && from < to ? new(Partition, from, to) : null;
+        return this;
+    }
 }
+
+/// <summary>The offsets of a partition that a search has not read, because they follow an open transaction.</summary>
+/// <param name="EndOffset">The exclusive end.</param>
+internal sealed record UnsearchedRange(int Partition, long Offset, long EndOffset);
 
 /// <summary>A copy of a matching record.</summary>
 /// <param name="Bytes">The approximate size in memory.</param>

@@ -15,7 +15,7 @@ namespace KRaftSharp.Tests.Unit.Server.Admin.Search;
 public sealed class ScanTests
 {
     private static readonly CpuShare Unlimited = new(100, () => 0, TimeProvider.System);
-    private static readonly RecordFilter Needle = new("t") { Patterns = [new TextPattern("needle", false, false)] };
+    private static readonly RecordFilter Needle = new("t") { Patterns = [new("needle", false, false)] };
 
     private readonly ScanPool _pool = new(Unlimited, 2);
 
@@ -83,7 +83,7 @@ public sealed class ScanTests
         }
 
         log.SetHighWatermark(10);
-        ScanOptions options = new(new("t") { Key = new("k4", false, false) }, isBackward, true);
+        ScanOptions options = new(new("t") { Key = new("k4") }, isBackward, true);
         var result = await LocalScan.RunAsync(
             new(log, 10), options, new(0, 0, 10, 9, 9 << 20, true), _pool, () => true, default);
         Assert.Equal(isBackward ? [9, 4] : [4, 9], result.Hits.Select(hit => (int)hit.Offset));

@@ -22,6 +22,7 @@ public sealed class SearchWarningsTests
     [InlineData("$.code > 1,000", "literal text")]
     [InlineData("$.from ~ SEA|SFO", "literal text")]
     [InlineData("$.from != $.via", "literal text")]
+    [InlineData("$.from > 15.03.2026", "a date like 2026-03-15")]
     [InlineData("$.miles != '300'", "a string in $.miles")]
     [InlineData("$.late = 0", "a number in $.late")]
     [InlineData("$.from = true", "a boolean in $.from")]
@@ -44,7 +45,16 @@ public sealed class SearchWarningsTests
 
     [Fact]
     public void Key_OnRecordsWithoutKeys_IsNamed() => Assert.Equal(
-        ["No searched record has a key."], Scan(new("t") { Key = new("x", false, false) }, Values).Describe(true));
+        ["No searched record has a key."], Scan(new("t") { Key = new("x") }, Values).Describe(true));
+
+    [Theory]
+    [InlineData("\0\0\0\0\u0007payload", 1)]
+    [InlineData("\0\0\u0001abcde", 0)]
+    [InlineData("\0\0\0\0\0zeros", 0)]
+    public void Text_InAValueWithAnUnknownSchemaId_IsNamedAsNotDecoded(string value, int warnings) => Assert.Equal(
+        warnings,
+        Scan(new("t") { Patterns = [new("42", false, false)] }, [value]).Describe(true)
+            .Count(one => one.Contains("only as bytes, as at offset 0", StringComparison.Ordinal)));
 
     [Fact]
     public void Field_WithALeaderOfAnOlderRelease_IsNotCalledMissing()

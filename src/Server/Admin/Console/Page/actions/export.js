@@ -1,13 +1,14 @@
 // Saves the hits of a search as a file.
 import { h } from '../lib/dom.js';
 import { search } from '../lib/api.js';
-import { bytes, plural } from '../lib/format.js';
+import { bytes, plural, storedBytes, toBase64 } from '../lib/format.js';
 import { RawJson, compact, isJson, stringify } from '../lib/json.js';
 import { field } from '../ui/forms.js';
 import { note } from '../ui/widgets.js';
 import { VALUE, dataIn, isPath, withSearched } from './columns.js';
 
 const MAX_LENGTH = 250e6;
+const SCHEMA_FORMATS = { AVRO: 'avro', JSON: 'json-schema', PROTOBUF: 'protobuf' };
 // A spreadsheet would read these as a formula, a number, a date or a boolean. An apostrophe keeps them text.
 const NOT_TEXT = /^([^\p{L}{["_]|(true|false)\s*$|(jan|feb|ma[ry]|apr|ju[nl]|aug|sep|oct|nov|dec)[a-z]*\W*\d)/iu;
 // With another separator than the comma, the quotes do not hold, and a cell can start inside a value.
@@ -32,10 +33,21 @@ function member(name, data, embedsJson) {
 
 const headersOf = record => record.headers.map(({ name, value }) => ({ key: name, ...member('value', value) }));
 
-/** A record with the fields of `kraftsharp consume --format json`. */
+/** The stored bytes of a key or value that is shown in another form, from which `kraftsharp produce` restores it.
+ *  A key in plain JSON needs them too if it loses its spaces, because Kafka compares keys by their bytes. */
+function storedForm(data, isEmbeddedKey) {
+  const { schema, encoding, base64 } = data ?? {};
+  if (schema) return { format: SCHEMA_FORMATS[schema.type], schemaId: schema.id, schemaGuid: schema.guid, base64 };
+  if (encoding) return { format: encoding, base64 };
+  const isChanged = isEmbeddedKey && data?.format === 'json' && isJson(data.text) && compact(data.text) !== data.text;
+  return isChanged ? { format: 'json', base64: toBase64(storedBytes(data)) } : undefined;
+}
+
+/** A record with the fields of `kraftsharp search --format json`. */
 export const jsonLine = (topic, record, embedsJson) => stringify({
   topic, partition: record.partition, offset: record.offset, timestamp: record.timestamp_ms,
   ...member('key', record.key, embedsJson), ...member('value', record.value, embedsJson), headers: headersOf(record),
+  keyStored: storedForm(record.key, embedsJson), valueStored: storedForm(record.value, false),
 });
 
 const csvLine = record => [

@@ -102,7 +102,10 @@ function replay(topic, record, retryTopic) {
     title: `Replay ${record ? 'a dead letter' : 'dead letters'} of ${topic}`,
     submit: 'Replay',
     style: 'large.letters.cards',
-    about: !retryTopic && 'No retry topic was found, so the records cannot be given to one group alone.',
+    about: [record ? 'A single replay is not remembered: a later replay of all dead letters sends this one again.'
+      : 'This includes the dead letters that were replayed one by one.',
+    !retryTopic && 'No retry topic was found, so the records cannot be given to one group alone.']
+      .filter(Boolean).join(' '),
     fields: [
       field('readers', 'Replay for', { choices: [
         ...retryTopic ? [['group', `Only this group, through ${retryTopic}`]] : [],

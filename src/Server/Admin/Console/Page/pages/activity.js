@@ -126,6 +126,10 @@ function lastUse(uses, topic) {
   return use ? ago(use.last_ms) : soft('–');
 }
 
+/** Adds the name of a column for a narrow screen, where the table has no head.
+ * @param {string} label @param {unknown} content */
+const labelled = (label, content) => [h('span.narrow', soft(`${label} `)), content];
+
 /** Lists all clients, or the recent writers and readers of a topic.
  * @param {View} view @param {string} [topic] */
 export const clientList = (view, topic) => polled(view,
@@ -136,16 +140,16 @@ export const clientList = (view, topic) => polled(view,
       ['Client', one => [h('b', one.client || soft('No id')), h('small.author', soft(originOf(one)))], 'wrap'],
       ['Library', one => one.software, 'wide'],
       ['Seen', one => one.connections > 0 ? pill('Connected', 'good') : ago(one.last_seen_ms), 'wide'],
-      ['Writes', one => topic ? lastUse(one.writes, topic) : links(one.writes, topicLink), 'wrap'],
-      ['Reads', one => topic ? lastUse(one.reads, topic) : links(one.reads, topicLink), 'wrap'],
+      ['Writes', one => labelled('writes', topic ? lastUse(one.writes, topic) : links(one.writes, topicLink)), 'wrap'],
+      ['Reads', one => labelled('reads', topic ? lastUse(one.reads, topic) : links(one.reads, topicLink)), 'wrap'],
       ['Groups', one => links(one.groups, id => link(url`#/groups/${id}`, id)), 'wrap.wide'],
-      ['Last error', ({ last_error: error }) => !error ? soft('–')
+      ['Last error', ({ last_error: error }) => !error ? h('span.wide', soft('–'))
         : [h('span.warn', `${error.subject}: ${storyOf(error)}`), ' ', soft(ago(error.time_ms))], 'wrap.grow'],
     ];
     const rows = clients.filter(one => view.matches([one.client, originOf(one), one.software,
       ...[...one.writes, ...one.reads, ...one.groups].map(use => use.name)].join(' ')));
-    return [missing(nodes, 'clients'), pagedTable(view, 'Clients', columns, rows, 'No client is known.',
-      (/** @type {Client} */ one) => `${one.client} ${originOf(one)}`)];
+    return [missing(nodes, 'clients'), h('div.clients.cards', pagedTable(view, 'Clients', columns, rows,
+      'No client is known.', (/** @type {Client} */ one) => `${one.client} ${originOf(one)}`))];
   });
 
 /** @param {View} view @param {string} [tab] */
@@ -159,7 +163,7 @@ export const clientsPage = (view, tab) => view.tabs('#/clients', tab, {
 
 /** @type {[string, (event: NodeEvent) => unknown, string?][]} */
 const REBALANCE_COLUMNS = [
-  ['Time', event => dateTime(event.time_ms), 'wide'],
+  ['Time', event => dateTime(event.time_ms)],
   ['Took', event => event.cause ? duration(event.duration_ms) : pill('Not finished', 'warn'), 'num'],
   ['Waited for', event => event.waited_for ?? soft('–'), 'clip.wide'], ['Why', event => event.why, 'wrap.grow'],
 ];
@@ -179,5 +183,5 @@ export const rebalanceSection = (view, group, marks) => section(
       if (marks.at(-1)?.ms !== newest) emit('marks', null);
       return [missing(nodes, 'events'), h('div', verdicts.map(one => note('warn', `${one.text} ${one.remedy}`))),
         !all.length ? empty('No rebalance is known.')
-          : table('Rebalances', REBALANCE_COLUMNS, all.slice(-MAX_REBALANCES).reverse())];
+          : h('div.rebalances.cards', table('Rebalances', REBALANCE_COLUMNS, all.slice(-MAX_REBALANCES).reverse()))];
     }));

@@ -1,0 +1,67 @@
+using System.CommandLine;
+using KRaftSharp.Cli.Subjects;
+
+namespace KRaftSharp.Cli.Records;
+
+/// <summary>The options with which <c>consume</c> and <c>search</c> print records.</summary>
+internal sealed class PrintOptions(string description)
+{
+    private static readonly string[] Names =
+        [RecordFormat.Default, RecordPrinter.Json, "hex", StoredForm.MessagePack, .. SchemaFiles.Formats];
+
+    public Option<string> Format { get; } = new("--format", "-f")
+    {
+        Description = description,
+        DefaultValueFactory = _ => RecordFormat.Default,
+    };
+
+    public Option<bool> Skip { get; } = new("--skip-message-on-error")
+    {
+        Description = "Name a record that cannot be decoded, continue after it, and exit with 1",
+    };
+
+    /// <summary>Returns the name of the format in lower case, or the text with its specifiers.</summary>
+    /// <exception cref="ArgumentException">The format is an unknown name.</exception>
+    public string NameOf(ToolContext context)
+    {
+        string text = context.Value(Format)!;
+        if (Array.Find(Names, name => name.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } known)
+        {
+            return known;
+        }
+
+        // A word such as csv would be printed in place of each record, and a group would commit them all.
+        return context.Screen.IsJson || !text.Any(char.IsLetter) || text.AsSpan().ContainsAny("%\\\n\t")
+            ? text
+            : throw new ArgumentException(
+                $"--format must be one of {string.Join(", ", Names)}, or a text such as '%k,%s\\n', not '{text}'");
+    }
+
+    /// <summary>Returns the format as the printer takes it: that of a schema prints the decoded value.</summary>
+    public string LayoutOf(ToolContext context) => NameOf(context) switch
+    {
+        _ when context.Screen.IsJson => RecordPrinter.Json,
+        var name when SchemaFiles.TypeOf(name) is not null => RecordFormat.Default,
+        var other => other,
+    };
+
+    public RecordPrinter PrinterFor(ToolContext context, SchemaDecoder? decoder = null)
+    {
+        string layout = LayoutOf(context);
+        if (!Names.Contains(layout) && layout.Replace("\\n", "").Any(char.IsLetter)
+            && new RecordFormat(layout).IsConstant)
+        {
+            context.Warn("warning: --format has no specifier such as %s, so it prints nothing of a record");
+        }
+
+        return new(layout, context.Configuration)
+        {
+            Decoder = decoder,
+            OnSkipped = !context.Value(Skip) ? null : message =>
+            {
+                context.Warn($"skipped {message}");
+                context.ExitCode = CommandErrors.Failed;
+            },
+        };
+    }
+}

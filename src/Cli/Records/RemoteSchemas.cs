@@ -1,0 +1,167 @@
+using KRaftSharp.Cli.Subjects;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Registry.State;
+using KRaftSharp.Schemas;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
+
+namespace KRaftSharp.Cli.Records;
+
+/// <summary>A schema of the registry, ready for the <see cref="SchemaCodec"/>.</summary>
+internal sealed record LoadedSchema(RegisteredSchema Registered, ParsedSchema Parsed)
+{
+    private const int MaxJsonBytes = 256 * 1024 * 1024;
+
+    /// <exception cref="FormatException">The data does not match the schema.</exception>
+    public ReadOnlyMemory<byte> Decode(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, bool withDefaults)
+    {
+        JsonOutput json = new(MaxJsonBytes);
+        try
+        {
+            SchemaCodec.Decode(Parsed, data, header, json, withDefaults);
+            return json.Written;
+        }
+        catch (LimitException) when (withDefaults)
+        {
+            return Decode(data, header, withDefaults: false);
+        }
+    }
+}
+
+/// <summary>The schemas that a command needs for its records. It connects to the registry at the first need, and asks
+/// for each schema once.</summary>
+internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, CancellationToken cancellation)
+    : IDisposable
+{
+    private const int UnknownSubject = 40401;
+
+    // Records without a schema can start with any number of different ids.
+    private const int MaxKnown = 1000;
+    private const int MaxWrongGuesses = 20;
+
+    private readonly Dictionary<(SchemaFrame, string Topic, bool IsKey), Task<LoadedSchema?>> _known = [];
+    private SchemaRegistryClient? _registry;
+    private Task<SchemaRegistryClient>? _connecting;
+    private Task<bool>? _isExpected;
+    private int _unknownIds;
+
+    /// <summary>True for an error of the search for the registry, or of a request to it.</summary>
+    public static bool IsFailure(Exception error) => error is IOException or ToolException or KafkaException;
+
+    public static string Lacks(SchemaFrame frame) =>
+        $"the registry has no schema {frame.Guid?.ToString() ?? $"{frame.Id}"}";
+
+    /// <summary>Returns the value of the header that holds the schema id, or nothing.</summary>
+    public static ReadOnlySpan<byte> IdHeaderOf(IEnumerable<RecordHeader>? headers, bool isKey)
+    {
+        ReadOnlyMemory<byte>? id = null;
+        foreach (RecordHeader header in headers ?? [])
+        {
+            id = header.Key.Span.SequenceEqual(SchemaFrame.HeaderName(isKey)) ? header.Value : id;
+        }
+
+        return id.GetValueOrDefault().Span;
+    }
+
+    /// <exception cref="ToolException">No registry of the cluster was found.</exception>
+    public async Task<SchemaRegistryClient> ConnectAsync() =>
+        _registry ??= await (_connecting ??= option.ConnectAsync(context, cancellation));
+
+    /// <summary>Returns true if the user names a registry, or the cluster has the topic of one.</summary>
+    public Task<bool> IsExpectedAsync() => _isExpected ??= LookForRegistryAsync();
+
+    /// <summary>Returns the schema that a record names, or null if the registry lacks it. Blocks only for the first
+    /// record of each schema.</summary>
+    public LoadedSchema? Find(SchemaFrame frame, string topic, bool isKey)
+    {
+        if (!_known.TryGetValue((frame, topic, isKey), out Task<LoadedSchema?>? schema))
+        {
+            if (_known.Count >= MaxKnown)
+            {
+                _known.Clear();
+            }
+
+            _known[(frame, topic, isKey)] = schema = LoadAsync(frame, SubjectNames.OfTopic(topic, isKey));
+        }
+
+        return schema.GetAwaiter().GetResult();
+    }
+
+    /// <summary>Like <see cref="Find"/>, for data that only seems to have a schema id. In a topic of binary numbers,
+    /// each record could cost a request, so after some unknown ids only the known ones count.</summary>
+    public LoadedSchema? Guess(SchemaFrame frame, string topic, bool isKey) =>
+        _unknownIds < MaxWrongGuesses || _known.ContainsKey((frame, topic, isKey)) ? Find(frame, topic, isKey) : null;
+
+    public async Task<LoadedSchema> ParseAsync(RegisteredSchema schema) =>
+        new(schema, await (await ConnectAsync()).ParseAsync(schema.Schema, schema.Subject, cancellation));
+
+    /// <summary>Returns the latest version of a subject, or null if there is no such subject.</summary>
+    public async Task<RegisteredSchema?> LatestAsync(string subject)
+    {
+        try
+        {
+            return await (await ConnectAsync()).GetVersionAsync(subject, null, cancellation);
+        }
+        catch (SchemaRegistryException error) when (error.ErrorCode == UnknownSubject)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns true if a topic has a subject for its keys or values. The answer serves a warning, so it is
+    /// false if the registry is slow, or closed to the user.</summary>
+    public async Task<bool> HasSubjectAsync(string topic, bool isKey)
+    {
+        try
+        {
+            return await LookAsync().WaitAsync(context.DetailTimeout, cancellation);
+        }
+        catch (Exception error) when (IsFailure(error) || error is TimeoutException or ArgumentException)
+        {
+            return false;
+        }
+
+        async Task<bool> LookAsync() =>
+            await IsExpectedAsync() && await LatestAsync(SubjectNames.OfTopic(topic, isKey)) is not null;
+    }
+
+    public void Dispose() => _registry?.Dispose();
+
+    private async Task<bool> LookForRegistryAsync()
+    {
+        if (option.GivenUrls(context) is not null)
+        {
+            return true;
+        }
+
+        // A question for the topic by its name would put a denial into the audit log for most users with a login.
+        await using KafkaAdmin admin = context.SideAdmin(HttpLogin.TimeoutOf(context.Config(warns: false)));
+        return context.Config(warns: false).Build(AdminOptions.FromProperties) is { UsesSasl: false, UsesTls: false }
+            ? (await admin.Topics.DescribeAsync([SchemasTopic.Name], cancellation))[SchemasTopic.Name].IsOk
+            : (await admin.Topics.ListAsync(includeInternal: true, cancellation))
+                .Any(topic => topic.Name == SchemasTopic.Name);
+    }
+
+    private async Task<LoadedSchema?> LoadAsync(SchemaFrame frame, string subject)
+    {
+        SchemaRegistryClient registry = await ConnectAsync();
+        RegisteredSchema schema;
+        try
+        {
+            schema = await (frame.Guid is { } guid
+                ? registry.GetByGuidAsync(guid, cancellation)
+                : registry.GetByIdAsync(frame.Id, subject, cancellation));
+        }
+        catch (SchemaRegistryException error) when (!error.IsTransient)
+        {
+            _unknownIds++;
+            return null;
+        }
+
+        return await ParseAsync(schema);
+    }
+}

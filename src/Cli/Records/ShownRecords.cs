@@ -1,0 +1,123 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Schemas;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Server.Admin.Search.Decoding;
+using KRaftSharp.Server.Admin.Search.Matching;
+
+namespace KRaftSharp.Cli.Records;
+
+/// <summary>Turns a key or value that was shown as JSON back into its stored format.</summary>
+/// <remarks>People find an Avro record with a search, and give the line to <c>produce</c>, perhaps after an edit. Sent
+/// as the JSON that they see, it would stop the topic's consumers. So an unchanged part gets its stored bytes again,
+/// and an edited one is encoded by the same schema.</remarks>
+internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
+{
+    private readonly MessagePackDecoder _messagePack = new(int.MaxValue);
+    private readonly Dictionary<bool, bool> _hasSubject = [];
+    private readonly HashSet<string> _warned = [];
+
+    /// <summary>Returns the record with the part in its stored format.</summary>
+    /// <param name="record">Has the part as the plain text of the line.</param>
+    /// <param name="shown">The field of the line: a string with JSON in it, or from the console that JSON itself.
+    /// </param>
+    /// <exception cref="FormatException">The edit does not fit the schema, or the topic needs a missing one.
+    /// </exception>
+    public ProducerRecord Restore(ProducerRecord record, bool isKey, JsonElement shown, StoredForm stored)
+    {
+        ReadOnlySpan<byte> header = RemoteSchemas.IdHeaderOf(record.Headers, isKey);
+        LoadedSchema? schema = null;
+        ReadOnlyMemory<byte> original;
+        if (stored.Format is StoredForm.Json or StoredForm.MessagePack)
+        {
+            original = stored.Format == StoredForm.Json ? stored.Bytes
+                : _messagePack.Decode(stored.Bytes) ?? throw new FormatException("the stored bytes are no MessagePack");
+        }
+        else if ((schema = Find(record.Topic, isKey, stored, header)) is not null)
+        {
+            original = schema.Decode(stored.Bytes, header, withDefaults: true);
+        }
+        else
+        {
+            return record;
+        }
+
+        byte[] json = JsonOf(shown, wasString: original.Span is [(byte)'"', ..]);
+        bool isUnchanged = AreSame(json, original)
+            || (schema is not null && AreSame(json, schema.Decode(stored.Bytes, header, withDefaults: false)));
+        if (!isUnchanged && (shown.ValueKind == JsonValueKind.Null || stored.Format == StoredForm.Json))
+        {
+            return record;
+        }
+
+        ReadOnlyMemory<byte> bytes = schema switch
+        {
+            _ when isUnchanged => stored.Bytes,
+            null => ToMessagePack(json, original, stored.Bytes),
+            _ => SchemaCodec.Encode(schema.Parsed, json, stored.Bytes, header, isKey),
+        };
+        return isKey ? record with { Key = bytes } : record with { Value = bytes };
+    }
+
+    private static bool AreSame(ReadOnlySpan<byte> one, ReadOnlyMemory<byte> other) => one.SequenceEqual(other.Span)
+        || JsonEscapes.Normalize(one).AsSpan().SequenceEqual(JsonEscapes.Normalize(other.Span));
+
+    // For a schema of the type string, the CLI prints "\"abc\"" and the console "abc".
+    private static byte[] JsonOf(JsonElement shown, bool wasString) =>
+        shown.ValueKind == JsonValueKind.String && Encoding.UTF8.GetBytes(shown.GetString()!) is var text
+        && (!wasString || (text is [(byte)'"', ..] && ShownKey.IsJson(text)))
+            ? text
+            : JsonMarshal.GetRawUtf8Value(shown).ToArray();
+
+    /// <summary>Returns null if the part is to be sent as plain JSON, as into a cluster without a registry.</summary>
+    private LoadedSchema? Find(string topic, bool isKey, StoredForm stored, ReadOnlySpan<byte> header)
+    {
+        SchemaFrame frame = SchemaFrame.Require(stored.Bytes, header);
+        string problem = "no schema registry was found (--registry names one)";
+        if (schemas.IsExpectedAsync().GetAwaiter().GetResult())
+        {
+            LoadedSchema? schema = schemas.Find(frame, topic, isKey);
+            if (schema is not null && (schema.Registered.Guid is not { } guid || guid == (stored.SchemaGuid ?? guid)))
+            {
+                return schema;
+            }
+
+            problem = schema is null ? RemoteSchemas.Lacks(frame) : $"id {frame.Id} is another schema in this registry";
+            if (!_hasSubject.TryGetValue(isKey, out bool hasSubject))
+            {
+                _hasSubject[isKey] = hasSubject = schemas.HasSubjectAsync(topic, isKey).GetAwaiter().GetResult();
+            }
+
+            if (hasSubject)
+            {
+                throw new FormatException(
+                    $"the {(isKey ? "key" : "value")} cannot keep its schema, because {problem}; 'kraftsharp schemas "
+                    + $"copy' copies schemas with their ids, and --format {stored.Format} uses that of the topic");
+            }
+        }
+
+        WarnOnce($"warning: decoded {(isKey ? "keys" : "values")} are sent as plain JSON, because {problem}");
+        return null;
+    }
+
+    private ReadOnlyMemory<byte> ToMessagePack(byte[] json, ReadOnlyMemory<byte> original, byte[] stored)
+    {
+        if (!MessagePackJson.FromJson(original).Span.SequenceEqual(stored))
+        {
+            WarnOnce("warning: an edited record in MessagePack gets the types of JSON: its times, binary values and "
+                + "numbered keys become text");
+        }
+
+        return MessagePackJson.FromJson(json);
+    }
+
+    private void WarnOnce(string text)
+    {
+        if (_warned.Add(text))
+        {
+            warn(text);
+        }
+    }
+}

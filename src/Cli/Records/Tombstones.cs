@@ -1,0 +1,102 @@
+using KRaftSharp.Cli.Topics;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Server.Admin.Search.Matching;
+
+namespace KRaftSharp.Cli.Records;
+
+/// <summary>Makes the records of <c>produce --tombstone</c>: one for each stored form of the key, in each partition
+/// that has it.</summary>
+/// <param name="template">Has the key as the user gave it, and the partition if one is given.</param>
+/// <param name="shown">The key as a search takes it; null if the user has given its bytes.</param>
+internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, ProducerRecord template, ShownKey? shown)
+{
+    private const string Hint = "with --partition or --partitioner, the tombstone is sent without reading the topic";
+    private const string SchemaHint = "--registry names the registry, and --format hex takes the bytes of a key";
+
+    private readonly KeyLookup _lookup = new(context, schemas, template.Key!.Value, shown);
+
+    /// <summary>True to say where the key was found.</summary>
+    public bool IsVerbose { get; init; }
+
+    /// <exception cref="ToolException">No partition has the key, or one cannot be read.</exception>
+    public async Task<ProducerRecord[]> FindAsync(CancellationToken cancellation)
+    {
+        FoundKey[] found = await ReadAsync(cancellation);
+        if (found.Length > 0)
+        {
+            return RecordsFor(found);
+        }
+
+        string failure = $"nothing was sent, because topic '{template.Topic}' has no value for this key";
+        throw _lookup.Undecoded is { } cause
+            ? new ToolException($"{failure} among those that could be read: {cause}", SchemaHint)
+            : new ToolException(failure, await schemas.HasSubjectAsync(template.Topic, isKey: true)
+                ? $"its keys have a schema; give the key as 'kraftsharp search {template.Topic} --format %k' prints it"
+                : Hint);
+    }
+
+    /// <summary>Returns the tombstones if the user has chosen their partition. Only keys with a schema are looked up
+    /// then, because a tombstone with their text would delete nothing.</summary>
+    public async Task<ProducerRecord[]> PlaceAsync(CancellationToken cancellation)
+    {
+        if (shown is null || SchemaFrame.IsLikely(template.Key!.Value.Span, [])
+            || !await schemas.HasSubjectAsync(template.Topic, isKey: true))
+        {
+            return [template];
+        }
+
+        try
+        {
+            return await ReadAsync(cancellation) is [_, ..] found ? RecordsFor(found) : [template];
+        }
+        catch (ToolException error) when (error.Error == ErrorCode.TopicAuthorizationFailed)
+        {
+            return [template];
+        }
+    }
+
+    private async Task<FoundKey[]> ReadAsync(CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = context.Admin(warns: false);
+        List<TopicPartition> partitions = await TopicLookup.PartitionsAsync(
+            admin, [template.Partition is { } only ? $"{template.Topic}:{only}" : template.Topic], cancellation);
+        try
+        {
+            return await _lookup.FindAsync(partitions, cancellation);
+        }
+        catch (KafkaException error)
+        {
+            throw new ToolException(
+                $"nothing was sent, because the search for the key failed: {error.Message}", Hint, error.Code);
+        }
+    }
+
+    private ProducerRecord[] RecordsFor(FoundKey[] found)
+    {
+        int forms = found.DistinctBy(one => Convert.ToHexString(one.Bytes)).Count();
+        if (IsVerbose)
+        {
+            string places = string.Join(" and ", found.Select(one => one.Partition).Distinct());
+            context.Warn($"found the key in partition {places}" + (forms > 1 ? $", in {forms} stored forms" : ""));
+        }
+
+        if (_lookup.Undecoded is { } cause)
+        {
+            context.Warn($"warning: the key may also be stored with a schema, and stay: {cause}");
+        }
+
+        return Array.ConvertAll(found, one => template with
+        {
+            Partition = one.Partition,
+            Key = one.Bytes,
+            Headers = one.IdHeader.Length == 0
+                ? template.Headers
+                : [.. template.Headers ?? [], new RecordHeader(SchemaFrame.HeaderName(true).ToArray(), one.IdHeader)],
+        });
+    }
+}

@@ -1,0 +1,26 @@
+using KRaftSharp.Client;
+
+namespace KRaftSharp.Operations.Resetting;
+
+/// <summary>The way of a front end to read the facts for a <see cref="GroupReset"/>, with its caller's rights.
+/// </summary>
+internal interface IResetCluster
+{
+    /// <summary>Returns the offsets of a group, or null if it does not exist.</summary>
+    Task<GroupOffsets?> FindGroupAsync(string group);
+
+    /// <summary>Returns the ids of the groups that can be listed now, for suggestions.</summary>
+    Task<IReadOnlyCollection<string>> ListGroupsAsync();
+
+    /// <summary>Returns the number of partitions of each topic, and 0 for one that does not exist.</summary>
+    Task<IReadOnlyDictionary<string, int>> CountPartitionsAsync(IReadOnlyCollection<string> topics);
+
+    /// <summary>Looks up offsets, and leaves out the partitions without a leader.</summary>
+    /// <param name="timestamp">A time, or one of Kafka's negative codes for the ends of a log.</param>
+    Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
+        IReadOnlyCollection<TopicPartition> partitions, long timestamp);
+}
+
+/// <param name="Committed">The committed offsets, or the start offsets of a share group.</param>
+/// <param name="IsComplete">False if a share coordinator cannot tell some offsets now.</param>
+internal sealed record GroupOffsets(IReadOnlyDictionary<TopicPartition, long> Committed, bool IsComplete = true);

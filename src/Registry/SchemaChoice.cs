@@ -1,0 +1,119 @@
+using KRaftSharp.Registry.Rules;
+using KRaftSharp.Registry.State;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
+
+namespace KRaftSharp.Registry;
+
+/// <summary>The ways in which a record of Confluent's REST API names the schema of its key or value. A choice without
+/// an id, a version or a text means the latest version of the subject.</summary>
+public sealed record SchemaChoice(string Topic, bool IsKey)
+{
+    private const string ByTopic = "TOPIC_NAME";
+    private const string ByRecord = "RECORD_NAME";
+    private const string ByBoth = "TOPIC_RECORD_NAME";
+
+    public int? Id { get; init; }
+
+    public int? Version { get; init; }
+
+    /// <summary>The text of a schema that is registered under the subject.</summary>
+    public string? Text { get; init; }
+
+    /// <summary>AVRO, JSON or PROTOBUF. Null accepts each.</summary>
+    public string? Type { get; init; }
+
+    public string? Subject { get; init; }
+
+    /// <summary>The rule that gives the subject if none is named: TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME.
+    /// </summary>
+    public string? Strategy { get; init; }
+
+    /// <summary>The name of a Protobuf message; null for the first.</summary>
+    public string? Message { get; init; }
+
+    /// <summary>The value of the record's header with a schema id. If it is set, no id is put before the payload.
+    /// </summary>
+    public byte[]? IdHeader { get; init; }
+
+    private string TopicSubject => SubjectNames.OfTopic(Topic, IsKey);
+
+    /// <exception cref="FormatException">The schema does not exist, or two parts name different schemas.</exception>
+    internal SchemaVersion Find(RegistryChange registry)
+    {
+        SchemaFrame? frame = this switch
+        {
+            { IdHeader: { } header } => SchemaFrame.Require([], header),
+            { Id: { } id } => new SchemaFrame(id, null),
+            _ => null,
+        };
+        SchemaVersion? byId = frame is { } named
+            ? registry.State.Find(named, Subject ?? TopicSubject)
+                ?? throw new FormatException($"schema {named.Guid?.ToString() ?? $"{named.Id}"} does not exist")
+            : null;
+        SchemaVersion found = byId is not null && Version is null && Text is null
+            ? byId
+            : FindInSubject(registry, SubjectOf(registry, byId), withDeleted: byId is not null);
+        if (byId is not null && byId.Guid != found.Guid)
+        {
+            throw new FormatException(
+                $"the record names two schemas: {byId.Id}, and version {found.Version} of subject '{found.Subject}'");
+        }
+
+        if (Id is { } given && byId!.Id != given)
+        {
+            throw new FormatException($"the record names two schemas: {given}, and {byId.Id} in its header");
+        }
+
+        return (Type ?? found.Content.Type) == found.Content.Type
+            ? byId ?? found
+            : throw new FormatException($"schema {found.Id} has the type {found.Content.Type}, not {Type}");
+    }
+
+    private string SubjectOf(RegistryChange registry, SchemaVersion? byId)
+    {
+        if (Strategy is not (null or ByTopic or ByRecord or ByBoth))
+        {
+            throw new FormatException($"the subject name strategy must be {ByTopic}, {ByRecord} or {ByBoth}");
+        }
+
+        if (Subject is not null || Strategy is null or ByTopic)
+        {
+            return Subject ?? byId?.Subject ?? TopicSubject;
+        }
+
+        SchemaContent content = byId?.Content ?? (Text is not null
+            ? SchemaContent.From(Body())
+            : throw new FormatException($"{Strategy} needs the subject, or the schema's id or text"));
+        string name = Message ?? registry.WithParsed(byId?.Subject ?? TopicSubject, content, schema => schema.Name)
+            ?? throw new FormatException($"{Strategy} needs a schema with a name");
+        return Strategy == ByRecord ? name : $"{Topic}-{name}";
+    }
+
+    private SchemaVersion FindInSubject(RegistryChange registry, string name, bool withDeleted)
+    {
+        string subject = registry.State.Unalias(name);
+        SchemaVersion found = registry.State.Find(new VersionKey(subject, Version ?? VersionKey.Latest), withDeleted)
+            ?? throw new FormatException(Version is null
+                ? $"there is no subject '{subject}'; register its schema first"
+                : $"subject '{subject}' has no version {Version}");
+        if (Text is null)
+        {
+            return found;
+        }
+
+        // A record never registers a schema: that would change the subject even in a dry run.
+        JsonMap body = Body().Set("schemaType", Type ?? found.Content.Type);
+        return new SchemaCandidate(registry, subject, body, normalize: false).Find(withDeleted) switch
+        {
+            null => throw new FormatException($"subject '{subject}' does not have this schema; register it first"),
+            var same when Version is null || same.Id == found.Id => same,
+            _ => throw new FormatException($"version {Version} of subject '{subject}' is another schema"),
+        };
+    }
+
+    private JsonMap Body() => new JsonMap().Set("schema", Text).Set("schemaType", Type);
+}
+
+/// <summary>A key or value in the registry's wire format, with the schema that it was written with.</summary>
+public sealed record EncodedRecord(int Id, string Type, string Subject, int Version, byte[] Bytes);

@@ -1,0 +1,53 @@
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Registry;
+
+namespace KRaftSharp.Server.Admin.Search.Decoding;
+
+/// <summary>The JSON that is shown in place of the bytes of a key or value.</summary>
+/// <param name="Schema">Null for MessagePack.</param>
+internal readonly record struct ShownJson(byte[] Json, DecodedRecord? Schema);
+
+/// <summary>Decides what a search shows for the keys and values of a topic. The conditions and the response both ask
+/// it, so that a hit always shows what has matched. Thread-safe.</summary>
+internal sealed record ShownDecoder(string Topic)
+{
+    /// <summary>If set, keys and values with a schema are JSON.</summary>
+    public RecordDecoder? Schemas { get; init; }
+
+    /// <summary>If set, the fields of a value in MessagePack can be read.</summary>
+    public MessagePackDecoder? MessagePack { get; init; }
+
+    /// <summary>True if MessagePack is shown as JSON too.</summary>
+    public bool ShowsMessagePack { get; init; }
+
+    /// <summary>True if a record can be shown otherwise than it is stored.</summary>
+    public bool Decodes => Schemas is not null || ShowsMessagePack;
+
+    /// <summary>Returns the value of the header that holds the schema id, or nothing.</summary>
+    public static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey)
+    {
+        ReadOnlySpan<byte> id = default;
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            id = header.Key.SequenceEqual(RecordDecoder.HeaderName(isKey)) ? header.Value : id;
+        }
+
+        return id;
+    }
+
+    /// <summary>Returns null if the bytes are shown as they are.</summary>
+    /// <param name="check">Runs from time to time. It may pause the work, or throw to end it.</param>
+    public ShownJson? Decode(ReadOnlySpan<byte> bytes, bool isKey, ReadOnlySpan<byte> idHeader, Action? check)
+    {
+        if (Schemas?.Decode(Topic, isKey, bytes, idHeader, check, withDefaults: true) is { } known)
+        {
+            return new(known.Json, known);
+        }
+
+        return ShowsMessagePack && MessagePack?.Decode(bytes, check) is { } json ? new(json, null) : null;
+    }
+
+    /// <summary>Returns the JSON in which conditions and columns look for the fields of a value.</summary>
+    public ReadOnlySpan<byte> FieldsOf(ReadOnlySpan<byte> stored, ShownJson? shown, Action? check) =>
+        (shown?.Json ?? MessagePack?.Decode(stored, check)) is { } json ? json : stored;
+}

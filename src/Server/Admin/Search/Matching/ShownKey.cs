@@ -1,0 +1,75 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace KRaftSharp.Server.Admin.Search.Matching;
+
+/// <summary>A key as a person gives it, to find records or to delete them. Thread-safe.</summary>
+/// <remarks>A key in JSON names all its spellings: <c>{"id":7}</c> also names Python's <c>{"id": 7}</c>, because the
+/// console shows both alike. A key that a schema decodes to a string can be given without its quotes.</remarks>
+internal sealed partial class ShownKey
+{
+    private readonly TextPattern _text;
+    private readonly TextPattern? _json;
+    private readonly ShownText? _anchor;
+
+    public ShownKey(string text, bool ignoresCase = false)
+    {
+        _text = new(text, isRegex: false, ignoresCase);
+        byte[] bytes = Encoding.UTF8.GetBytes(text);
+        if (IsJson(bytes))
+        {
+            string normal = Encoding.UTF8.GetString(JsonEscapes.Normalize(bytes));
+            _json = new(normal, isRegex: false, ignoresCase);
+
+            // Every spelling has the last word, and that is mostly a value which few other keys have.
+            _anchor = new(LastWord().Match(normal).Value, isRegex: false, ignoresCase);
+        }
+    }
+
+    public string Text => _text.Text;
+
+    /// <summary>Returns false if the bytes, which can be a whole batch, have this key at most with a schema.</summary>
+    public bool MayOccurIn(ReadOnlySpan<byte> bytes) => _anchor?.MayOccurIn(bytes) ?? _text.MayOccurIn(bytes);
+
+    /// <param name="isDecoded">True if the key is the JSON that a decoder has made of the stored bytes.</param>
+    public bool Names(ReadOnlySpan<byte> key, bool isDecoded)
+    {
+        if (_text.IsEqualTo(key))
+        {
+            return true;
+        }
+
+        if (isDecoded && key is [(byte)'"', .. var content, _]
+            && (_text.IsEqualTo(content) || (content.Contains((byte)'\\') && IsEscapedAs(content))))
+        {
+            return true;
+        }
+
+        return _json is not null && _anchor!.IsIn(key) && JsonEscapes.LooksLikeJson(key)
+            && _json.IsEqualTo(JsonEscapes.Normalize(key));
+    }
+
+    /// <summary>True for exactly one object, array or string of JSON.</summary>
+    public static bool IsJson(ReadOnlySpan<byte> text)
+    {
+        try
+        {
+            Utf8JsonReader reader = new(text);
+            return JsonEscapes.LooksLikeJson(text) && reader.Read() && reader.TrySkip() && !reader.Read();
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
+    private bool IsEscapedAs(ReadOnlySpan<byte> content)
+    {
+        byte[] plain = new byte[content.Length];
+        return _text.IsEqualTo(plain.AsSpan(0, JsonEscapes.Unescape(content, plain)));
+    }
+
+    [GeneratedRegex("[A-Za-z0-9]+", RegexOptions.RightToLeft)]
+    private static partial Regex LastWord();
+}

@@ -1,0 +1,108 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using KRaftSharp.Protocol.Primitives;
+
+namespace KRaftSharp.Server.Admin.Search.Matching;
+
+/// <summary>A text or regular expression that matches a key, value or header as it is stored, and as the console shows
+/// it: JSON is shown without its escapes, and with spaces between its tokens. Thread-safe.</summary>
+internal sealed partial class ShownText
+{
+    private readonly TextPattern[] _spellings;
+
+    // The characters that an escape in a record could hide from this text; null if every escape could.
+    private readonly string? _characters;
+    private readonly bool _isAscii;
+
+    /// <exception cref="FormatException">The regular expression is invalid.</exception>
+    public ShownText(string text, bool isRegex, bool ignoresCase)
+    {
+        string compact = text.Contains("\": ", StringComparison.Ordinal) ? Indentation().Replace(text, "") : text;
+        string[] spellings =
+            isRegex ? [text] : [text, compact, JsonEscapes.Unescape(text), JsonEscapes.Unescape(compact)];
+        _spellings = [.. spellings.Distinct().Select(one => new TextPattern(one, isRegex, ignoresCase))];
+        _isAscii = Ascii.IsValid(text);
+        if (!isRegex && !text.Any(letter => letter is < ' ' or '"' or '\\' or '/') && (_isAscii || !ignoresCase))
+        {
+            _characters = ignoresCase ? text.ToLowerInvariant() + text.ToUpperInvariant() : text;
+        }
+
+        MaySpanFields = isRegex || text.AsSpan().ContainsAny(",{}");
+    }
+
+    public string Text => _spellings[0].Text;
+
+    public bool IsRegex => _spellings[0].IsRegex;
+
+    /// <summary>True if a match can reach beyond one field, so that it depends on which fields are shown.</summary>
+    public bool MaySpanFields { get; }
+
+    /// <summary>Returns false if no part of the bytes can match. They can be a whole batch.</summary>
+    public bool MayOccurIn(ReadOnlySpan<byte> bytes)
+    {
+        foreach (TextPattern spelling in _spellings)
+        {
+            if (spelling.MayOccurIn(bytes))
+            {
+                return true;
+            }
+        }
+
+        return MayBeEscapedIn(bytes);
+    }
+
+    /// <exception cref="RegexMatchTimeoutException">The regular expression is too slow.</exception>
+    public bool IsIn(ReadOnlySpan<byte> bytes)
+    {
+        if (IsSpeltIn(bytes))
+        {
+            return true;
+        }
+
+        if (!MayBeEscapedIn(bytes) || !JsonEscapes.LooksLikeJson(bytes))
+        {
+            return false;
+        }
+
+        byte[] buffer = BytePool.Rent(bytes.Length);
+        bool isMatch = IsSpeltIn(buffer.AsSpan(0, JsonEscapes.Unescape(bytes, buffer)));
+        BytePool.Return(buffer);
+        return isMatch;
+    }
+
+    private bool IsSpeltIn(ReadOnlySpan<byte> bytes)
+    {
+        foreach (TextPattern spelling in _spellings)
+        {
+            if (spelling.IsIn(bytes))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // An escape of a character that the text lacks changes no match, so a plain word rarely needs a second look.
+    private bool MayBeEscapedIn(ReadOnlySpan<byte> bytes)
+    {
+        if (_characters is null)
+        {
+            return bytes.Contains((byte)'\\');
+        }
+
+        ReadOnlySpan<byte> start = _isAscii ? @"\u00"u8 : @"\u"u8;
+        for (; bytes.IndexOf(start) is >= 0 and int at; bytes = bytes[(at + start.Length)..])
+        {
+            if (JsonEscapes.UnitAt(bytes[at..]) is { } unit && _characters.Contains(unit, StringComparison.Ordinal))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    [GeneratedRegex("""(?<=":|[{\[])\s+|(?<=,)\s+(?=["{\[])|\s+(?=[}\]])""")]
+    private static partial Regex Indentation();
+}

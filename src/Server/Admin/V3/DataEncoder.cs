@@ -1,0 +1,142 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using KRaftSharp.Operations.Effects;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Registry;
+using KRaftSharp.Registry.Api;
+using KRaftSharp.Registry.State;
+using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Services;
+
+namespace KRaftSharp.Server.Admin.V3;
+
+/// <summary>Converts the keys and values of one HTTP request to bytes. Data that names a schema is encoded by it or
+/// rejected, because a plain record would stop the topic's consumers.</summary>
+internal sealed class DataEncoder(AdminServices services, AdminCall call, string topic)
+{
+    private const string JsonSchema = "JSONSCHEMA";
+
+    // For the keys and the values, the warning about plain data; null if the topic has no such subject.
+    private readonly Dictionary<bool, string?> _warnings = [];
+
+    public string Topic => topic;
+
+    private bool MayReadSchemas => services.Image.Topics.ByName.ContainsKey(SchemasTopic.Name)
+        && call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
+
+    public static byte[] FromBase64(string what, string text)
+    {
+        try
+        {
+            return Convert.FromBase64String(text);
+        }
+        catch (FormatException)
+        {
+            throw AdminHttpException.BadRequest($"{what}: data is not base64");
+        }
+    }
+
+    /// <exception cref="AdminHttpException">The data does not fit its type or its schema.</exception>
+    public async ValueTask<(ReadOnlyMemory<byte>? Bytes, ProducedDataResult? Result, string? Warning)> EncodeAsync(
+        bool isKey, ProduceDataBody? body, List<RecordHeader> headers, RequestWork work)
+    {
+        // A JSON null means no data, for every type.
+        if (body?.Data is not { } data)
+        {
+            return default;
+        }
+
+        string what = isKey ? "key" : "value";
+        int index = headers.FindLastIndex(header => header.Key.Span.SequenceEqual(RecordDecoder.HeaderName(isKey)));
+        byte[]? idHeader = index >= 0 && headers[index].Value is { IsEmpty: false } id ? id.ToArray() : null;
+        bool isJson = body.Type is null or "JSON";
+        if (body.Type is "AVRO" or "PROTOBUF" or JsonSchema || (body.Type is null && body.NamesSchema)
+            || (isJson && !body.NamesSchema && await IsKnownAsync(isKey, idHeader)))
+        {
+            EncodedRecord record = await BySchemaAsync(what, ChoiceOf(isKey, body, idHeader), data, work);
+            return (record.Bytes, new(record.Type == "JSON" ? JsonSchema : record.Type, record.Bytes.Length)
+            {
+                Subject = record.Subject,
+                SchemaId = record.Id,
+                SchemaVersion = record.Version,
+            }, null);
+        }
+
+        byte[] bytes = Plain(what, body.Type, data);
+        bool hasId = RecordDecoder.HasSchemaId(bytes, idHeader);
+        if (body.NamesSchema && !(body.Type == "BINARY" && hasId))
+        {
+            throw AdminHttpException.BadRequest(
+                $"{what}: data of the type {body.Type} is stored without a schema. Leave out the type to encode it "
+                + "by the schema that it names");
+        }
+
+        return (bytes, new(body.Type ?? "JSON", bytes.Length), hasId ? null : await WarnOfPlainAsync(isKey));
+    }
+
+    /// <summary>Converts BINARY from base64, STRING to UTF-8, and takes JSON verbatim.</summary>
+    private static byte[] Plain(string what, string? type, JsonElement data) => type switch
+    {
+        "BINARY" => FromBase64(what, Text(what, data)),
+        "STRING" => Encoding.UTF8.GetBytes(Text(what, data)),
+        "JSON" or null => JsonMarshal.GetRawUtf8Value(data).ToArray(),
+        _ => throw AdminHttpException.BadRequest(
+            $"{what}: the type must be BINARY, STRING or JSON, or AVRO, JSONSCHEMA or PROTOBUF, not {type}"),
+    };
+
+    private static string Text(string what, JsonElement data) => data.ValueKind == JsonValueKind.String
+        ? data.GetString()!
+        : throw AdminHttpException.BadRequest($"{what}: data of this type must be a string");
+
+    private SchemaChoice ChoiceOf(bool isKey, ProduceDataBody body, byte[]? idHeader) => new(topic, isKey)
+    {
+        Id = body.SchemaId,
+        Version = body.SchemaVersion,
+        Text = body.Schema,
+        Type = body.Type switch { "JSON" => null, JsonSchema => "JSON", var other => other },
+        Subject = body.Subject,
+        Strategy = body.SubjectNameStrategy,
+        Message = body.ProtobufMessage,
+        IdHeader = idHeader,
+    };
+
+    // A header can name a JSON Schema of another registry, and the JSON is then the right payload as it is.
+    private async ValueTask<bool> IsKnownAsync(bool isKey, byte[]? idHeader) => idHeader is not null && MayReadSchemas
+        && (await services.Registry.Api.CreateDecoderAsync()).Knows(topic, isKey, idHeader);
+
+    private async Task<EncodedRecord> BySchemaAsync(
+        string what, SchemaChoice choice, JsonElement data, RequestWork work)
+    {
+        call.Caller.Require(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
+        try
+        {
+            return await services.Registry.Api.EncodeAsync(choice, JsonMarshal.GetRawUtf8Value(data).ToArray(), work);
+        }
+        catch (FormatException error)
+        {
+            throw AdminHttpException.BadRequest($"{what}: {error.Message}");
+        }
+    }
+
+    private async ValueTask<string?> WarnOfPlainAsync(bool isKey)
+    {
+        if (!_warnings.TryGetValue(isKey, out string? warning))
+        {
+            string subject = SubjectNames.OfTopic(topic, isKey);
+            if (MayReadSchemas && await services.Registry.Api.HasSubjectAsync(subject))
+            {
+                warning = $"{RecordEffects.OfPlainData(topic, isKey).Text} To encode it, give "
+                    + $"\"subject\":\"{subject}\" in place of the type.";
+                call.Review(call.Http.Response.HasStarted ? [] : [Effect.Notice(warning)]);
+            }
+
+            _warnings[isKey] = warning;
+        }
+
+        return warning;
+    }
+}

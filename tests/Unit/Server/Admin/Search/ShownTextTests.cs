@@ -1,0 +1,100 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using KRaftSharp.Server.Admin.Search.Matching;
+
+namespace KRaftSharp.Tests.Unit.Server.Admin.Search;
+
+public sealed class ShownTextTests
+{
+    private static readonly string[] Pieces =
+        ["a", "B", "7", " ", "'", "\"", "\\", "/", "\n", "+", "ü", "Ü", "漢", "😀", "u0041", "\\u0041", ": "];
+
+    [Theory]
+    [InlineData("""{"a":"O\u0027Brien"}""", "O'Brien", true)]
+    [InlineData("""{"a":"\u0041nna"}""", "Anna", true)]
+    [InlineData("""{"a":"\ud83d\uDE00"}""", "😀", true)]
+    [InlineData("""{"a":"http:\/\/x"}""", "http://x", true)]
+    [InlineData("""{"a":"\u0027 \"q\""}""", "' \\\"q\\\"", true)]
+    [InlineData("""{"a":"M\u00fcller"}""", @"M\u00fc", true)]
+    [InlineData("""{"a":"\u00fc","b":[1]}""", "\"a\": \"ü\",\n  \"b\": [\n", true)]
+    [InlineData("""{"a":"\\u0027"}""", "'", false)]
+    [InlineData(@"C:\users\u0027", "'", false)]
+    [InlineData("{\"a\":\"\\ud83d \\u00 \\", "😀", false)]
+    public void Text_MatchesWhatTheConsoleShows(string stored, string text, bool expected)
+    {
+        ShownText shown = new(text, isRegex: false, ignoresCase: false);
+        byte[] bytes = Encoding.UTF8.GetBytes(stored);
+
+        Assert.Equal(expected, shown.IsIn(bytes));
+        Assert.True(!expected || shown.MayOccurIn(bytes));
+    }
+
+    [Theory]
+    [InlineData("MÜLLER", false, true)]
+    [InlineData("o'b", false, true)]
+    [InlineData("M.ller O'", true, false)]
+    public void Text_WithoutCaseOrAsExpression_MatchesEscapes(string text, bool isRegex, bool ignoresCase)
+    {
+        ShownText shown = new(text, isRegex, ignoresCase);
+
+        Assert.True(shown.MayOccurIn(Stored()) && shown.IsIn(Stored()));
+
+        static ReadOnlySpan<byte> Stored() => """["M\u00fcller O\u0027Brien"]"""u8;
+    }
+
+    [Fact]
+    public void Batch_WithEscapesOfOtherCharacters_IsSkippedForAPlainWord() => Assert.False(
+        new ShownText("refunded", false, false).MayOccurIn("""{"a":"O\u0027Brien\n\u6f22 \"paid\""}"""u8));
+
+    [Fact]
+    public void Text_AnyPartOfAnyStringInAnyEscaping_IsFoundAtAnyPlaceOfABatch()
+    {
+        Random random = new(GeneratedValues.First(1));
+        JavaScriptEncoder[] encoders =
+            [JavaScriptEncoder.Default, JavaScriptEncoder.UnsafeRelaxedJsonEscaping, JavaScriptEncoder.Create([])];
+        for (int i = 0; i < 3000; i++)
+        {
+            string[] parts = random.GetItems(Pieces, random.Next(1, 8));
+            int start = random.Next(parts.Length);
+            ShownText shown = new(
+                string.Concat(parts[start..random.Next(start + 1, parts.Length + 1)]), false, ignoresCase: i % 2 == 0);
+            JsonEncodedText text = JsonEncodedText.Encode(string.Concat(parts), encoders[i % 3]);
+            byte[] json = Encoding.UTF8.GetBytes($"[\"{text}\"]");
+
+            Assert.True(shown.IsIn(json), $"{shown.Text} in {Encoding.UTF8.GetString(json)}");
+            Assert.True(shown.MayOccurIn([.. new byte[random.Next(150)], .. json, .. new byte[random.Next(150)]]));
+        }
+    }
+
+    [Fact]
+    public void Escapes_AnyBytes_NeverGrowOrThrow()
+    {
+        Random random = new(GeneratedValues.First(1));
+        for (int i = 0; i < 20_000; i++)
+        {
+            byte[] bytes = random.GetItems<byte>([.. """\\\uuudD8c0f" n"""u8, 0xC3, 0], random.Next(30));
+
+            Assert.InRange(JsonEscapes.Unescape(bytes, new byte[bytes.Length]), 0, bytes.Length);
+            Assert.InRange(JsonEscapes.Normalize(bytes).Length, 0, 2 * bytes.Length);
+        }
+    }
+
+    [Theory]
+    [InlineData("""{"id":7}""", """{"id": 7}""", false, true)]
+    [InlineData("{\n  \"n\": \"O'B\"\n}", """{"n":"O\u0027B"}""", false, true)]
+    [InlineData("""{"id":7}""", """{"id":77}""", false, false)]
+    [InlineData("""{"n":"a b"}""", """{"n":"ab"}""", false, false)]
+    [InlineData("""["a","b"]""", """["a\u0022,\u0022b"]""", false, false)]
+    [InlineData("[a b]", "[ab]", false, false)]
+    [InlineData("abc", "\"abc\"", false, false)]
+    [InlineData("abc", "\"abc\"", true, true)]
+    [InlineData("a\"c", "\"a\\\"c\"", true, true)]
+    public void Key_NamesEachSpellingOfItsJson_AndNoOtherKey(string given, string key, bool isDecoded, bool expected)
+    {
+        byte[] bytes = Encoding.UTF8.GetBytes(key);
+
+        Assert.Equal(expected, new ShownKey(given).Names(bytes, isDecoded));
+        Assert.True(!expected || isDecoded || new ShownKey(given).MayOccurIn(bytes));
+    }
+}

@@ -131,6 +131,13 @@ internal sealed record RecordFilter(string Topic)
         }
 
         ReadOnlySpan<byte> bytes = isKey ? record.Key : record.Value;
+
+        // A schema id begins with the byte 0 or 1. Most records of a scan have none, and end here.
+        if (record.HeaderCount == 0 && bytes is not [0 or 1, ..] && !Decoder.ShowsMessagePack)
+        {
+            return null;
+        }
+
         ReadOnlySpan<byte> id = record.HeaderCount > 0 ? ShownDecoder.IdHeaderOf(record, isKey) : default;
         ShownJson? shown = Decoder.Decode(bytes, isKey, id, check);
 

@@ -10,9 +10,11 @@ internal sealed partial class ShownText
 {
     private readonly TextPattern[] _spellings;
 
-    // The characters that an escape in a record could hide from this text; null if every escape could.
-    private readonly string? _characters;
-    private readonly bool _isAscii;
+    // Null if any escape in a record could hide a part of the text.
+    private readonly WordScan? _word;
+
+    // True if that scan also finds each spelling of the text.
+    private readonly bool _isExact;
 
     /// <exception cref="FormatException">The regular expression is invalid.</exception>
     public ShownText(string text, bool isRegex, bool ignoresCase)
@@ -21,10 +23,13 @@ internal sealed partial class ShownText
         string[] spellings =
             isRegex ? [text] : [text, compact, JsonEscapes.Unescape(text), JsonEscapes.Unescape(compact)];
         _spellings = [.. spellings.Distinct().Select(one => new TextPattern(one, isRegex, ignoresCase))];
-        _isAscii = Ascii.IsValid(text);
-        if (!isRegex && !text.Any(letter => letter is < ' ' or '"' or '\\' or '/') && (_isAscii || !ignoresCase))
+
+        // An escape of a character that the text lacks changes no match, so a plain word rarely needs a second look.
+        if (!isRegex && text.Length > 0 && !text.Any(letter => letter is < ' ' or '"' or '\\' or '/')
+            && (!ignoresCase || Ascii.IsValid(text)))
         {
-            _characters = ignoresCase ? text.ToLowerInvariant() + text.ToUpperInvariant() : text;
+            _word = new(text, ignoresCase ? text.ToLowerInvariant() + text.ToUpperInvariant() : text);
+            _isExact = !ignoresCase;
         }
 
         MaySpanFields = isRegex || text.AsSpan().ContainsAny(",{}");
@@ -40,7 +45,7 @@ internal sealed partial class ShownText
     /// <summary>Returns false if no part of the bytes can match. They can be a whole batch.</summary>
     public bool MayOccurIn(ReadOnlySpan<byte> bytes)
     {
-        foreach (TextPattern spelling in _spellings)
+        foreach (TextPattern spelling in _isExact ? [] : _spellings)
         {
             if (spelling.MayOccurIn(bytes))
             {
@@ -59,7 +64,7 @@ internal sealed partial class ShownText
             return true;
         }
 
-        if (!MayBeEscapedIn(bytes) || !JsonEscapes.LooksLikeJson(bytes))
+        if (!bytes.Contains((byte)'\\') || !MayBeEscapedIn(bytes) || !JsonEscapes.LooksLikeJson(bytes))
         {
             return false;
         }
@@ -83,25 +88,7 @@ internal sealed partial class ShownText
         return false;
     }
 
-    // An escape of a character that the text lacks changes no match, so a plain word rarely needs a second look.
-    private bool MayBeEscapedIn(ReadOnlySpan<byte> bytes)
-    {
-        if (_characters is null)
-        {
-            return bytes.Contains((byte)'\\');
-        }
-
-        ReadOnlySpan<byte> start = _isAscii ? @"\u00"u8 : @"\u"u8;
-        for (; bytes.IndexOf(start) is >= 0 and int at; bytes = bytes[(at + start.Length)..])
-        {
-            if (JsonEscapes.UnitAt(bytes[at..]) is { } unit && _characters.Contains(unit, StringComparison.Ordinal))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    private bool MayBeEscapedIn(ReadOnlySpan<byte> bytes) => _word?.IsInOrEscaped(bytes) ?? bytes.Contains((byte)'\\');
 
     [GeneratedRegex("""(?<=":|[{\[])\s+|(?<=,)\s+(?=["{\[])|\s+(?=[}\]])""")]
     private static partial Regex Indentation();

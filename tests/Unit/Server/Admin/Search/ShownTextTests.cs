@@ -45,7 +45,8 @@ public sealed class ShownTextTests
 
     [Fact]
     public void Batch_WithEscapesOfOtherCharacters_IsSkippedForAPlainWord() => Assert.False(
-        new ShownText("refunded", false, false).MayOccurIn("""{"a":"O\u0027Brien\n\u6f22 \"paid\""}"""u8));
+        new ShownText("refunded", false, false).MayOccurIn(
+            """{"a":"O\u0027Brien\n\u6f62 \"paid\" refunXed","b":"enough bytes for a whole vector"}"""u8));
 
     [Fact]
     public void Text_AnyPartOfAnyStringInAnyEscaping_IsFoundAtAnyPlaceOfABatch()

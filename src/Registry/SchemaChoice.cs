@@ -41,6 +41,12 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
     /// <exception cref="FormatException">The schema does not exist, or two parts name different schemas.</exception>
     internal SchemaVersion Find(RegistryChange registry)
     {
+        if (Strategy is not (null or ByTopic or ByRecord or ByBoth))
+        {
+            throw new FormatException($"the subject name strategy must be {ByTopic}, {ByRecord} or {ByBoth}");
+        }
+
+        string subject = registry.State.Unalias(Subject ?? TopicSubject);
         SchemaFrame? frame = this switch
         {
             { IdHeader: { } header } => SchemaFrame.Require([], header),
@@ -48,9 +54,15 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
             _ => null,
         };
         SchemaVersion? byId = frame is { } named
-            ? registry.State.Find(named, Subject ?? TopicSubject)
+            ? registry.State.Find(named, subject)
                 ?? throw new FormatException($"schema {named.Guid?.ToString() ?? $"{named.Id}"} does not exist")
             : null;
+        if (byId is not null && Subject is not null
+            && SubjectNames.LocalName(byId.Subject) != SubjectNames.LocalName(subject))
+        {
+            throw new FormatException($"schema {byId.Id} is no version of subject '{Subject}'");
+        }
+
         SchemaVersion found = byId is not null && Version is null && Text is null
             ? byId
             : FindInSubject(registry, SubjectOf(registry, byId), withDeleted: byId is not null);
@@ -65,6 +77,11 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
             throw new FormatException($"the record names two schemas: {given}, and {byId.Id} in its header");
         }
 
+        if (Message is not null && !found.Content.IsProtobuf)
+        {
+            throw new FormatException($"schema {found.Id} has no messages, because it is not Protobuf");
+        }
+
         return (Type ?? found.Content.Type) == found.Content.Type
             ? byId ?? found
             : throw new FormatException($"schema {found.Id} has the type {found.Content.Type}, not {Type}");
@@ -72,11 +89,6 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
 
     private string SubjectOf(RegistryChange registry, SchemaVersion? byId)
     {
-        if (Strategy is not (null or ByTopic or ByRecord or ByBoth))
-        {
-            throw new FormatException($"the subject name strategy must be {ByTopic}, {ByRecord} or {ByBoth}");
-        }
-
         if (Subject is not null || Strategy is null or ByTopic)
         {
             return Subject ?? byId?.Subject ?? TopicSubject;

@@ -23,6 +23,14 @@ internal static class SchemaCodec
         schema.Decode(data[start..], path, output, limit, withDefaults);
     }
 
+    /// <summary>Returns the full name of the record or message that some data is, or the title of its JSON Schema.
+    /// </summary>
+    public static string? TypeNameOf(ParsedSchema schema, ReadOnlySpan<byte> data, ReadOnlySpan<byte> header)
+    {
+        PayloadStart(schema, data, header, out int[] path);
+        return schema is ParsedProtobuf file ? file.MessageAt(path).FullName[1..] : schema.Name;
+    }
+
     /// <summary>Returns the bytes that precede each payload of a schema.</summary>
     /// <param name="message">The name of a Protobuf message; null for the first. Other languages have none.</param>
     public static byte[] PrefixOf(ParsedSchema schema, int id, string? message) =>

@@ -61,7 +61,7 @@ internal sealed class DeliveryWatch(ToolContext context, KafkaProducer producer,
                 reason is null && silent >= SilentSeconds + producer.Options.Linger.TotalSeconds
                     ? $"the acknowledgement of {Amounts.Of(delivery.Posted - ended, "record")}"
                     : null,
-                context.Cluster.IsThrottled ? "a quota throttles this client; 'kraftsharp quotas list' shows it" : null);
+                context.Cluster.IsThrottled ? "a quota throttles this client: see 'kraftsharp quotas list'" : null);
         }
     }
 }

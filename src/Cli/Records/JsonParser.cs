@@ -59,7 +59,9 @@ internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? war
         shown is not null && fields.TryGetValue(part + StoredForm.Suffix, out JsonProperty stored)
         && stored.Value.ValueKind != JsonValueKind.Null && fields.TryGetValue(part, out JsonProperty field)
         && field.Name == part
-            ? shown.Restore(record, isKey: part == "key", field.Value, StoredForm.Read(stored))
+            ? shown.Restore(
+                record, isKey: part == "key", field.Value, StoredForm.Read(stored),
+                isCopy: !fields.TryGetValue("topic", out JsonProperty origin) || $"{origin.Value}" != record.Topic)
             : record;
 
     /// <summary>Returns the fields of a record or a header by their meaning.</summary>

@@ -5,6 +5,7 @@ using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Server.Admin.Search.Decoding;
 using KRaftSharp.Server.Admin.Search.Matching;
@@ -13,7 +14,8 @@ namespace KRaftSharp.Cli.Records;
 
 /// <summary>A key as it is stored in one partition.</summary>
 /// <param name="IdHeader">The value of the header with the key's schema id; empty if the record has none.</param>
-internal sealed record FoundKey(int Partition, byte[] Bytes, byte[] IdHeader);
+/// <param name="TypeName">The name that its schema gives it, or null.</param>
+internal sealed record FoundKey(int Partition, byte[] Bytes, byte[] IdHeader, string? TypeName);
 
 /// <summary>Reads a topic to find the partitions in which a key has a value, and the bytes that it has there.</summary>
 /// <remarks>A tombstone deletes a key only in its own partition, and a hash cannot tell which one that is. Of six
@@ -80,42 +82,46 @@ internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, Read
         foreach (RecordView record in records)
         {
             ReadOnlySpan<byte> header = ShownDecoder.IdHeaderOf(record, isKey: true);
+            string? type = null;
             if (record.HasKey && record.HasValue && (record.Key.SequenceEqual(bytes.Span)
-                || (shown is not null && IsShownAs(shown, records.Partition, record, header))))
+                || (shown is not null && IsShownAs(shown, records.Partition, record, header, out type))))
             {
-                int partition = records.Partition.Partition;
-                _found[(partition, Convert.ToHexString(record.Key))] = new(partition, [.. record.Key], [.. header]);
+                int index = records.Partition.Partition;
+                _found[(index, Convert.ToHexString(record.Key))] = new(index, [.. record.Key], [.. header], type);
             }
         }
     }
 
-    private bool IsShownAs(ShownKey wanted, TopicPartition partition, in RecordView record, ReadOnlySpan<byte> header)
+    private bool IsShownAs(
+        ShownKey wanted, TopicPartition partition, in RecordView record, ReadOnlySpan<byte> header, out string? type)
     {
-        if (!SchemaFrame.IsLikely(record.Key, header))
+        type = null;
+        if (SchemaFrame.Read(record.Key, header) is { } frame)
         {
-            return wanted.Names(record.Key, isDecoded: false)
-                || (_messagePack.Decode(record.Key) is { } json && wanted.Names(json, isDecoded: true));
-        }
-
-        SchemaFrame frame = SchemaFrame.Require(record.Key, header);
-        try
-        {
-            if (!_hasRegistryFailed && schemas.Guess(frame, partition.Topic, isKey: true) is { } schema)
+            string? failure = null;
+            try
             {
-                return wanted.Names(schema.Decode(record.Key, header, withDefaults: false).Span, isDecoded: true)
-                    || (schema.Registered.Schema.Type == SchemaType.Protobuf
-                        && wanted.Names(schema.Decode(record.Key, header, withDefaults: true).Span, isDecoded: true));
+                if (!_hasRegistryFailed && schemas.Guess(frame, partition.Topic, isKey: true) is { } schema)
+                {
+                    type = SchemaCodec.TypeNameOf(schema.Parsed, record.Key, header);
+                    return wanted.Names(schema.Decode(record.Key, header, withDefaults: false).Span, isDecoded: true)
+                        || (schema.Registered.Schema.Type == SchemaType.Protobuf && wanted.Names(
+                            schema.Decode(record.Key, header, withDefaults: true).Span, isDecoded: true));
+                }
+            }
+            catch (Exception error) when (error is FormatException || RemoteSchemas.IsFailure(error))
+            {
+                (_hasRegistryFailed, failure) = (error is not FormatException, error.Message);
             }
 
-            Undecoded ??= Describe(partition, record.Offset, RemoteSchemas.Lacks(frame));
-        }
-        catch (Exception error) when (error is FormatException || RemoteSchemas.IsFailure(error))
-        {
-            _hasRegistryFailed = error is not FormatException;
-            Undecoded ??= Describe(partition, record.Offset, error.Message);
+            if (SchemaFrame.IsLikely(record.Key, header))
+            {
+                Undecoded ??= Describe(partition, record.Offset, failure ?? RemoteSchemas.Lacks(frame));
+            }
         }
 
-        return false;
+        return wanted.Names(record.Key, isDecoded: false)
+            || (_messagePack.Decode(record.Key) is { } json && wanted.Names(json, isDecoded: true));
     }
 
     private static string Describe(TopicPartition partition, long offset, string cause) =>

@@ -41,9 +41,9 @@ internal sealed class ProduceSchemaOptions
 
     public void AddTo(Command command) => Array.ForEach([.. OfValues, _keyFormat, _plain, Registry.Url], command.Add);
 
-    /// <summary>True if the user gives the bytes of keys, in hexadecimal.</summary>
+    /// <summary>True if the user gives the very bytes of keys, as text or in hexadecimal.</summary>
     public bool HasExactKeys(ToolContext context, RecordEncoding encoding) =>
-        context.Value(_keyFormat) is { } given ? given == "hex" : encoding == RecordEncoding.Hex;
+        context.Value(_keyFormat) is { } given ? given != "schema" : encoding == RecordEncoding.Hex;
 
     /// <param name="hasKeys">True if the options give the records a key.</param>
     public async Task<PartEncoders> EncodersAsync(
@@ -63,12 +63,12 @@ internal sealed class ProduceSchemaOptions
             : await ValueEncoderAsync(context, schemas, topic, type.Value, cancellation);
         PartEncoder key = context.Value(_keyFormat) switch
         {
-            _ when HasExactKeys(context, encoding) => RecordParser.FromHex,
+            "hex" => RecordParser.FromHex,
+            null when encoding == RecordEncoding.Hex => RecordParser.FromHex,
             "schema" => await KeyEncoderAsync(schemas, topic, warn: null) ?? throw new ToolException(
                 $"there is no subject '{SubjectNames.OfTopic(topic, isKey: true)}'",
                 "register the schema of the keys with 'kraftsharp schemas register'"),
-            null when type is not null && hasKeys =>
-                await KeyEncoderAsync(schemas, topic, context.Warn) ?? RecordParser.Unchanged,
+            null when type is not null && hasKeys => await DefaultKeyEncoderAsync(context, schemas, topic),
             _ => RecordParser.Unchanged,
         };
         return new(key, value, new JsonParser(context.Value(_plain) ? null : new(schemas, context.Warn), context.Warn));
@@ -83,6 +83,28 @@ internal sealed class ProduceSchemaOptions
                 ? json
                 : throw new FormatException("the text is not valid UTF-8; save the input as UTF-8"),
             prefix, [], isKey);
+    }
+
+    /// <summary>Returns the encoder of the topic's subject for keys. The user has not asked for it, so keys stay text
+    /// if it cannot be read.</summary>
+    private static async Task<PartEncoder> DefaultKeyEncoderAsync(
+        ToolContext context, RemoteSchemas schemas, string topic)
+    {
+        string subject = SubjectNames.OfTopic(topic, isKey: true);
+        try
+        {
+            if (await KeyEncoderAsync(schemas, topic, context.Warn) is { } encoder)
+            {
+                context.Warn($"the keys are encoded by subject '{subject}'; --key-format string sends them as text");
+                return encoder;
+            }
+        }
+        catch (Exception error) when (error is FormatException or SchemaRegistryException)
+        {
+            context.Warn($"warning: the keys are sent as text, because '{subject}' cannot be read: {error.Message}");
+        }
+
+        return RecordParser.Unchanged;
     }
 
     /// <summary>Returns null if the topic has no subject for its keys.</summary>

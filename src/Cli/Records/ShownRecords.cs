@@ -23,9 +23,10 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
     /// <param name="record">Has the part as the plain text of the line.</param>
     /// <param name="shown">The field of the line: a string with JSON in it, or from the console that JSON itself.
     /// </param>
+    /// <param name="isCopy">True if the line is from another topic.</param>
     /// <exception cref="FormatException">The edit does not fit the schema, or the topic needs a missing one.
     /// </exception>
-    public ProducerRecord Restore(ProducerRecord record, bool isKey, JsonElement shown, StoredForm stored)
+    public ProducerRecord Restore(ProducerRecord record, bool isKey, JsonElement shown, StoredForm stored, bool isCopy)
     {
         ReadOnlySpan<byte> header = RemoteSchemas.IdHeaderOf(record.Headers, isKey);
         LoadedSchema? schema = null;
@@ -38,6 +39,11 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         else if ((schema = Find(record.Topic, isKey, stored, header)) is not null)
         {
             original = schema.Decode(stored.Bytes, header, withDefaults: true);
+            if (isCopy && !HasSubject(record.Topic, isKey))
+            {
+                WarnOnce($"warning: the records keep their schemas, although topic '{record.Topic}' has no subject for "
+                    + "them. If its consumers expect plain JSON, use --as-shown");
+            }
         }
         else
         {
@@ -85,12 +91,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
             }
 
             problem = schema is null ? RemoteSchemas.Lacks(frame) : $"id {frame.Id} is another schema in this registry";
-            if (!_hasSubject.TryGetValue(isKey, out bool hasSubject))
-            {
-                _hasSubject[isKey] = hasSubject = schemas.HasSubjectAsync(topic, isKey).GetAwaiter().GetResult();
-            }
-
-            if (hasSubject)
+            if (HasSubject(topic, isKey))
             {
                 throw new FormatException(
                     $"the {(isKey ? "key" : "value")} cannot keep its schema, because {problem}; 'kraftsharp schemas "
@@ -101,6 +102,10 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         WarnOnce($"warning: decoded {(isKey ? "keys" : "values")} are sent as plain JSON, because {problem}");
         return null;
     }
+
+    private bool HasSubject(string topic, bool isKey) => _hasSubject.TryGetValue(isKey, out bool known)
+        ? known
+        : _hasSubject[isKey] = schemas.HasSubjectAsync(topic, isKey).GetAwaiter().GetResult();
 
     private ReadOnlyMemory<byte> ToMessagePack(byte[] json, ReadOnlyMemory<byte> original, byte[] stored)
     {

@@ -76,8 +76,32 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
         }
     }
 
+    /// <summary>Keys of several types can look alike, as customer 7 and order 7 do. Only a key with the very bytes that
+    /// the user gave is then sure to be meant.</summary>
+    private FoundKey[] OfOneType(FoundKey[] found)
+    {
+        if (found.Select(one => one.TypeName).OfType<string>().Distinct().Count() < 2)
+        {
+            return found;
+        }
+
+        string forms = string.Join(", ", found.Where(one => one.TypeName is not null)
+            .Select(one => $"{one.TypeName} {Convert.ToHexStringLower(one.Bytes)}").Distinct());
+        FoundKey[] exact = Array.FindAll(found, one => template.Key!.Value.Span.SequenceEqual(one.Bytes));
+        if (exact.Length == 0)
+        {
+            throw new ToolException(
+                $"nothing was sent, because keys of several types look like this one: {forms}",
+                "give the bytes of each one that you mean, with --key-format hex");
+        }
+
+        context.Warn($"warning: these keys of several types look the same, and stay: {forms}");
+        return exact;
+    }
+
     private ProducerRecord[] RecordsFor(FoundKey[] found)
     {
+        found = OfOneType(found);
         int forms = found.DistinctBy(one => Convert.ToHexString(one.Bytes)).Count();
         if (IsVerbose)
         {

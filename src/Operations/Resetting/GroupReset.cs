@@ -72,7 +72,7 @@ internal sealed class GroupReset
             : [.. (await _cluster.ListGroupsAsync()).Where(id => id != _request.SourceGroup)];
         if (targets.Count == 0)
         {
-            return new(before, [], [OfNoPartitions(known)]);
+            return new(before, [], [.. _effects, OfNoPartitions(known, hasOffsets: before.Count > 0)]);
         }
 
         ResetPlan<TopicPartition> plan = await LocateAsync(_cluster, targets, before);
@@ -219,10 +219,10 @@ internal sealed class GroupReset
         }
     }
 
-    /// <summary>An empty list asks for nothing, as when a script has found no topics. Any other reset must have work.
-    /// </summary>
-    private Effect OfNoPartitions(string[] known) => _request.Topics is [] || _request.Partitions is []
-        ? Effect.Nothing(_request.Group, "Nothing moves: the request has an empty list of topics or partitions.")
+    /// <summary>A script may select nothing, as with an empty list of topics. But a reset of a whole group without
+    /// offsets is mostly one of a mistyped group.</summary>
+    private Effect OfNoPartitions(string[] known, bool hasOffsets) => hasOffsets || _request.Topics is not null
+        ? Effect.Nothing(_request.Group, "Nothing moves: the request selects no partition.")
         : throw new RefusalException(
             ErrorCode.GroupIdNotFound, $"group '{_request.Group}' has no offsets to reset",
             (known.Contains(_request.Group) ? null : SimilarNames.Hint(_request.Group, known))

@@ -21,6 +21,8 @@ public sealed class SchemaRecordTests(RecordsNode node)
     [InlineData("'type':'AVRO','schema_id':ID,'subject':'named-value','schema_version':1", null)]
     [InlineData("'type':'AVRO','schema':" + IdAsText, null)]
     [InlineData("'type':'AVRO','subject_name_strategy':'RECORD_NAME','schema':" + IdAsText, null)]
+    [InlineData("'schema_id':ID,'subject':'other'", "is no version of subject")]
+    [InlineData("'schema_id':ID,'protobuf_message':'M'", "not Protobuf")]
     [InlineData("'schema_version':2", "has no version 2")]
     [InlineData("'subject':'other'", "no subject")]
     [InlineData("'subject_name_strategy':'TOPIC_RECORD_NAME'", "needs the subject")]
@@ -91,6 +93,20 @@ public sealed class SchemaRecordTests(RecordsNode node)
     }
 
     [Fact]
+    public async Task Tombstone_KeysOfTwoTypesThatLookAlike_SendsNothing()
+    {
+        byte one = (byte)(await node.RegisterAsync("types-R", SchemaType.Avro, Id)).Id;
+        byte other = (byte)(await node.RegisterAsync("types-S", SchemaType.Avro, Id.Replace("'R'", "'S'"))).Id;
+        await node.DoAsync("produce types -f hex -k =", $"00000000{one:x2}0e=01\n00000000{other:x2}0e=02\n");
+
+        ToolRun refused = await node.RunAsync("""produce types --key {"id":7} --tombstone""");
+        await node.DoAsync($"produce types --key 00000000{other:x2}0e --key-format hex --tombstone");
+
+        Assert.Contains($"R 00000000{one:x2}0e, S 00000000{other:x2}0e", refused.Error);
+        Assert.Equal(other, Assert.Single(await node.StoredAsync("types"), record => record.Value is null).Key![4]);
+    }
+
+    [Fact]
     public async Task Produce_KeysOfATopicWithAKeySubject_AreEncodedOrWarnedOf()
     {
         byte id = (byte)(await node.RegisterAsync("keyed-key", SchemaType.Avro, "'string'")).Id;
@@ -148,6 +164,7 @@ public sealed class SchemaRecordTests(RecordsNode node)
 
         Assert.True(refused.Code == 2 && refused.Error.Contains("is another schema"), $"{refused.Error}");
         Assert.Contains("sent as plain JSON", plain.Error);
+        Assert.Contains("--as-shown", (await node.DoAsync("produce kept -f json", line)).Error);
         Assert.All(await node.StoredAsync("free"), one => Assert.Equal("""{"id":1}"""u8, one.Value!));
         Assert.Equal(2, (await node.RunAsync("produce origin -f json", line.Replace(@"\""id\""", @"\""di\"""))).Code);
         Assert.Equal(

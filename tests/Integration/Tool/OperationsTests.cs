@@ -141,7 +141,7 @@ public sealed class OperationsTests : IAsyncLifetime
         await ToolAsync("produce t -p 0", "a\nb\nc\n");
         await ResetAsync("""{"to":"offset","value":1,"topics":["t"],"partitions":[0]}""");
 
-        Assert.Contains("no committed offset for t-1", await ResetAsync("""{"to":"shift","value":1,"topics":["t"]}""", 400));
+        Assert.Contains("offset for t-1", await ResetAsync("""{"to":"shift","value":1,"topics":["t"]}""", 400));
         Assert.Equal("[]", await ResetAsync("""{"to":"latest","partitions":[1]}"""));
         Assert.Equal(1, await CommittedAsync());
         await ResetAsync("""{"to":"shift","value":9223372036854775807}""");

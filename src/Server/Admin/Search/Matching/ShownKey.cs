@@ -1,13 +1,12 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
 /// <summary>A key as a person gives it, to find records or to delete them. Thread-safe.</summary>
 /// <remarks>A key in JSON names all its spellings: <c>{"id":7}</c> also names Python's <c>{"id": 7}</c>, because the
 /// console shows both alike. A key that a schema decodes to a string can be given without its quotes.</remarks>
-internal sealed partial class ShownKey
+internal sealed class ShownKey
 {
     private readonly TextPattern _text;
     private readonly TextPattern? _json;
@@ -21,9 +20,7 @@ internal sealed partial class ShownKey
         {
             string normal = Encoding.UTF8.GetString(JsonEscapes.Normalize(bytes));
             _json = new(normal, isRegex: false, ignoresCase);
-
-            // Every spelling has the last word, and that is mostly a value which few other keys have.
-            _anchor = new(LastWord().Match(normal).Value, isRegex: false, ignoresCase);
+            _anchor = ShownText.LastWordOf(normal, ignoresCase);
         }
     }
 
@@ -69,7 +66,4 @@ internal sealed partial class ShownKey
         byte[] plain = new byte[content.Length];
         return _text.IsEqualTo(plain.AsSpan(0, JsonEscapes.Unescape(content, plain)));
     }
-
-    [GeneratedRegex("[A-Za-z0-9]+", RegexOptions.RightToLeft)]
-    private static partial Regex LastWord();
 }

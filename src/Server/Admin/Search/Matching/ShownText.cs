@@ -16,12 +16,13 @@ internal sealed partial class ShownText
     // True if that scan also finds each spelling of the text.
     private readonly bool _isExact;
 
+    // For a piece of JSON with a name in it: its form without spaces, and a word that each spelling of it has.
+    private readonly (TextPattern Normal, ShownText Word)? _fragment;
+
     /// <exception cref="FormatException">The regular expression is invalid.</exception>
     public ShownText(string text, bool isRegex, bool ignoresCase)
     {
-        string compact = text.Contains("\": ", StringComparison.Ordinal) ? Indentation().Replace(text, "") : text;
-        string[] spellings =
-            isRegex ? [text] : [text, compact, JsonEscapes.Unescape(text), JsonEscapes.Unescape(compact)];
+        string[] spellings = isRegex ? [text] : [text, JsonEscapes.Unescape(text)];
         _spellings = [.. spellings.Distinct().Select(one => new TextPattern(one, isRegex, ignoresCase))];
 
         // An escape of a character that the text lacks changes no match, so a plain word rarely needs a second look.
@@ -30,6 +31,15 @@ internal sealed partial class ShownText
         {
             _word = new(text, ignoresCase ? text.ToLowerInvariant() + text.ToUpperInvariant() : text);
             _isExact = !ignoresCase;
+        }
+
+        if (!isRegex && text.IndexOf("\":", StringComparison.Ordinal) is >= 0 and int nameEnd)
+        {
+            // That quote ends a name, so an even number of quotes before it shows that the text begins in a string.
+            string before = text[..nameEnd].Replace(@"\\", "", StringComparison.Ordinal);
+            string opening = (before.AsSpan().Count('"') - before.AsSpan().Count("\\\"")) % 2 == 0 ? "\"" : "";
+            string normal = Encoding.UTF8.GetString(JsonEscapes.Normalize(Encoding.UTF8.GetBytes(opening + text)));
+            _fragment = (new(normal[opening.Length..], isRegex: false, ignoresCase), LastWordOf(normal, ignoresCase));
         }
 
         MaySpanFields = isRegex || text.AsSpan().ContainsAny(",{}");
@@ -42,6 +52,11 @@ internal sealed partial class ShownText
     /// <summary>True if a match can reach beyond one field, so that it depends on which fields are shown.</summary>
     public bool MaySpanFields { get; }
 
+    /// <summary>Returns the last word of some JSON. That is mostly a value which few other records have, so it rules
+    /// out batches quickly.</summary>
+    public static ShownText LastWordOf(string json, bool ignoresCase) =>
+        new(LastWord().Match(json).Value, isRegex: false, ignoresCase);
+
     /// <summary>Returns false if no part of the bytes can match. They can be a whole batch.</summary>
     public bool MayOccurIn(ReadOnlySpan<byte> bytes)
     {
@@ -53,13 +68,14 @@ internal sealed partial class ShownText
             }
         }
 
-        return MayBeEscapedIn(bytes);
+        return MayBeEscapedIn(bytes) || _fragment?.Word.MayOccurIn(bytes) == true;
     }
 
     /// <exception cref="RegexMatchTimeoutException">The regular expression is too slow.</exception>
     public bool IsIn(ReadOnlySpan<byte> bytes)
     {
-        if (IsSpeltIn(bytes))
+        if (IsSpeltIn(bytes) || (_fragment is var (normal, word) && JsonEscapes.LooksLikeJson(bytes) && word.IsIn(bytes)
+            && normal.IsIn(JsonEscapes.Normalize(bytes))))
         {
             return true;
         }
@@ -90,6 +106,6 @@ internal sealed partial class ShownText
 
     private bool MayBeEscapedIn(ReadOnlySpan<byte> bytes) => _word?.IsInOrEscaped(bytes) ?? bytes.Contains((byte)'\\');
 
-    [GeneratedRegex("""(?<=":|[{\[])\s+|(?<=,)\s+(?=["{\[])|\s+(?=[}\]])""")]
-    private static partial Regex Indentation();
+    [GeneratedRegex("[A-Za-z0-9]+", RegexOptions.RightToLeft)]
+    private static partial Regex LastWord();
 }

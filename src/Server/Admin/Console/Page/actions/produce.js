@@ -16,7 +16,7 @@ const headerLine = ({ name, value }) => `${name}=${
 /** Returns the fields of the key or the value, and their conversion for the request. */
 function part(name, label, record, latest) {
   const data = record?.[name], idHeader = record?.headers.find(header => header.name === `__${name}_schema_id`);
-  // The broker encodes only the first message of a Protobuf file, whose path is one zero byte after the id.
+  // The form names no message of a Protobuf file, so it fits only the first, whose path is a zero byte after the id.
   const frame = data?.schema?.type === 'PROTOBUF' && storedBytes(idHeader?.value ?? data);
   const isDecoded = data?.schema && !(frame && frame[frame[0] ? 17 : 5]);
   const schema = isDecoded ? data.schema : latest, formatName = `${name}Format`;

@@ -7,7 +7,6 @@ internal static class UnixTime
     /// <summary>Returns the reason why a number is no such time, or null.</summary>
     public static string? Mistake(long ms) => ms switch
     {
-        < 0 => "it is negative",
         >= 100_000_000 and < 10_000_000_000 => $"it looks like Unix seconds; in milliseconds it is {ms}000",
         _ when ms > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() =>
             "it is after the year 9999; a number must be in milliseconds, which have 13 digits",

@@ -105,13 +105,13 @@ internal sealed class GroupReset
         DateTimeOffset time = UnixTime.Mistake(ms) is { } mistake
             ? throw new RefusalException(
                 ErrorCode.InvalidRequest, $"invalid time {ms}: {mistake}", "give the time in Unix milliseconds")
-            : DateTimeOffset.FromUnixTimeMilliseconds(ms);
+            : DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(ms, 0));
         string text = time.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
         if (time > now + ClockMargin)
         {
             _effects.Add(Effect.Notice($"The time {text} is in the future, so the group skips all older records."));
         }
-        else if (ms > 0 && time < OldestTime)
+        else if (ms != 0 && time < OldestTime)
         {
             _effects.Add(Effect.Notice($"The time is {text}, so the group repeats all later records."));
         }

@@ -64,7 +64,6 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData(
         "groups reset-offsets billing --to-datetime 1798864000000000", Reset,
         "{'to':'timestamp','value':1798864000000000}", "after the year 9999")]
-    [InlineData("groups reset-offsets billing --to-datetime -1", Reset, "{'to':'timestamp','value':-1}", "nvalid time")]
     [InlineData(
         "groups reset-offsets biling --to-latest", "POST /v1/groups/biling/offsets:reset", "{'to':'latest'}",
         "billing")]

@@ -83,8 +83,9 @@ internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, Read
         {
             ReadOnlySpan<byte> header = ShownDecoder.IdHeaderOf(record, isKey: true);
             string? type = null;
-            if (record.HasKey && record.HasValue && (record.Key.SequenceEqual(bytes.Span)
-                || (shown is not null && IsShownAs(shown, records.Partition, record, header, out type))))
+            if (record.HasKey && record.HasValue
+                && ((shown is not null && IsShownAs(shown, records.Partition, record, header, out type))
+                    || record.Key.SequenceEqual(bytes.Span)))
             {
                 int index = records.Partition.Partition;
                 _found[(index, Convert.ToHexString(record.Key))] = new(index, [.. record.Key], [.. header], type);

@@ -85,9 +85,9 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
             return found;
         }
 
-        string forms = string.Join(", ", found.Where(one => one.TypeName is not null)
-            .Select(one => $"{one.TypeName} {Convert.ToHexStringLower(one.Bytes)}").Distinct());
         FoundKey[] exact = Array.FindAll(found, one => template.Key!.Value.Span.SequenceEqual(one.Bytes));
+        string forms = string.Join(", ", found.Except(exact).Where(one => one.TypeName is not null)
+            .Select(one => $"{one.TypeName} {Convert.ToHexStringLower(one.Bytes)}").Distinct());
         if (exact.Length == 0)
         {
             throw new ToolException(
@@ -95,7 +95,7 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
                 "give the bytes of each one that you mean, with --key-format hex");
         }
 
-        context.Warn($"warning: these keys of several types look the same, and stay: {forms}");
+        context.Warn($"warning: other keys look the same, and stay: {forms}");
         return exact;
     }
 

@@ -221,7 +221,8 @@ internal sealed class GroupReset
 
     /// <summary>A script may select nothing, as with an empty list of topics. But a reset of a whole group without
     /// offsets is mostly one of a mistyped group.</summary>
-    private Effect OfNoPartitions(string[] known, bool hasOffsets) => hasOffsets || _request.Topics is not null
+    private Effect OfNoPartitions(string[] known, bool hasOffsets) =>
+        _request.Offsets is null && (hasOffsets || _request.Topics is not null)
         ? Effect.Nothing(_request.Group, "Nothing moves: the request selects no partition.")
         : throw new RefusalException(
             ErrorCode.GroupIdNotFound, $"group '{_request.Group}' has no offsets to reset",

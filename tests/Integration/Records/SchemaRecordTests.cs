@@ -93,14 +93,14 @@ public sealed class SchemaRecordTests(RecordsNode node)
     }
 
     [Fact]
-    public async Task Tombstone_KeysOfTwoTypesThatLookAlike_SendsNothing()
+    public async Task Tombstone_KeysOfTwoTypesThatLookAlike_DeletesOnlyOneThatIsNamedExactly()
     {
         byte one = (byte)(await node.RegisterAsync("types-R", SchemaType.Avro, Id)).Id;
-        byte other = (byte)(await node.RegisterAsync("types-S", SchemaType.Avro, Id.Replace("'R'", "'S'"))).Id;
+        byte other = (byte)(await node.RegisterAsync("types-key", SchemaType.Avro, Id.Replace("'R'", "'S'"))).Id;
         await node.DoAsync("produce types -f hex -k =", $"00000000{one:x2}0e=01\n00000000{other:x2}0e=02\n");
 
         ToolRun refused = await node.RunAsync("""produce types --key {"id":7} --tombstone""");
-        await node.DoAsync($"produce types --key 00000000{other:x2}0e --key-format hex --tombstone");
+        await node.DoAsync("""produce types --key {"id":7} --key-format schema --tombstone""");
 
         Assert.Contains($"R 00000000{one:x2}0e, S 00000000{other:x2}0e", refused.Error);
         Assert.Equal(other, Assert.Single(await node.StoredAsync("types"), record => record.Value is null).Key![4]);

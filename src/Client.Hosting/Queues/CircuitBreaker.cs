@@ -5,16 +5,17 @@ namespace KRaftSharp.Client.Hosting;
 /// <remarks>If a mail server is down, each job fails, and a worker at full speed would use up the attempts of its whole
 /// queue. But 300 bad jobs in a row look the same, and only a job behind them can show the difference. So the open
 /// breaker admits new jobs in rounds, which double in size while the pauses between them grow.</remarks>
-/// <param name="maxPause">The longest pause between two rounds.</param>
+/// <param name="maxPause">The longest pause between two rounds. No pause is shorter than a second.</param>
 internal sealed class CircuitBreaker(TimeSpan maxPause)
 {
     /// <summary>The streak that opens the breaker. Shorter ones are common in a queue with many bad jobs.</summary>
     public const int OpeningStreak = 10;
 
-    private readonly TimeSpan _firstPause = TimeSpan.FromTicks(Math.Min(maxPause.Ticks, TimeSpan.TicksPerSecond));
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
+
+    private readonly TimeSpan _maxPause = maxPause > FirstPause ? maxPause : FirstPause;
     private int _streak;
     private long _lastCallBefore;
-    private bool _hasOutageSign;
     private TimeSpan? _suspectedAt;
     private TimeSpan _pause;
     private TimeSpan _roundAt;
@@ -31,18 +32,17 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     public int Allowance { get; set; }
 
     /// <summary>True if the suspicion has lasted for the first pause.</summary>
-    public bool IsOutage(TimeSpan now) => now - _suspectedAt >= _firstPause;
+    public bool IsOutage(TimeSpan now) => now - _suspectedAt >= FirstPause;
 
     /// <summary>Adds a job to the streak.</summary>
     /// <param name="lastCall">The number of the latest call that has started.</param>
     public void Count(bool hasOutageSign, long lastCall, TimeSpan now)
     {
         _lastCallBefore = _streak++ == 0 ? lastCall : _lastCallBefore;
-        _hasOutageSign |= hasOutageSign;
         if (_streak == OpeningStreak || (!SuspectsOutage && (_streak > 1 || hasOutageSign)))
         {
             _suspectedAt ??= now;
-            (_pause, Allowance, _admitted) = (_firstPause, 0, 0);
+            (_pause, Allowance, _admitted) = (FirstPause, 0, 0);
         }
     }
 
@@ -52,12 +52,12 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     /// <summary>Ends the streak after a success, unless that call can have done its work before the outage.</summary>
     public bool TryClose(long call)
     {
-        if (!HasStreak || (call <= _lastCallBefore && (_hasOutageSign || IsOpen)))
+        if (!HasStreak || call <= _lastCallBefore)
         {
             return false;
         }
 
-        (_streak, _hasOutageSign, _suspectedAt) = (0, false, null);
+        (_streak, _suspectedAt) = (0, null);
         return true;
     }
 
@@ -83,7 +83,7 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
 
         int repetitions = IsOpen && Allowance == 0 ? 1 : OpeningStreak;
         Allowance = Math.Max(_admitted, 1);
-        _pause = 2 * _pause < maxPause ? 2 * _pause : maxPause;
+        _pause = 2 * _pause < _maxPause ? 2 * _pause : _maxPause;
         Postpone(now);
         return repetitions;
     }

@@ -3,9 +3,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>Remembers the highest offsets that a queue worker has handled in each partition. Not thread-safe.</summary>
+/// <summary>Remembers the highest offsets in each partition whose jobs have succeeded at their first call. Not
+/// thread-safe.</summary>
 /// <remarks>When an outage begins, only a few jobs behind a failed one can have succeeded, namely those that ran beside
-/// it. If hundreds have, the job itself is the likely cause. For a job that has come again, one is enough.</remarks>
+/// it. If hundreds have, the job itself is the likely cause. A job that has come again may have been in other
+/// instances, whose successes are unknown here, so for it the distance to the furthest success counts.</remarks>
 internal sealed class FurthestSuccesses
 {
     private readonly Dictionary<(Uuid, TopicPartition), (PriorityQueue<long, long> Highest, long Max)> _offsets = [];
@@ -23,8 +25,12 @@ internal sealed class FurthestSuccesses
         }
     }
 
-    public bool HaveOvertaken(ConsumerRecord record, int needed) =>
-        _offsets.TryGetValue((record.TopicId, record.TopicPartition), out var seen) && (record.DeliveryCount > 1
-            ? seen.Max > record.Offset
-            : seen.Highest.Count >= needed && seen.Highest.Peek() > record.Offset);
+    /// <summary>Returns the number of offsets by which the furthest success is ahead of a record.</summary>
+    public long LeadOver(ConsumerRecord record) =>
+        _offsets.GetValueOrDefault((record.TopicId, record.TopicPartition)).Max - record.Offset;
+
+    public bool HaveOvertaken(ConsumerRecord record, int needed) => record.DeliveryCount > 1
+        ? LeadOver(record) >= needed
+        : _offsets.GetValueOrDefault((record.TopicId, record.TopicPartition)).Highest is { } highest
+            && highest.Count >= needed && highest.Peek() > record.Offset;
 }

@@ -4,10 +4,11 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Decides how many jobs a queue worker acquires, which one starts next, and when a failed one goes back to
 /// the broker. Not thread-safe, and without a clock of its own.</summary>
-/// <remarks>A job is ready, running or waiting. The wait of a failed job ends in one of three ways:
+/// <remarks>A job is ready, running or waiting. The wait of a failed job ends in one of these ways:
 /// <list type="bullet">
 /// <item>Its retry delay has passed. It is released, and the broker delivers it again or gives it up.</item>
 /// <item>An outage, which keeps all jobs from being released, has ended. It is called again in the same attempt.</item>
+/// <item>The outage is only in this instance. The job is released for the others.</item>
 /// <item>It fills the broker's window during an outage, so that no new job could end that outage. It is released if
 /// many later jobs have succeeded.</item>
 /// </list></remarks>
@@ -20,6 +21,10 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private const long MaxWaitingBytes = 64 * 1024 * 1024;
     private const int MaxRemembered = 10_000;
 
+    // A delay that fills the window stops the whole partition. That is worth a minute if it saves a job, but a queue
+    // with one bad job in a thousand would crawl. So for this time after a job is given up, such delays end at once.
+    private static readonly TimeSpan HurryTime = TimeSpan.FromMinutes(10);
+
     private readonly CircuitBreaker _breaker = new(options.OutageGracePeriod);
     private readonly Queue<Job> _ready = [];
     private readonly HashSet<Job> _running = [];
@@ -30,6 +35,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private readonly List<Job> _late = [];
     private (Job Job, TimeSpan Until)? _alone;
     private bool _expectsLateJobs = true;
+    private long _lateInRow;
 
     // The records that this worker has released, oldest first.
     private readonly OrderedDictionary<(TopicPartition, long), bool> _released = [];
@@ -41,12 +47,14 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private long _successes;
     private long _successesAtRecovery;
     private int _failedCalls;
+    private TimeSpan _hurriesUntil;
+    private bool _wasOutageAtCheck;
+    private bool _isOutageLocal;
     private bool _isDraining;
 
     public ShareGroupSettings Group { get; set; } = new();
 
-    /// <summary>The partitions from which the broker delivers no new job, because their window is full.</summary>
-    public IReadOnlyList<ShareProgress> Blocked { get; set; } = [];
+    public ProgressHistory Progress { get; } = new();
 
     public IReadOnlyCollection<Job> Running => _running;
 
@@ -69,7 +77,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         }
     }
 
-    public bool HasRoom => Limit > _waiting.Count + _ready.Count + _running.Count;
+    private bool HasRoom => Limit > _waiting.Count + _ready.Count + _running.Count;
 
     private int SuccessesToOvertake =>
         (int)Math.Clamp(10L * options.MaxConcurrency, Group.Window / 10, Group.Window / 4);
@@ -88,13 +96,33 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         ? TimeSpan.Zero
         : options.RetryDelays[attempt >= Group.Attempts ? 0 : Math.Min(attempt, options.RetryDelays.Count) - 1];
 
-    /// <returns>False if the worker has released the record before.</returns>
-    public bool Add(ConsumerRecord record)
+    /// <summary>Takes the result of a regular check of the group's progress.</summary>
+    public void Review(IReadOnlyList<ShareProgress> progress, TimeSpan now)
+    {
+        Progress.Update(progress, Group.Window, HasRoom);
+        _isOutageLocal = _wasOutageAtCheck && IsOutage(now) && Progress.OthersAdvance;
+        _wasOutageAtCheck = IsOutage(now);
+        if (_isOutageLocal)
+        {
+            _breaker.Shrink(); // or it would take back the jobs that it releases
+        }
+    }
+
+    public void Add(ConsumerRecord record)
     {
         bool isKnown = record.DeliveryCount > 1 && _released.ContainsKey((record.TopicPartition, record.Offset));
         Job job = new(record) { SuccessesAtArrival = _successes, SuccessesAtFailure = isKnown ? _successes : null };
         _breaker.Admit();
-        _expectsLateJobs = !isKnown && job.Attempt >= Group.FirstLateAttempt;
+        Progress.OnOwnEvent();
+        if (!isKnown)
+        {
+            Progress.OnNewJob(record.TopicPartition);
+        }
+
+        // A crash makes only as many jobs late as ran beside it. Far more come from restarts during an outage.
+        bool isLate = !isKnown && job.Attempt >= Group.FirstLateAttempt;
+        _lateInRow = isLate ? _lateInRow + 1 : 0;
+        _expectsLateJobs = isLate && (_lateInRow <= 2L * options.MaxConcurrency || job.Attempt >= Group.Attempts);
         if (_expectsLateJobs)
         {
             _late.Add(job);
@@ -103,8 +131,6 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         {
             _ready.Enqueue(job);
         }
-
-        return !isKnown;
     }
 
     /// <summary>From now on, only jobs that have had no call start. The others wait until the worker closes.</summary>
@@ -129,7 +155,9 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         List<Job> released = [];
         _waiting.RemoveAll(job =>
         {
-            if (now < job.DueAt || (job.Action == RecordErrorAction.Retry ? _breaker.IsOpen : !MayRelease(job)))
+            bool isDue = now >= job.DueAt || (now < _hurriesUntil && job.Action != RecordErrorAction.Retry
+                && _furthest.LeadOver(job.Record) >= 0.9 * Group.Window);
+            if (!isDue || (job.Action == RecordErrorAction.Retry ? _breaker.IsOpen : !MayRelease(job)))
             {
                 return false;
             }
@@ -140,7 +168,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
             }
             else
             {
-                Remember(job);
+                Release(job, now);
                 released.Add(job);
             }
 
@@ -190,12 +218,17 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     public void Succeed(Job job, TimeSpan now)
     {
         Remove(job);
-        _furthest.Add(job.Record, SuccessesToOvertake);
+        if (job is { Attempt: 1, Calls: 1 })
+        {
+            _furthest.Add(job.Record, SuccessesToOvertake);
+        }
+
         (_successes, _failedCalls) = (_successes + 1, 0);
         _successesAtRecovery = job.IsSpared ? _successes : _successesAtRecovery;
         bool wasOutage = _breaker.IsOutage(now);
         if (_breaker.TryClose(job.CallNumber))
         {
+            (_wasOutageAtCheck, _isOutageLocal) = (false, false);
             Spare(wasOutage && !_isDraining ? [.. Streak()] : []);
             _waiting.ForEach(waiting => waiting.IsInStreak = false);
         }
@@ -221,7 +254,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
             return;
         }
 
-        bool isEvidence = job.Action != RecordErrorAction.RetryLater && IsEvidence(job, hasOutageSign);
+        bool isEvidence = job.Action != RecordErrorAction.RetryLater && IsEvidence(job);
         if (isEvidence)
         {
             _breaker.Count(hasOutageSign, _calls, now);
@@ -240,13 +273,14 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     public void Remove(Job job)
     {
         _running.Remove(job);
+        Progress.OnOwnEvent();
         _alone = _alone?.Job == job ? null : _alone;
         _pausing = _pausing == job ? null : _pausing;
     }
 
     /// <summary>Returns true if a failure says something about the handler's dependencies, and not only about its job.
     /// </summary>
-    private bool IsEvidence(Job job, bool hasOutageSign)
+    private bool IsEvidence(Job job)
     {
         if (job.SuccessesAtFailure is { } before)
         {
@@ -257,34 +291,26 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         // A job that ran while many others came and succeeded is probably bad, as with a query that times out.
         bool isSlow = _successes - job.SuccessesAtArrival - options.MaxConcurrency >= CircuitBreaker.OpeningStreak;
 
-        // A redelivered job has probably failed in another instance. But after a restart, it can be from an outage.
-        return !isSlow && (job.Attempt == 1 || _successes == 0 || (hasOutageSign && !IsOvertaken(job)));
+        // A redelivered job has failed in another instance. That was no outage if new jobs behind it have succeeded.
+        return !isSlow && !(job.Attempt > 1 && _furthest.LeadOver(job.Record) > 0);
     }
-
-    private bool IsOvertaken(Job job) => _furthest.HaveOvertaken(job.Record, SuccessesToOvertake);
 
     private bool MayRelease(Job job)
     {
-        if (!_breaker.SuspectsOutage)
+        // The signs of a local outage can mislead, so they never cost a job its last two attempts.
+        if (!_breaker.SuspectsOutage || (_isOutageLocal && job.Attempt < Group.Attempts - 1))
         {
             return true;
         }
 
-        ShareProgress? blocked = Blocked.FirstOrDefault(it => it.Partition == job.Record.TopicPartition);
-        if (blocked is not null && IsOvertaken(job))
+        ShareProgress? blocked = Progress.Blocked.FirstOrDefault(it => it.Partition == job.Record.TopicPartition);
+        if (blocked is not null && _furthest.HaveOvertaken(job.Record, SuccessesToOvertake))
         {
             _breaker.Allowance++; // for its redelivery
             return true;
         }
 
-        if (blocked?.IsOvertaken(job.Record.Offset, Group.Window) == true)
-        {
-            // Other instances succeed, so the fault can be in this one. It must not take the job back at once.
-            _breaker.Shrink();
-            return true;
-        }
-
-        return false;
+        return blocked?.IsOvertaken(job.Record.Offset, Group.Window) == true;
     }
 
     // In an outage only the jobs of the streak count. The others cannot leave then, and must not prevent the rounds.
@@ -316,8 +342,10 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         _waiting.RemoveAll(jobs.Contains);
     }
 
-    private void Remember(Job job)
+    private void Release(Job job, TimeSpan now)
     {
+        Progress.OnOwnEvent();
+        _hurriesUntil = job.Attempt >= Group.Attempts ? now + HurryTime : _hurriesUntil;
         _released[(job.Record.TopicPartition, job.Record.Offset)] = true;
         if (_released.Count > MaxRemembered)
         {

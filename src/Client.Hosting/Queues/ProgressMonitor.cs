@@ -19,19 +19,12 @@ internal sealed class ProgressMonitor(
     private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(15);
 
     private readonly string _group = options.ShareConsumer.GroupId;
-    private readonly ConcurrentDictionary<TopicPartition, bool> _delivering = [];
     private readonly ConcurrentDictionary<TopicPartition, (int Count, string Reason)> _failedAcks = [];
-    private Dictionary<TopicPartition, long> _starts = [];
     private long _assignedAt = TimeProvider.System.GetTimestamp();
     private bool _mayReadSettings = true;
     private int _checksWithProblem;
 
     public ShareGroupSettings Settings { get; private set; } = new();
-
-    /// <summary>The partitions whose window was full at the last check.</summary>
-    public IReadOnlyList<ShareProgress> Blocked { get; private set; } = [];
-
-    public void OnNewJob(TopicPartition partition) => _delivering[partition] = true;
 
     public void OnAcknowledged(AcknowledgementOutcome outcome)
     {
@@ -50,15 +43,15 @@ internal sealed class ProgressMonitor(
     public Task PrepareAsync(CancellationToken stopping) =>
         TryAsync(async limit => { await ReadSettingsAsync(limit); return null; }, FirstCheckTimeout, stopping);
 
-    /// <param name="hasRoom">Returns true if the worker is asking for jobs.</param>
-    public async Task RunAsync(Func<bool> hasRoom, CancellationToken stopping)
+    /// <param name="review">Gives the progress to the worker, and returns what it concludes.</param>
+    public async Task RunAsync(Func<List<ShareProgress>, ProgressHistory> review, CancellationToken stopping)
     {
         TimeSpan period = TimeSpan.FromTicks(
             Math.Clamp(options.OutageGracePeriod.Ticks / 3, TimeSpan.TicksPerSecond, MaxPeriod.Ticks));
         while (true)
         {
             await Task.Delay(period, stopping);
-            string? problem = await TryAsync(limit => FindProblemAsync(hasRoom, limit), MaxPeriod, stopping);
+            string? problem = await TryAsync(limit => FindProblemAsync(review, limit), MaxPeriod, stopping);
 
             // One check can meet a change of leader. And what the consumer itself waits for is the better reason.
             _checksWithProblem = problem is null || consumer.WaitReason is not null ? 0 : _checksWithProblem + 1;
@@ -139,7 +132,8 @@ internal sealed class ProgressMonitor(
         }
     }
 
-    private async Task<string?> FindProblemAsync(Func<bool> hasRoom, CancellationToken cancellation)
+    private async Task<string?> FindProblemAsync(
+        Func<List<ShareProgress>, ProgressHistory> review, CancellationToken cancellation)
     {
         await ReadSettingsAsync(cancellation);
         TopicPartition[] assigned = [.. consumer.Assigned];
@@ -153,14 +147,8 @@ internal sealed class ProgressMonitor(
         }
 
         _assignedAt = TimeProvider.System.GetTimestamp();
-        List<ShareProgress> progress = await ReadProgressAsync(assigned, cancellation);
-        List<ShareProgress> standing = progress.FindAll(
-            it => it.Start < it.End && it.Start == _starts.GetValueOrDefault(it.Partition, -1));
-        _starts = progress.ToDictionary(it => it.Partition, it => it.Start);
-        (bool isAsking, int window) = (hasRoom(), Settings.Window);
-        Blocked = standing.FindAll(it => it.FillsWindow(window, isAsking) && !_delivering.ContainsKey(it.Partition));
-        _delivering.Clear();
-        foreach (TopicPartition moved in _failedAcks.Keys.Except(standing.Select(it => it.Partition)))
+        ProgressHistory history = review(await ReadProgressAsync(assigned, cancellation));
+        foreach (TopicPartition moved in _failedAcks.Keys.Except(history.Standing.Select(it => it.Partition)))
         {
             _failedAcks.TryRemove(moved, out _);
         }
@@ -170,25 +158,27 @@ internal sealed class ProgressMonitor(
             return $"the broker does not store its acknowledgements for {partition}: {reason}";
         }
 
-        return Blocked is [var blocked, ..]
+        return history.Blocked is [var blocked, ..]
             ? $"the job at {blocked.Partition} offset {blocked.Start} is not finished, and the broker delivers only "
-                + $"{window} offsets beyond it (share.partition.max.record.locks)"
+                + $"{Settings.Window} offsets beyond it (share.partition.max.record.locks)"
             : null;
     }
 
     private async Task<List<ShareProgress>> ReadProgressAsync(TopicPartition[] assigned, CancellationToken cancellation)
     {
-        // In this order, a record that arrives in between does not count as finished.
+        // The broker computes the lag from an end offset that lies between these two.
         var ends = await admin.Logs.ListOffsetsAsync(assigned, OffsetSpec.Latest, cancellation: cancellation);
         var offsets = await admin.ShareGroups.ListOffsetsAsync(_group, assigned, cancellation);
+        var laterEnds = await admin.Logs.ListOffsetsAsync(assigned, OffsetSpec.Latest, cancellation: cancellation);
         return
         [
             .. from entry in offsets
                let offset = entry.Value.Value
-               where offset.StartOffset >= 0 && ends[entry.Key].IsOk
+               where offset.StartOffset >= 0 && ends[entry.Key].IsOk && laterEnds[entry.Key].IsOk
                let end = ends[entry.Key].Value.Offset
+               let finished = offset.Lag < 0 ? 0 : end - offset.StartOffset - offset.Lag
                select new ShareProgress(
-                   entry.Key, offset.StartOffset, end, offset.Lag < 0 ? 0 : end - offset.StartOffset - offset.Lag),
+                   entry.Key, offset.StartOffset, end, finished, laterEnds[entry.Key].Value.Offset - end),
         ];
     }
 }

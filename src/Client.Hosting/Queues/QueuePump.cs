@@ -48,7 +48,7 @@ internal sealed class QueuePump : IAsyncDisposable
         await _monitor.PrepareAsync(stopping);
         _consumer.Subscribe(_options.Topics);
         QueueLogMessages.Subscribed(_state.Logger, _options.Topics, _options.ShareConsumer.GroupId);
-        _monitoring = _monitor.RunAsync(HasRoom, _closing.Token);
+        _monitoring = _monitor.RunAsync(Review, _closing.Token);
     }
 
     public async Task StepAsync(CancellationToken stopping)
@@ -141,20 +141,21 @@ internal sealed class QueuePump : IAsyncDisposable
         await _drained.Task.WaitAsync(_aborted.Token);
     }
 
-    private bool HasRoom()
+    private ProgressHistory Review(List<ShareProgress> progress)
     {
         lock (_lock)
         {
-            return _jobs.HasRoom;
+            _jobs.Review(progress, Now);
+            return _jobs.Progress;
         }
     }
 
     private void Add(IReadOnlyList<ConsumerRecord> records)
     {
-        (_jobs.Group, _jobs.Blocked) = (_monitor.Settings, _monitor.Blocked);
-        foreach (ConsumerRecord record in records.Where(_jobs.Add))
+        _jobs.Group = _monitor.Settings;
+        foreach (ConsumerRecord record in records)
         {
-            _monitor.OnNewJob(record.TopicPartition);
+            _jobs.Add(record);
         }
 
         Advance();

@@ -41,7 +41,8 @@ public sealed class QueueWorkerOptions
     /// host's <c>ShutdownTimeout</c>. Default: 10 s.</summary>
     public TimeSpan DrainTimeout { get; init; } = WorkerRules.DrainTimeout;
 
-    /// <summary>The longest pause between the tries of a worker whose jobs all fail. Default: 30 s.</summary>
+    /// <summary>The longest pause between the tries of a worker whose jobs all fail. No pause is shorter than a
+    /// second. Default: 30 s.</summary>
     public TimeSpan OutageGracePeriod { get; init; } = WorkerRules.OutageGracePeriod;
 
     /// <summary>Returns the first rule that the options break, or null.</summary>

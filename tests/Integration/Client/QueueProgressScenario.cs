@@ -6,7 +6,6 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Producer;
-using KRaftSharp.Testing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -15,13 +14,14 @@ namespace KRaftSharp.Tests.Integration.Client;
 
 /// <summary>Queue workers on one partition that has more jobs than the broker's window. The seed draws the instances,
 /// their slots, the bad and the slow jobs, and the start of an outage. A job is its number.</summary>
-/// <remarks>The retry delays and the pauses are about a hundredth of the defaults. So the stated time of
-/// <see cref="Wait.Timeout"/> leaves room for a slow machine.</remarks>
+/// <remarks>The retry delays and the pauses are far shorter than the defaults, so <see cref="TimeLimit"/> leaves
+/// room for a slow machine.</remarks>
 internal sealed class QueueProgressScenario
 {
     private const int Jobs = 2600;
     private const int Attempts = 5;
     private static readonly TimeSpan Outage = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(3);
 
     private readonly string _servers;
     private readonly string _name;
@@ -59,15 +59,11 @@ internal sealed class QueueProgressScenario
         try
         {
             // Only a later success shows that a job is bad, so good jobs keep coming.
-            await Wait.UntilAsync(
-                async () =>
-                {
-                    await SendAsync();
-                    await Task.Delay(300);
-                    return _handled.Count > 0 && (await admin.ShareGroups.ListOffsetsAsync(_name)).Values
-                        .Any(offset => offset.IsOk && offset.Value.StartOffset >= Jobs);
-                },
-                () => $"{_name}: {_handled.Count} of {sent} jobs are handled, and {_bad.Count} are bad");
+            for (Stopwatch time = Stopwatch.StartNew(); !await IsFinishedAsync(); await Task.Delay(100))
+            {
+                Assert.True(time.Elapsed < TimeLimit, $"{_name}: only {_handled.Count} of {sent} jobs are handled");
+                await SendAsync();
+            }
         }
         finally
         {
@@ -77,6 +73,10 @@ internal sealed class QueueProgressScenario
         int[] lost = [.. Enumerable.Range(0, Jobs).Except(_bad).Except(_handled.Keys)];
         Assert.True(lost.Length == 0, $"{_name}: {lost.Length} good jobs were given up, from {lost.FirstOrDefault()}");
         Assert.All(_bad, job => Assert.Equal((_name, job, Attempts), (_name, job, _lastAttempts[job])));
+
+        async Task<bool> IsFinishedAsync() => !_handled.IsEmpty
+            && (await admin.ShareGroups.ListOffsetsAsync(_name)).Values
+                .Any(offset => offset.IsOk && offset.Value.StartOffset >= Jobs);
 
         Task SendAsync() =>
             producer.SendAsync(new() { Topic = _name, Value = Encoding.UTF8.GetBytes($"{sent++}") }).AsTask();
@@ -88,7 +88,7 @@ internal sealed class QueueProgressScenario
         builder.Configuration["ConnectionStrings:kafka"] = _servers;
         IConfigurationSection options = builder.Configuration.GetSection($"Kafka:Workers:{_name}");
         options["MaxConcurrency"] = $"{4 << _random.Next(3)}";
-        options["OutageGracePeriod"] = "00:00:00.3";
+        options["OutageGracePeriod"] = "00:00:01";
         options["RetryDelays"] = "00:00:00.2";
         builder.Services.AddKafka("kafka").AddSingleton(this);
         for (int instances = _random.Next(1, 4); instances > 0; instances--)

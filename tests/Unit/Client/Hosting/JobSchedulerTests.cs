@@ -32,7 +32,7 @@ public sealed class JobSchedulerTests
             HashSet<int> slow = [.. Enumerable.Range(0, random.Next(4)).Select(_ => random.Next(queue.End))];
             (int outageAt, long outageMs) = (random.Next(4000), random.Next(2) * random.Next(15 * Minute * 1000));
             long? endMs = null;
-            queue.DurationMs = job => slow.Contains(job) && !bad.Contains(job) ? 40_000 : 1 + (job % 7);
+            queue.DurationMs = (job, _) => slow.Contains(job) && !bad.Contains(job) ? 40_000 : 1 + (job % 7);
             queue.Call = (job, _) =>
             {
                 endMs ??= job >= outageAt ? queue.NowMs + outageMs : null;
@@ -68,7 +68,7 @@ public sealed class JobSchedulerTests
     public void BadJob_TimesOutAfterAllOthersHaveSucceeded_IsGivenUp()
     {
         ModelQueue queue = new(8) { End = 100, Call = (job, _) => Fails(job == 3, isTimeout: true) };
-        queue.DurationMs = job => job == 3 ? 30_000 : 5;
+        queue.DurationMs = (job, _) => job == 3 ? 30_000 : 5;
 
         Assert.True(queue.Run(4 * Minute, () => queue.IsEmpty));
     }
@@ -91,7 +91,7 @@ public sealed class JobSchedulerTests
     public void BadJobs_InARow_HoldBackTheGoodOnesForMinutesAtMost(int count, int seconds)
     {
         ModelQueue queue = new(1) { End = count + 100, Call = (job, _) => Fails(job < count, isTimeout: true) };
-        queue.DurationMs = _ => 1;
+        queue.DurationMs = (_, _) => 1;
 
         Assert.True(queue.Run(seconds, () => queue.Handled.Count == 100));
         Assert.True(queue.Run(2 * Minute, () => queue.IsEmpty));
@@ -135,13 +135,76 @@ public sealed class JobSchedulerTests
         Assert.Empty(queue.GivenUp);
     }
 
-    [Fact]
-    public void Instance_FailsEveryJob_TheOthersGetItsJobs()
+    [Theory]
+    [InlineData(1, 1000)]
+    [InlineData(8, 5)]
+    public void Instance_FailsEveryJob_TheOtherGetsItsJobs(int concurrency, int jobMs)
     {
-        ModelQueue queue = new(8, instances: 2) { End = 8000, Call = (_, by) => Fails(by == 0, isTimeout: true) };
+        ModelQueue queue = new(concurrency, instances: 2) { End = 4000, Call = (_, by) => Fails(by == 0, true) };
+        queue.DurationMs = (_, by) => by == 0 ? 1 : jobMs;
 
-        Assert.True(queue.Run(10 * Minute, () => queue.Handled.Count >= 6000));
+        Assert.True(queue.Run((4 * jobMs) + (3 * Minute), () => queue.Handled.Count >= 3990));
         Assert.Empty(queue.GivenUp);
+    }
+
+    [Theory]
+    [InlineData(1500, false)]
+    [InlineData(5000, true)]
+    public void Outage_WithARestartAndOneSuccess_CostsNoJob(int jobs, bool isTimeout)
+    {
+        int successes = 0;
+        ModelQueue queue = new(8) { End = jobs, Call = (_, _) => Fails(successes-- <= 0, isTimeout) };
+        queue.Run(7 * Minute);
+        queue.Restart(0);
+        queue.Run(7 * Minute);
+
+        successes = 1;
+        queue.Run(10 * Minute);
+
+        Assert.Equal((1, 0), (queue.Handled.Count, queue.GivenUp.Count));
+    }
+
+    [Fact]
+    public void Outage_BeginsWhileSlowerCallsStillSucceed_CostsNoJob()
+    {
+        for (int fromMs = 100; fromMs < 2500; fromMs += 100)
+        {
+            HashSet<int> refused = [];
+            ModelQueue queue = new(8) { End = 40, Call = (job, _) => Fails(refused.Contains(job), isTimeout: false) };
+            queue.DurationMs = (job, _) =>
+            {
+                refused.UnionWith(queue.NowMs >= fromMs ? [job] : []);
+                return refused.Contains(job) ? 1 : 300 + (job * 271 % 600);
+            };
+
+            queue.Run(5 * Minute);
+
+            Assert.Empty(queue.GivenUp);
+        }
+    }
+
+    [Fact]
+    public void Outage_WithTwoRestarts_IsFollowedByFullSpeed()
+    {
+        ModelQueue queue = new(32) { End = 2000, Call = (_, _) => Outcome.Timeout };
+        for (int restarts = 0; restarts < 2; restarts++)
+        {
+            queue.Run(6 * Minute);
+            queue.Restart(0);
+        }
+
+        (queue.Call, queue.DurationMs) = ((_, _) => Outcome.Success, (_, _) => 2000);
+
+        Assert.True(queue.Run(5 * Minute, () => queue.Handled.Count == 2000));
+    }
+
+    [Fact]
+    public void BadJobs_InEveryWindow_StopThePartitionOnlyOnce()
+    {
+        ModelQueue queue = new(8) { End = 50_000, Call = (job, _) => Fails(job % 1000 == 7 && job < 48_000, false) };
+
+        Assert.True(queue.Run(2 * Minute, () => queue.IsEmpty));
+        Assert.Equal(48, queue.GivenUp.Count);
     }
 
     [Theory]
@@ -151,11 +214,26 @@ public sealed class JobSchedulerTests
     [InlineData(3, 40)]
     public void Job_EndsItsProcess_OnlyItIsGivenUp(int instances, int fatal)
     {
-        ModelQueue queue = new(8, instances) { End = 100, DurationMs = job => job == fatal ? 500 : 1500 };
+        ModelQueue queue = new(8, instances) { End = 100, DurationMs = (job, _) => job == fatal ? 500 : 1500 };
         queue.Call = (job, _) => job == fatal ? Outcome.Crash : Outcome.Success;
 
         Assert.True(queue.Run(2 * Minute, () => queue.IsEmpty));
         Assert.Equal([fatal], queue.GivenUp);
+    }
+
+    [Fact]
+    public void Partition_WaitsWhileTheWorkerIsFedByAnother_IsNotBlocked()
+    {
+        ProgressHistory history = new();
+        ShareProgress[] backlog = [new(new("t", 0), Start: 17, End: 9000, Finished: 0, Uncertain: 0)];
+        history.Update(backlog, window: 2000, hasRoom: true);
+
+        history.OnNewJob(new("t", 1));
+        history.Update(backlog, window: 2000, hasRoom: true);
+        Assert.Empty(history.Blocked);
+
+        history.Update(backlog, window: 2000, hasRoom: true);
+        Assert.Equal(backlog, history.Blocked);
     }
 
     [Fact]

@@ -20,7 +20,6 @@ internal sealed class ModelQueue
     private readonly Random _turns = new(1);
     private int _start;
     private int _next;
-    private int _checkedStart = -1;
 
     public ModelQueue(int concurrency, int instances = 1)
     {
@@ -41,7 +40,8 @@ internal sealed class ModelQueue
 
     public long NowMs { get; private set; }
 
-    public Func<int, int> DurationMs { get; set; } = _ => 5;
+    /// <summary>Returns the duration of a call for a job, in the instance with the second number.</summary>
+    public Func<int, int, int> DurationMs { get; set; } = (_, _) => 5;
 
     /// <summary>Returns how the call for a job ends now, in the instance with the second number.</summary>
     public Func<int, int, Outcome> Call { get; set; } = (_, _) => Outcome.Success;
@@ -116,13 +116,13 @@ internal sealed class ModelQueue
             _next = Math.Max(_next, job + 1);
             instance.Held.Add(job);
             int count = _deliveries[job] = _deliveries.GetValueOrDefault(job) + 1;
-            instance.HasNewJob |= instance.Jobs.Add(new ConsumerRecord("t", 0, job, deliveryCount: count));
+            instance.Jobs.Add(new ConsumerRecord("t", 0, job, deliveryCount: count));
         }
 
         while (instance.Jobs.StartNext(Now) is { } job)
         {
             Assert.InRange(instance.Jobs.Running.Count, 1, _options.MaxConcurrency);
-            _calls.Enqueue((instance, job), NowMs + DurationMs((int)job.Record.Offset));
+            _calls.Enqueue((instance, job), NowMs + DurationMs((int)job.Record.Offset, instance.Index));
             Calls++;
         }
     }
@@ -165,15 +165,8 @@ internal sealed class ModelQueue
 
     private void CheckProgress()
     {
-        ShareProgress progress = new(new("t", 0), _start, End, Handled.Count + GivenUp.Count - _start);
-        foreach (Instance instance in _instances)
-        {
-            bool isBlocked = _start == _checkedStart && !instance.HasNewJob
-                && progress.FillsWindow(Window, instance.Jobs.HasRoom);
-            (instance.Jobs.Blocked, instance.HasNewJob) = (isBlocked ? [progress] : [], false);
-        }
-
-        _checkedStart = _start;
+        ShareProgress progress = new(new("t", 0), _start, End, Handled.Count + GivenUp.Count - _start, Uncertain: 0);
+        Array.ForEach(_instances, instance => instance.Jobs.Review([progress], Now));
     }
 
     private sealed class Instance(int index, JobScheduler jobs)
@@ -183,7 +176,5 @@ internal sealed class ModelQueue
         public JobScheduler Jobs => jobs;
 
         public HashSet<int> Held { get; } = [];
-
-        public bool HasNewJob { get; set; }
     }
 }

@@ -31,6 +31,8 @@ internal sealed class Job(ConsumerRecord record)
 
     public Exception? Error { get; set; }
 
+    public Type ErrorType => Error?.GetType() ?? typeof(Exception);
+
     /// <summary>The action after its last failure.</summary>
     public RecordErrorAction Action { get; set; }
 

@@ -22,7 +22,8 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private const int MaxRemembered = 10_000;
 
     // A delay that fills the window stops the whole partition. That is worth a minute if it saves a job, but a queue
-    // with one bad job in a thousand would crawl. So for this time after a job is given up, such delays end at once.
+    // with one bad job in a thousand would crawl. So for this time after a job is given up, such delays end at once
+    // for the same type of exception, unless the application has chosen the delays.
     private static readonly TimeSpan HurryTime = TimeSpan.FromMinutes(10);
 
     private readonly CircuitBreaker _breaker = new(options.OutageGracePeriod);
@@ -40,6 +41,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     // The records that this worker has released, oldest first.
     private readonly OrderedDictionary<(TopicPartition, long), bool> _released = [];
     private readonly FurthestSuccesses _furthest = new();
+    private readonly Dictionary<Type, TimeSpan> _hurriesUntil = [];
 
     private Job? _pausing;
     private Job? _lastFailed;
@@ -47,7 +49,6 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private long _successes;
     private long _successesAtRecovery;
     private int _failedCalls;
-    private TimeSpan _hurriesUntil;
     private bool _wasOutageAtCheck;
     private bool _isOutageLocal;
     private bool _isDraining;
@@ -155,7 +156,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         List<Job> released = [];
         _waiting.RemoveAll(job =>
         {
-            bool isDue = now >= job.DueAt || (now < _hurriesUntil && job.Action != RecordErrorAction.Retry
+            bool isDue = now >= job.DueAt || (job.Action != RecordErrorAction.Retry && IsHurried(job, now)
                 && _furthest.LeadOver(job.Record) >= 0.9 * Group.Window);
             if (!isDue || (job.Action == RecordErrorAction.Retry ? _breaker.IsOpen : !MayRelease(job)))
             {
@@ -304,7 +305,8 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         }
 
         ShareProgress? blocked = Progress.Blocked.FirstOrDefault(it => it.Partition == job.Record.TopicPartition);
-        if (blocked is not null && _furthest.HaveOvertaken(job.Record, SuccessesToOvertake))
+        if (blocked is not null && _furthest.HaveOvertaken(job.Record, SuccessesToOvertake)
+            && (job.Attempt == 1 || blocked.Finished >= Group.Window / 2))
         {
             _breaker.Allowance++; // for its redelivery
             return true;
@@ -328,6 +330,9 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         return jobs >= MaxWaitingJobs || bytes >= MaxWaitingBytes;
     }
 
+    private bool IsHurried(Job job, TimeSpan now) =>
+        _hurriesUntil.Count > 0 && now < _hurriesUntil.GetValueOrDefault(job.ErrorType);
+
     private IEnumerable<Job> Streak() => _waiting.Where(job => job.IsInStreak);
 
     /// <summary>Calls waiting jobs again, without a new delivery.</summary>
@@ -345,7 +350,16 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private void Release(Job job, TimeSpan now)
     {
         Progress.OnOwnEvent();
-        _hurriesUntil = job.Attempt >= Group.Attempts ? now + HurryTime : _hurriesUntil;
+        if (job.Attempt >= Group.Attempts && options.HasDefaultDelays && !IsHurried(job, now))
+        {
+            _hurriesUntil[job.ErrorType] = now + HurryTime;
+        }
+
+        if (_isOutageLocal)
+        {
+            return; // nothing has shown that the job is bad
+        }
+
         _released[(job.Record.TopicPartition, job.Record.Offset)] = true;
         if (_released.Count > MaxRemembered)
         {

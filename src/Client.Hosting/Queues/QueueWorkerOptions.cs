@@ -23,7 +23,8 @@ public sealed class QueueWorkerOptions
 
     /// <summary>The time that a failed job waits before each further attempt. The last delay repeats if the group
     /// allows more attempts. Default: 2 s, 8 s, 20 s, 30 s.</summary>
-    /// <remarks>The broker delivers only about 2,000 offsets beyond a job that waits.</remarks>
+    /// <remarks>The broker delivers only about 2,000 offsets beyond a job that waits. After a job has been given up,
+    /// the default delays therefore end early if they stop a partition. Delays that you set never do.</remarks>
     [ConfigurationKeyName(nameof(RetryDelays) + "InCode")]
     public IReadOnlyList<TimeSpan> RetryDelays
     {
@@ -44,6 +45,8 @@ public sealed class QueueWorkerOptions
     /// <summary>The longest pause between the tries of a worker whose jobs all fail. No pause is shorter than a
     /// second. Default: 30 s.</summary>
     public TimeSpan OutageGracePeriod { get; init; } = WorkerRules.OutageGracePeriod;
+
+    internal bool HasDefaultDelays => ReferenceEquals(RetryDelays, DefaultDelays);
 
     /// <summary>Returns the first rule that the options break, or null.</summary>
     internal string? FindError() => ShareConsumer is null or { GroupId: null or "" }

@@ -222,6 +222,44 @@ public sealed class JobSchedulerTests
     }
 
     [Fact]
+    public void Job_FailsBrieflyAfterABadOneWithAnotherException_KeepsItsDelays()
+    {
+        long? endMs = null;
+        ModelQueue queue = new(8) { End = 9000 };
+        queue.Call = (job, _) => job == 5000
+            ? Fails(queue.NowMs < (endMs ??= queue.NowMs + 5000), isTimeout: true)
+            : Fails(job == 7, isTimeout: false);
+
+        Assert.True(queue.Run(2 * Minute, () => queue.IsEmpty));
+        Assert.Equal([7], queue.GivenUp);
+    }
+
+    [Theory]
+    [InlineData(1000, 4)]
+    [InlineData(1000, 7)]
+    [InlineData(3000, 4)]
+    [InlineData(3000, 12)]
+    public void Instances_ShareAQuotaAndAreRestarted_NoJobIsLost(int jobs, int minutes)
+    {
+        (long period, int used) = (0, 0);
+        ModelQueue queue = new(8, instances: 3) { End = jobs };
+        queue.Call = (_, _) =>
+        {
+            (period, used) = (queue.NowMs / 300_000, queue.NowMs / 300_000 == period ? used + 1 : 1);
+            return Fails(used > 300, isTimeout: true);
+        };
+        queue.Run(minutes * Minute);
+        for (int instance = 0; instance < 3; instance++)
+        {
+            queue.Restart(instance);
+            queue.Run(10);
+        }
+
+        Assert.True(queue.Run(2 * Hour, () => queue.IsEmpty));
+        Assert.Empty(queue.GivenUp);
+    }
+
+    [Fact]
     public void Partition_WaitsWhileTheWorkerIsFedByAnother_IsNotBlocked()
     {
         ProgressHistory history = new();

@@ -142,7 +142,7 @@ internal sealed class ModelQueue
                 Restart(instance.Index);
                 break;
             case { } failure:
-                job.Action = Action;
+                (job.Action, job.Error) = (Action, failure == Outcome.Timeout ? new TimeoutException() : null);
                 instance.Jobs.Fail(job, hasOutageSign: failure == Outcome.Timeout, Now);
                 break;
         }

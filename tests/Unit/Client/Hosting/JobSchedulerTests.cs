@@ -102,6 +102,7 @@ public sealed class JobSchedulerTests
     [InlineData(2, false)]
     [InlineData(300, false)]
     [InlineData(5000, false)]
+    [Trait("Category", "Slow")]
     public void Outage_LongAndWithARestart_CostsNoJobAndFewCalls(int jobs, bool isTimeout)
     {
         ModelQueue queue = new(8) { End = jobs, Call = (_, _) => Fails(true, isTimeout) };
@@ -121,6 +122,7 @@ public sealed class JobSchedulerTests
     [Theory]
     [InlineData(1)]
     [InlineData(40)]
+    [Trait("Category", "Slow")]
     public void Server_TakesOnlyAFewJobsEveryFiveMinutes_NoJobIsLost(int quota)
     {
         (long period, int used) = (0, 0);
@@ -138,6 +140,7 @@ public sealed class JobSchedulerTests
     [Theory]
     [InlineData(1, 1000)]
     [InlineData(8, 5)]
+    [Trait("Category", "Slow")]
     public void Instance_FailsEveryJob_TheOtherGetsItsJobs(int concurrency, int jobMs)
     {
         ModelQueue queue = new(concurrency, instances: 2) { End = 4000, Call = (_, by) => Fails(by == 0, true) };
@@ -150,6 +153,7 @@ public sealed class JobSchedulerTests
     [Theory]
     [InlineData(1500, false)]
     [InlineData(5000, true)]
+    [Trait("Category", "Slow")]
     public void Outage_WithARestartAndOneSuccess_CostsNoJob(int jobs, bool isTimeout)
     {
         int successes = 0;
@@ -239,6 +243,7 @@ public sealed class JobSchedulerTests
     [InlineData(1000, 7)]
     [InlineData(3000, 4)]
     [InlineData(3000, 12)]
+    [Trait("Category", "Slow")]
     public void Instances_ShareAQuotaAndAreRestarted_NoJobIsLost(int jobs, int minutes)
     {
         (long period, int used) = (0, 0);

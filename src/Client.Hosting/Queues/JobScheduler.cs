@@ -111,7 +111,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
 
     public void Add(ConsumerRecord record)
     {
-        bool isKnown = record.DeliveryCount > 1 && _released.ContainsKey((record.TopicPartition, record.Offset));
+        bool isKnown = record.DeliveryCount > 1 && WasReleased(record);
         Job job = new(record) { SuccessesAtArrival = _successes, SuccessesAtFailure = isKnown ? _successes : null };
         _breaker.Admit();
         Progress.OnOwnEvent();
@@ -293,7 +293,9 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         bool isSlow = _successes - job.SuccessesAtArrival - options.MaxConcurrency >= CircuitBreaker.OpeningStreak;
 
         // A redelivered job has failed in another instance. That was no outage if new jobs behind it have succeeded.
-        return !isSlow && !(job.Attempt > 1 && _furthest.LeadOver(job.Record) > 0);
+        // Near its last attempt, the job gets the benefit of the doubt if all calls fail here too.
+        bool isInDoubt = job.Attempt >= Group.Attempts - 1 && _failedCalls >= CircuitBreaker.OpeningStreak;
+        return !isSlow && !(job.Attempt > 1 && _furthest.LeadOver(job.Record) > 0 && !isInDoubt);
     }
 
     private bool MayRelease(Job job)
@@ -306,7 +308,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
 
         ShareProgress? blocked = Progress.Blocked.FirstOrDefault(it => it.Partition == job.Record.TopicPartition);
         if (blocked is not null && _furthest.HaveOvertaken(job.Record, SuccessesToOvertake)
-            && (job.Attempt == 1 || blocked.Finished >= Group.Window / 2))
+            && (job.Attempt == 1 || WasReleased(job.Record) || blocked.Finished >= Group.Window / 2))
         {
             _breaker.Allowance++; // for its redelivery
             return true;
@@ -329,6 +331,8 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
 
         return jobs >= MaxWaitingJobs || bytes >= MaxWaitingBytes;
     }
+
+    private bool WasReleased(ConsumerRecord record) => _released.ContainsKey((record.TopicPartition, record.Offset));
 
     private bool IsHurried(Job job, TimeSpan now) =>
         _hurriesUntil.Count > 0 && now < _hurriesUntil.GetValueOrDefault(job.ErrorType);

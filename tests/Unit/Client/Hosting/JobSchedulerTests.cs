@@ -84,6 +84,14 @@ public sealed class JobSchedulerTests
         Assert.Equal(120, queue.GivenUp.Count);
     }
 
+    [Fact]
+    public void BadJobs_AtTheStartAndInMostOfTheWindow_DoNotStopTheQueue()
+    {
+        ModelQueue queue = new(8) { End = 3000, Call = (job, _) => Fails(job is < 20 or (>= 900 and < 2050), true) };
+
+        Assert.True(queue.Run(20 * Minute, () => queue.IsEmpty));
+    }
+
     [Theory]
     [InlineData(20, 35)]
     [InlineData(300, 200)]

@@ -16,7 +16,7 @@ public static class StartBlocks
     public static IReadOnlyList<string> Find(IStorage storage, NodeConfig config)
     {
         StorageLayout layout = new(storage, config);
-        List<string> blocks = InDirectories(layout);
+        List<string> blocks = InDirectories(layout, layout.Directories);
         try
         {
             if (layout.Metadata.HasMetadataLog)
@@ -33,10 +33,14 @@ public static class StartBlocks
         return blocks;
     }
 
-    /// <summary>Returns the blocks in the contents of the directories, without reading the metadata log.</summary>
+    /// <summary>Returns the blocks in the contents of the directories, without reading the metadata log. A failed log
+    /// directory is none, because a node starts without it.</summary>
     /// <exception cref="NodeConfigException">A meta.properties is invalid.</exception>
-    internal static List<string> InDirectories(IStorage storage, NodeConfig config) =>
-        InDirectories(new StorageLayout(storage, config));
+    internal static List<string> InDirectories(IStorage storage, NodeConfig config)
+    {
+        StorageLayout layout = new(storage, config);
+        return InDirectories(layout, [layout.Metadata]);
+    }
 
     internal static IEnumerable<string> InMetadata(NodeConfig config, MetadataImage image)
     {
@@ -64,10 +68,10 @@ public static class StartBlocks
         return image.Features.NeedsZooKeeper ? blocks.Append(ZooKeeperRules.UnfinishedMigration) : blocks;
     }
 
-    private static List<string> InDirectories(StorageLayout layout) =>
+    private static List<string> InDirectories(StorageLayout layout, List<StorageDirectory> needed) =>
     [
         .. layout.Errors(),
-        .. layout.Directories.Select(static each => each.Failure?.Message).OfType<string>(),
+        .. needed.Select(static each => each.Failure?.Message).OfType<string>(),
         .. layout.Directories.Where(static each => each.IsUnformatted).Select(layout.UnformattedError),
     ];
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Logins;
 using KRaftSharp.Broker.Peers.Sockets;
 using KRaftSharp.Broker.Security.Authentication;
@@ -83,6 +84,16 @@ internal sealed class NodeSecurity : IDisposable
     /// <summary>The other service that this node's login at the controllers needs, in words, or null.</summary>
     public string? LoginProvider =>
         ControllerLogin is { UsesSasl: true } login ? SaslMechanisms.ProviderOf(login) : null;
+
+    /// <summary>The principal with which this controller reaches the others. Null if a token or a ticket decides it.
+    /// </summary>
+    public string? ControllerPrincipal => ControllerLogin switch
+    {
+        { UsesSasl: true } login => PasswordOf(login) is var (user, _) ? $"User:{user}" : null,
+        { HasLogins: true, Name: var name } =>
+            _tls[name].Stores.ClientIdentity is { } own ? _tls[name].PrincipalOf(own.Certificate) : null,
+        _ => $"User:{ConnectionContext.Anonymous}",
+    };
 
     /// <summary>The current stores of the inter-broker listener; null without TLS.</summary>
     public TlsStores? BrokerStores => _tls.GetValueOrDefault(_config.InterBrokerListener)?.Stores;
@@ -174,27 +185,33 @@ internal sealed class NodeSecurity : IDisposable
         where reason is not null
         select $"Connections to listener {tls.Name} would fail: {reason}";
 
-    /// <summary>Returns the reasons why the SCRAM users of an image would reject this node's own logins. Open
+    /// <summary>Returns the reasons why a peer with this config and image would reject this node's own password. Open
     /// connections outlast a new password, so nothing else shows that before a restart.</summary>
     public IEnumerable<string> RejectedLogins(MetadataImage image)
     {
-        ListenerConfig[] logins = _config.IsBroker && image.Cluster.Brokers.Count > 1
-            ? [ControllerLogin, LoginAt(_config.InterBrokerListener, BrokerMechanism)]
-            : [ControllerLogin];
-        foreach (ListenerConfig login in logins)
+        ListenerConfig broker = LoginAt(_config.InterBrokerListener, BrokerMechanism);
+        foreach (ListenerConfig login in _config.IsBroker ? new[] { ControllerLogin, broker } : [ControllerLogin])
         {
-            if (ScramAlgorithm.Find(login.Mechanism!) is { } scram && PasswordOf(login) is var (user, password)
-                && !new ScramUsers(scram, () => image, tokenSecret: null).Accepts(user, password))
+            // A single broker connects to no other, so its SCRAM user need not exist yet.
+            IPasswords? users = ScramAlgorithm.Find(login.Mechanism!) is { } scram
+                ? (login == broker && image.Cluster.Brokers.Count < 2 ? null : new ScramUsers(scram, () => image, null))
+                : _sasl.PasswordChecks.Find(check => check.Source == login.MechanismPrefix).Users;
+            if (users is not null && PasswordOf(login) is var (user, password) && !users.Accepts(user, password))
             {
-                yield return $"The node could not log in at listener {login.Name}: the cluster has no {scram.Name} "
-                    + $"user {user} with the password of this node's JAAS entry. Correct the entry, or run "
-                    + $"'kraftsharp users set {user}'";
+                yield return $"The node could not log in at listener {login.Name}: there is no {login.Mechanism} user "
+                    + $"{user} with the password of this node's JAAS entry. Correct the entry or the user";
             }
         }
     }
 
+    /// <inheritdoc cref="JwksCache.RequireFile"/>
+    public void RequireKeyFiles() => _sasl.RequireKeyFiles();
+
+    /// <exception cref="NodeConfigException">A JWKS file has no keys.</exception>
     public void Start()
     {
+        RequireKeyFiles();
+        Renewal.LogDynamicStores();
         if (_tls.Count > 0 || HttpsTls.IsConfigured(_config))
         {
             Renewal.Reload();

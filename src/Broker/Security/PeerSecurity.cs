@@ -25,6 +25,11 @@ internal sealed class PeerSecurity(
 
     public void OnHandshake(PeerEndpoint peer, string? failure)
     {
+        if (failure is not null)
+        {
+            tls?.OnConnectFailed();
+        }
+
         string address = $"{peer.Host}:{peer.Port}";
         conditions.Report(FailureCodes.NodeLogin, address, failure is null
             ? null

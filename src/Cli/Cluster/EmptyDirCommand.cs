@@ -106,8 +106,9 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
         }
 
         await EmptyAsync(cancellation);
-        context.Warn($"to remove the disk, take {source.Path} out of log.dirs, restart the node, and remove it from "
-            + $"{BalanceConfigs.Cordon}");
+        context.Warn($"to remove the disk, take it out of log.dirs, run 'kraftsharp cluster safe-to-restart {broker}', "
+            + $"restart the node, and subtract it from {BalanceConfigs.Cordon}. The directory of the metadata log, by "
+            + "default the first of log.dirs, can only be replaced");
         return context.Done(
             $"{source.Path} of broker {broker} is cordoned and has no replicas", ("broker", broker),
             ("path", source.Path), ("moved", _requests.Count));

@@ -137,6 +137,6 @@ internal static class ServerCommand
 
         return await ServerRun.RunAsync(
             config, level, usesBothLoopbacks: !source.HasFile(arguments), ToolStores.Factory, source.PathOf(arguments),
-            () => Complete(source.ReadForCheck(arguments, static _ => { }), source.HasFile(arguments), data).Config);
+            onDeleted => Complete(source.ReadAgain(arguments, onDeleted), source.HasFile(arguments), data).Config);
     }
 }

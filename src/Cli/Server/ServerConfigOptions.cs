@@ -51,6 +51,15 @@ internal sealed class ServerConfigOptions
     public NodeInput ReadForCheck(ParseResult arguments, Action<string> warn) =>
         ReadInto(new(_sources), arguments, warn, namesRepeats: true);
 
+    /// <summary>Reads all sources again, for the running node.</summary>
+    /// <param name="onDeleted">See <see cref="RereadableSources.OnDeleted"/>.</param>
+    /// <exception cref="NodeConfigException">A source cannot be read.</exception>
+    public NodeInput ReadAgain(ParseResult arguments, Action<string> onDeleted)
+    {
+        _sources.OnDeleted = onDeleted;
+        return ReadForCheck(arguments, static _ => { });
+    }
+
     /// <summary>Adds all sources. After an error, the input has those before it.</summary>
     /// <exception cref="NodeConfigException">A source cannot be read.</exception>
     public NodeInput ReadInto(NodeInput input, ParseResult arguments, Action<string> warn, bool namesRepeats = false)

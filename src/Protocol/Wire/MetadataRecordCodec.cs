@@ -28,10 +28,6 @@ public static class MetadataRecordCodec
         return bytes;
     }
 
-    /// <summary>Returns the type of an encoded record without decoding it, or -1 if it is none of Kafka's.</summary>
-    public static short KeyOf(ReadOnlySpan<byte> bytes) =>
-        bytes is [(byte)FrameVersion, < 0x80 and var key, ..] ? key : (short)-1;
-
     /// <summary>Reads a record. Its byte fields are slices of <paramref name="bytes"/>.</summary>
     public static bool TryRead(
         ReadOnlyMemory<byte> bytes, out IMetadataRecord? record, out short version, out WireError error) =>

@@ -10,6 +10,14 @@ namespace KRaftSharp.Quorum.Metadata;
 /// <summary>The metadata that a node has on its disk, read without a lock and without changing a file.</summary>
 public static class StoredImage
 {
+    private static readonly short ConfigKey = KeyOf(new ConfigRecord());
+
+    private static readonly short[] OtherKeys =
+    [
+        KeyOf(new UserScramCredentialRecord()), KeyOf(new RemoveUserScramCredentialRecord()),
+        KeyOf(new BeginTransactionRecord()), KeyOf(new EndTransactionRecord()), KeyOf(new AbortTransactionRecord()),
+    ];
+
     /// <param name="directory">metadata.log.dir.</param>
     /// <exception cref="InvalidDataException">A record cannot be read.</exception>
     public static MetadataImage Read(IStorage storage, string directory)
@@ -32,24 +40,15 @@ public static class StoredImage
     /// <param name="directory">metadata.log.dir.</param>
     public static MetadataImage ReadConfigsAndUsers(IStorage storage, string directory)
     {
-        IMetadataRecord[] wanted =
-        [
-            new ConfigRecord(), new UserScramCredentialRecord(), new RemoveUserScramCredentialRecord(),
-            new BeginTransactionRecord(), new EndTransactionRecord(), new AbortTransactionRecord(),
-        ];
         MetadataDelta delta = new(MetadataImage.Empty);
         MetadataTransaction transaction = new();
         try
         {
-            short[] types = Array.ConvertAll(wanted, static record => record.RecordKey);
-            LogPoint end = MetadataFolder.ReplayOnly(types, storage, directory, records =>
+            LogPoint end = MetadataFolder.ReplayOnly(IsConfigOrUser, storage, directory, records =>
             {
                 foreach (IMetadataRecord record in records)
                 {
-                    if (record is not ConfigRecord { ResourceType: not (sbyte)ConfigResourceType.Broker })
-                    {
-                        transaction.Replay(record, delta);
-                    }
+                    transaction.Replay(record, delta);
                 }
             });
             return delta.Apply(end, timestampMs: -1);
@@ -59,4 +58,11 @@ public static class StoredImage
             return MetadataImage.Empty;
         }
     }
+
+    private static short KeyOf(IMetadataRecord record) => record.RecordKey;
+
+    // A record begins with one byte each for its frame, type and version, and a ConfigRecord then has its resource
+    // type. Decoding the configs of all topics only to drop them would slow a start with a long log.
+    private static bool IsConfigOrUser(ReadOnlySpan<byte> record) => record is [_, var key, _, var first, ..]
+        && (key == ConfigKey ? first == (byte)ConfigResourceType.Broker : OtherKeys.AsSpan().Contains(key));
 }

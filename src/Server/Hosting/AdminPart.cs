@@ -83,6 +83,7 @@ internal sealed class AdminPart(
             Mirrors = _mirrors,
             Balancer = _balancer,
             CheckNextStartAsync = () => NextStart?.RunNowAsync() ?? Task.CompletedTask,
+            NextStartWarning = () => NextStart?.Warning,
         });
         node.Watch.Start();
         _heap.Start();

@@ -2,7 +2,10 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Security;
+using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Server.Hosting;
@@ -10,9 +13,10 @@ namespace KRaftSharp.Server.Hosting;
 /// <summary>A running node has read its file once, so a wrong edit or a removed keytab shows only when it cannot start
 /// again. This check repeats <c>server --check</c> on the files as they are now, with the current dynamic configs, and
 /// reports the result to the node's board. Thread-safe.</summary>
-/// <param name="readConfig">Reads the config as the next start would.</param>
+/// <param name="readConfig">See <see cref="ServerServices.ReadConfig"/>.</param>
 internal sealed class NextStartCheck(
-    KafkaNode node, NodeSecurity running, Func<NodeConfig> readConfig, ServerServices services) : IDisposable
+    KafkaNode node, NodeSecurity running, Func<Action<string>, NodeConfig> readConfig, ServerServices services)
+    : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
@@ -23,15 +27,28 @@ internal sealed class NextStartCheck(
     private Task _latest = Task.CompletedTask;
     private bool _isQueued;
     private bool _isAskedFor;
+    private long _runningSinceMs = long.MaxValue;
+    private string[] _toleratedAtJoin = [];
     private ITimer? _timer;
 
+    /// <summary>The result of the last check, as a sentence for whoever is about to restart the node. Null if it has
+    /// found nothing.</summary>
+    public string? Warning { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Call it when the node has joined, because the check needs the current metadata.</summary>
-    public void Start() => _timer = services.Time.CreateTimer(_ => Queue(isAskedFor: false), null, Interval, Interval);
+    public void Start()
+    {
+        // The node has just joined with these, so its peers or the ACLs evidently make up for them.
+        _toleratedAtJoin = [.. BetweenNodes(node.Config, running, node.Image)];
+        _timer = services.Time.CreateTimer(_ => Queue(isAskedFor: false), null, Interval, Interval);
+    }
 
     /// <summary>Completes when a check that began after this call has reported, or after a few seconds.</summary>
     public async Task RunNowAsync()
     {
-        if (_timer is not null)
+        // A check that hangs on a disk or a name server must not delay each report of the health.
+        if (_timer is not null
+            && Volatile.Read(ref _runningSinceMs) > services.Time.MonotonicMs() - MaxWait.TotalMilliseconds)
         {
             await Queue(isAskedFor: true).WaitAsync(MaxWait, services.Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -61,26 +78,33 @@ internal sealed class NextStartCheck(
             (isAskedFor, _isAskedFor, _isQueued) = (_isAskedFor, false, false);
         }
 
+        Volatile.Write(ref _runningSinceMs, services.Time.MonotonicMs());
+        string? gone = null;
+        string? cause =
+            FindMistake(path => gone ??= path) is { } mistake ? $"The next start would fail: {mistake}" : null;
+        Volatile.Write(ref _runningSinceMs, long.MaxValue);
+
+        // Some launchers delete a generated config or a secret after each start. Their nodes must be able to be Green.
+        Warning = cause ?? (gone is null ? null : $"The next start needs {gone}, which has been deleted");
+
         // A regular check can meet a file that is half written, so its failure counts only if the next one fails too.
-        node.Conditions.Report(FailureCodes.RestartWouldFail, $"{node.Config.NodeId}", FindMistake() is { } mistake
-            ? new($"The next start would fail: {mistake}") { PatienceMs = isAskedFor ? 0 : null }
-            : null);
+        node.Conditions.Report(
+            FailureCodes.RestartWouldFail, $"{node.Config.NodeId}",
+            cause is null ? null : new(cause) { PatienceMs = isAskedFor ? 0 : null });
     }
 
-    private string? FindMistake()
+    private string? FindMistake(Action<string> onDeleted)
     {
         try
         {
-            NodeConfig next = readConfig();
+            NodeConfig next = readConfig(onDeleted);
             MetadataImage image = RememberedMetadata.Resolve(node.Image, next);
-            using NodeSecurity security = CheckedConfig.Try(next, image, isBesideNode: true, static _ => { }).Security;
-
-            // What the running node has too does not stop a start, and its cluster evidently makes up for it.
+            using NodeSecurity security =
+                CheckedConfig.Try(next, image, isBesideNode: true, static _ => { }).Security;
+            security.RequireKeyFiles();
             return InDirectories(next).Concat(StartBlocks.InMetadata(next, image))
-                .Concat(security.RejectedLogins(image))
-                .Concat(ServerCheck.ToleratedMistakes(next, security)
-                    .Except(ServerCheck.ToleratedMistakes(node.Config, running)))
-                .FirstOrDefault();
+                .Concat(BetweenNodes(next, security, image).Except(_toleratedAtJoin))
+                .FirstOrDefault() ?? FindDeniedVotes(next, security);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -88,9 +112,35 @@ internal sealed class NextStartCheck(
         }
     }
 
-    // The directories in use have checks of their own, and listing thousands of partitions each time would be wasteful.
+    private static IEnumerable<string> BetweenNodes(NodeConfig config, NodeSecurity security, MetadataImage image) =>
+        security.RejectedLogins(image).Concat(ServerCheck.ToleratedMistakes(config, security));
+
+    /// <summary>A controller that starts serves only super users until a leader has confirmed its ACLs. A rolling
+    /// restart works without that, because there is always a leader, but a start of all controllers does not.</summary>
+    private string? FindDeniedVotes(NodeConfig next, NodeSecurity security)
+    {
+        AuthorizerOptions authorizer = AuthorizerOptions.From(next);
+        if (!authorizer.IsEnabled || !next.IsController || node.Quorum.Voters.All.Count < 2)
+        {
+            return null;
+        }
+
+        string? principal = security.ControllerPrincipal;
+        return (principal is null ? authorizer.SuperUsers.Any() : authorizer.SuperUsers.Contains(principal))
+            ? null
+            : "if all controllers start together, they deny each other's votes, because they know no ACLs until they "
+                + $"have a leader. Add {principal ?? "the nodes' principal"} to {OwnConfigs.SuperUsers} on each";
+    }
+
+    // Listing thousands of partitions at each check would be wasteful, so it needs a sign that something has changed.
+    // A directory that is offline has a finding of its own.
     private List<string> InDirectories(NodeConfig next) =>
-        Placement(next) == Placement(node.Config) ? [] : StartBlocks.InDirectories(services.Storage, next);
+        Placement(next) != Placement(node.Config) || (!IsFormatted(next) && node.Disks.All(static one => one.IsOnline))
+            ? StartBlocks.InDirectories(services.Storage, next)
+            : [];
+
+    private bool IsFormatted(NodeConfig next) => next.LogDirectories.Append(next.MetadataDirectory)
+        .All(directory => services.Storage.FileExists($"{directory}/{MetaProperties.FileName}"));
 
     private static (int, bool, bool, string, string) Placement(NodeConfig config) =>
         (config.NodeId, config.IsBroker, config.IsController, config.MetadataDirectory,

@@ -30,7 +30,7 @@ public static class ServerRun
     /// <param name="readConfig">Reads the config again, to check that the node could restart.</param>
     public static async Task<int> RunAsync(
         NodeConfig config, LogLevel level, bool usesBothLoopbacks = false, StoreFactory? stores = null,
-        string? configFile = null, Func<NodeConfig>? readConfig = null)
+        string? configFile = null, Func<Action<string>, NodeConfig>? readConfig = null)
     {
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
         RaiseMinThreads(Math.Max(MinThreads, 2 * Environment.ProcessorCount));

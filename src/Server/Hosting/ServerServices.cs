@@ -39,8 +39,9 @@ internal sealed record ServerServices(
     /// <summary>The faults of a <c>dev</c> cluster, or null.</summary>
     public FaultFile? Faults { get; init; }
 
-    /// <summary>Reads the config as the next start would. Null if it does not come from a command line.</summary>
-    public Func<NodeConfig>? ReadConfig { get; init; }
+    /// <summary>Reads the config as the next start would. For a file that has been deleted, it takes the last
+    /// content, and passes the path to its argument. Null if the config does not come from a command line.</summary>
+    public Func<Action<string>, NodeConfig>? ReadConfig { get; init; }
 
     /// <summary>Wraps the store.</summary>
     public Func<IObjectStore, IObjectStore> Objects { get; init; } = static store => store;

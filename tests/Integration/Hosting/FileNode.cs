@@ -14,6 +14,7 @@ namespace KRaftSharp.Tests.Integration.Hosting;
 internal sealed class FileNode(int id, string folder) : ILoggerFactory, ILogger
 {
     private Func<Task>? _kill;
+    private KafkaServer? _server;
 
     public int Id => id;
 
@@ -33,6 +34,9 @@ internal sealed class FileNode(int id, string folder) : ILoggerFactory, ILogger
 
     /// <summary>The variables of a process of its own. Null to run the node in the process of the tests.</summary>
     public Dictionary<string, string>? Variables { get; set; }
+
+    /// <summary>True once a node in this process has reached the quorum since its start.</summary>
+    public bool HasMetadata => _server?.Node.Image.Provenance.EndOffset > 0;
 
     public NodeConfig ReadConfig() => NodeConfig.Parse(PropertyText.Parse(File.ReadAllText(ConfigFile)));
 
@@ -72,9 +76,10 @@ internal sealed class FileNode(int id, string folder) : ILoggerFactory, ILogger
             Time = new NodeTime(TimeProvider.System, life),
             Transport = inner => new NodeTransport(inner, life),
             Connection = inner => new NodeStream(inner, life),
-            ReadConfig = ReadConfig,
+            ReadConfig = _ => ReadConfig(),
         };
-        KafkaServer server = new(ReadConfig(), this, error => Lines.Enqueue($"fatal: {error}"), null, services);
+        KafkaServer server = _server =
+            new(ReadConfig(), this, error => Lines.Enqueue($"fatal: {error}"), null, services);
         _kill = async () =>
         {
             life.Kill();

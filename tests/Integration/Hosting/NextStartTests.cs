@@ -1,4 +1,9 @@
+using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Formatting;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Server.Hosting;
+using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 
 namespace KRaftSharp.Tests.Integration.Hosting;
@@ -8,6 +13,8 @@ namespace KRaftSharp.Tests.Integration.Hosting;
 public sealed class NextStartTests
 {
     private const string Code = "restart-would-fail";
+    private const string Plain = $"{FileCluster.Modules}plain.PlainLoginModule required";
+    private const string Authorizer = $"{AuthorizerOptions.ClassKey}={AuthorizerOptions.StandardClass}";
 
     [Fact]
     public async Task WrongEdit_OnEitherNode_IsNamedUntilItIsUndone()
@@ -35,6 +42,8 @@ public sealed class NextStartTests
             ($"ssl.keystore.location={cluster.Folder}/other.pem", "listener BROKERS would fail"),
             ($"log.dirs={cluster.Folder}/typo", "is not formatted"),
             ("node.id=7", "but node.id is 7"),
+            ($"{Authorizer}\nallow.everyone.if.no.acl.found=true", "Add User:node to super.users"),
+            (FileCluster.Sasl("PLAIN", $"{Plain} username=a password=typo user_a=b;"), "no PLAIN user a with"),
             (FileCluster.Scram("SCRAM-SHA-256", "typo"), "no SCRAM-SHA-256 user node with the password"),
         ];
         foreach ((int index, (string lines, string cause)) in edits.Index())
@@ -54,9 +63,100 @@ public sealed class NextStartTests
             await cluster.UntilAsync("cluster health");
         }
 
+        string id = $"{cluster.Nodes[0].Folder}/data/meta.properties";
+        File.Move(id, $"{id}.away");
+        await cluster.UntilAsync("cluster health", run => run.Output.Contains("is not formatted"));
+        File.Move($"{id}.away", id);
+
         // Open connections outlast a new password, and the files still have the old one.
         Assert.Equal(0, (await cluster.RunAsync("users set node", "other\n")).Code);
         await cluster.UntilAsync("cluster health", run => run.Output.Contains("could not log in at listener"));
+    }
+
+    [Fact]
+    public async Task Authority_ReplacedForOneNode_IsNamedWhileItRunsAndDoesNotLockItOut()
+    {
+        await using FileCluster cluster = new(1);
+        (LocalAuthority old, LocalAuthority fresh) = (LocalAuthority.Create(), LocalAuthority.Create());
+        Write("file", old);
+        Write("dynamic", old);
+        cluster.Edit($"""
+            listener.security.protocol.map=CLIENT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:SSL
+            ssl.client.auth=required
+            ssl.keystore.location={cluster.Folder}/file.pem
+            ssl.truststore.location={cluster.Folder}/file-ca.pem
+            """);
+        await cluster.FoundAsync();
+        FileNode broker = new(2, $"{cluster.Folder}/2");
+        Directory.CreateDirectory(broker.Folder);
+        File.Copy(cluster.Nodes[0].ConfigFile, broker.ConfigFile);
+        broker.Edit($"""
+            process.roles=broker
+            node.id=2
+            log.dirs={broker.Folder}/data
+            listeners=CLIENT://127.0.0.1:{broker.ClientPort},BROKERS://127.0.0.1:{broker.BrokerPort}
+            """);
+        StorageFormatter.Format(new DiskStorage(), broker.ReadConfig(), new("files", Bootstrap.LatestProduction));
+        try
+        {
+            await cluster.ServingAsync(broker.StartAsync());
+            await cluster.UntilAsync($"configs alter broker 2 --set {Store("key")}/dynamic.pem "
+                + $"--set {Store("trust")}/dynamic-ca.pem");
+            await cluster.UntilAsync("configs describe broker 2", run => run.Output.Contains("dynamic.pem"));
+            await broker.KillAsync();
+
+            // The running node takes a keystore at once, although its truststore does not have the new CA yet.
+            Write("file", fresh, trusted: old);
+            await cluster.UntilAsync("cluster health", run => run.Output.Contains("listener CONTROLLER would fail"));
+            await cluster.KillAsync();
+            Write("file", fresh);
+            await cluster.StartAsync();
+
+            // The broker's copy of the metadata still names the stores of the old CA.
+            _ = broker.StartAsync();
+            await Wait.UntilAsync(() => broker.HasMetadata, () => string.Join('\n', broker.Lines));
+        }
+        finally
+        {
+            await broker.KillAsync();
+        }
+
+        string Store(string kind) => $"listener.name.controller.ssl.{kind}store.location={cluster.Folder}";
+
+        void Write(string name, LocalAuthority issuer, LocalAuthority? trusted = null)
+        {
+            (string certificate, string key) = issuer.Issue("node", ["127.0.0.1"], days: 365);
+            File.WriteAllText($"{cluster.Folder}/{name}.pem", key + certificate);
+            File.WriteAllText($"{cluster.Folder}/{name}-ca.pem", (trusted ?? issuer).CertificatePem);
+        }
+    }
+
+    [Fact]
+    public async Task ConfigAndSecret_DeletedAfterTheStart_AreNamedOnlyBeforeARestart()
+    {
+        Require.Linux();
+        await using FileCluster cluster = new(1);
+        (FileNode node, string secret) = (cluster.Nodes[0], $"{cluster.Folder}/secret");
+        await File.WriteAllTextAsync(secret, "2");
+        await cluster.FoundAsync();
+        await cluster.KillAsync();
+        node.Variables = [];
+        node.Edit($$"""
+            config.providers=dir
+            config.providers.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider
+            num.partitions=${dir:{{cluster.Folder}}:secret}
+            """);
+        await cluster.StartAsync();
+
+        foreach (string file in new[] { secret, node.ConfigFile })
+        {
+            File.Delete(file);
+            await cluster.UntilAsync("cluster safe-to-restart 1", run => run.Error.Contains($"needs {file}"));
+            await cluster.UntilAsync("cluster health");
+        }
+
+        node.Edit("process.roles=none");
+        await cluster.UntilAsync("cluster health", run => run.Output.Contains(Code));
     }
 
     [Fact]

@@ -60,6 +60,16 @@ internal sealed class JwksCache : IDisposable
             : Math.Clamp(config.GetLong("sasl.oauthbearer.jwks.endpoint.refresh.ms"), MinIntervalMs, uint.MaxValue);
     }
 
+    /// <summary>Reads the keys of a file: URL. Unlike a provider that is down, a wrong file stops a start.</summary>
+    /// <exception cref="NodeConfigException">The file has no keys.</exception>
+    public void RequireFile()
+    {
+        if (_url.IsFile && LoadFile() is { } error)
+        {
+            throw _config.Invalid(UrlKey, error);
+        }
+    }
+
     /// <summary>Begins to load the first keys. The node does not wait for them: the provider may start later than the
     /// node after a power loss, or may itself need Kafka.</summary>
     public void Start()
@@ -188,7 +198,7 @@ internal sealed class JwksCache : IDisposable
         string? error;
         do
         {
-            error = await LoadAsync();
+            error = _url.IsFile ? LoadFile() : await DownloadAsync();
             if (_keys == SigningKeys.None)
             {
                 Report(error); // no login works meanwhile, so the finding does not wait for the last retry
@@ -208,11 +218,11 @@ internal sealed class JwksCache : IDisposable
         return error;
     }
 
-    private async Task<string?> LoadAsync()
+    private string? LoadFile()
     {
         try
         {
-            return _url.IsFile ? Store(KeyStores.ReadText(_url.LocalPath)) : await DownloadAsync();
+            return Store(KeyStores.ReadText(_url.LocalPath));
         }
         catch (SecurityConfigException error)
         {

@@ -35,6 +35,9 @@ internal sealed partial class SaslMechanisms(
     /// <summary>The users of PLAIN, for each listener that enables it.</summary>
     public List<PlainServer> PlainServers { get; } = [];
 
+    /// <inheritdoc cref="JwksCache.RequireFile"/>
+    public void RequireKeyFiles() => _keySets.ForEach(static keys => keys.RequireFile());
+
     /// <summary>Begins to load the keys of identity providers.</summary>
     public void Start() => _keySets.ForEach(static keys => keys.Start());
 

@@ -104,7 +104,7 @@ internal sealed class SaslSession(
         }
 
         return KeyOf(frame) is not (ApiKey.ApiVersions or ApiKey.Vote or ApiKey.BeginQuorumEpoch
-            or ApiKey.EndQuorumEpoch or ApiKey.Fetch or ApiKey.FetchSnapshot or ApiKey.DescribeCluster);
+            or ApiKey.EndQuorumEpoch or ApiKey.Fetch or ApiKey.FetchSnapshot);
     }
 
     private async ValueTask<LoginStep> VersionsAsync(DecodedRequest request)

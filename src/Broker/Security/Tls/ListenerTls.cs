@@ -24,6 +24,8 @@ internal sealed class ListenerTls : IRenewedTls
     private readonly CipherSuitesPolicy? _ciphers;
     private readonly NameRules _rules;
     private readonly IReadOnlyDictionary<string, string>? _dynamicAtStart;
+    private volatile TlsStores? _fileStoresForConnecting;
+    private bool _hasConnectFailed;
 
     /// <param name="dynamic">The dynamic configs that the node had when it stopped.</param>
     /// <exception cref="NodeConfigException">A key or a store is invalid.</exception>
@@ -69,6 +71,9 @@ internal sealed class ListenerTls : IRenewedTls
     /// </summary>
     public string? StartWarning { get; }
 
+    /// <summary>The dynamic configs with whose stores the listener has started.</summary>
+    public string[] DynamicKeysAtStart => TlsStores.DynamicKeysOf(Config with { Dynamic = _dynamicAtStart });
+
     public bool AsksForCertificates { get; }
 
     public bool RequiresCertificates { get; }
@@ -81,6 +86,24 @@ internal sealed class ListenerTls : IRenewedTls
         ListenerConfig config = TlsStores.Reread(Config with { Dynamic = dynamic ?? _dynamicAtStart });
         TlsStores current = Stores;
         return TlsStores.FingerprintOf(config) == current.Fingerprint ? current : Load(config, current);
+    }
+
+    public void OnConnectFailed() => Volatile.Write(ref _hasConnectFailed, true);
+
+    /// <summary>The dynamic stores in the node's copy of the metadata can be outdated, for example if the CA was
+    /// replaced while the node was down. The node could then never fetch newer ones, whatever its file says. So until
+    /// it has current metadata, it connects with the dynamic stores and those of the file in turn, as long as
+    /// connections fail. Call this every few seconds.</summary>
+    public void ChooseStoresForConnecting(bool hasCurrentMetadata)
+    {
+        if (hasCurrentMetadata)
+        {
+            _fileStoresForConnecting = null;
+        }
+        else if (Interlocked.Exchange(ref _hasConnectFailed, false) && DynamicKeysAtStart.Length > 0)
+        {
+            _fileStoresForConnecting = _fileStoresForConnecting is null ? TryLoad(Config).Stores : null;
+        }
     }
 
     /// <summary>Returns the principal of a trusted certificate, or null if no mapping rule matches.</summary>
@@ -112,7 +135,7 @@ internal sealed class ListenerTls : IRenewedTls
 
     public Task ConnectAsync(SslStream stream, string host, CancellationToken cancellation)
     {
-        TlsStores stores = Stores;
+        TlsStores stores = _fileStoresForConnecting ?? Stores;
         return HandshakeAsync(
             validate => stream.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
@@ -138,9 +161,10 @@ internal sealed class ListenerTls : IRenewedTls
     }
 
     /// <summary>Returns the reason why a peer with this config would reject the certificate, or null.</summary>
-    public string? FindRejection()
+    public string? FindRejection() => FindRejection(Stores);
+
+    private string? FindRejection(TlsStores stores)
     {
-        TlsStores stores = Stores;
         if (!Serves || stores.Identity?.Certificate is not { } certificate)
         {
             return null;
@@ -192,7 +216,7 @@ internal sealed class ListenerTls : IRenewedTls
     }
 
     /// <summary>Prefers the dynamic stores, as a running node does. But the operator of a stopped node can change only
-    /// its file, so the file's stores take over if the dynamic ones are invalid or have expired.</summary>
+    /// its file, so the file's stores take over if the dynamic ones are invalid, or peers would reject them.</summary>
     private (TlsStores Stores, string? Warning) LoadAtStart(ListenerConfig withDynamic)
     {
         string keys = string.Join(", ", TlsStores.DynamicKeysOf(withDynamic));
@@ -220,13 +244,13 @@ internal sealed class ListenerTls : IRenewedTls
                 $"Listener {Name} has no usable stores: {cause}. Those of the file fail too: {fileFault}");
     }
 
-    // A certificate that has expired can be loaded, so there can be both stores and a fault.
+    // A certificate that has expired or lacks a name can be loaded, so there can be both stores and a fault.
     private (TlsStores? Stores, string? Fault) TryLoad(ListenerConfig config)
     {
         try
         {
             TlsStores stores = Load(config, null);
-            return (stores, stores.FirstToExpire is { } first ? CertificateUsage.CheckDates(first) : null);
+            return (stores, stores.DateFault ?? FindRejection(stores));
         }
         catch (NodeConfigException error)
         {

@@ -90,6 +90,18 @@ internal sealed partial class StoreRenewal(
         }
     }
 
+    /// <summary>Names the stores that do not come from the file, because an operator would look there first.</summary>
+    public void LogDynamicStores()
+    {
+        foreach (ListenerTls listener in listeners)
+        {
+            if (string.Join(", ", listener.DynamicKeysAtStart) is { Length: > 0 } keys)
+            {
+                LogDynamicStores(logger, listener.Name, keys);
+            }
+        }
+    }
+
     public void Reload()
     {
         lock (_lock)
@@ -97,6 +109,7 @@ internal sealed partial class StoreRenewal(
             foreach (IRenewedTls listener in _others.Concat(listeners))
             {
                 Reload(listener);
+                (listener as ListenerTls)?.ChooseStoresForConnecting(hasCurrentMetadata: _dynamic is not null);
                 Expiry.Check(listener.Name, listener.Stores);
             }
         }
@@ -107,6 +120,11 @@ internal sealed partial class StoreRenewal(
         try
         {
             TlsStores stores = listener.Prepare(_dynamic);
+            if (stores.DateFault is { } fault && listener.Stores.DateFault is null)
+            {
+                throw new NodeConfigException($"The new ones are not valid: {fault}");
+            }
+
             conditions.Clear(Refused, listener.Name);
             if (stores != listener.Stores)
             {
@@ -122,6 +140,10 @@ internal sealed partial class StoreRenewal(
                 new($"Listener {listener.Name} keeps its previous keystore and truststore. {error.Message}"));
         }
     }
+
+    [LoggerMessage(4762, LogLevel.Information,
+        "listener {Listener} starts with dynamic settings from the node's copy of the metadata: {Keys}")]
+    private static partial void LogDynamicStores(ILogger logger, string listener, string keys);
 
     [LoggerMessage(4761, LogLevel.Information,
         "listener {Listener} reloaded its keystore and truststore; the certificate expires at {Expiry:u}")]

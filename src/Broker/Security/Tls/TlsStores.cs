@@ -57,6 +57,9 @@ internal sealed class TlsStores
     /// <summary>The certificate that ends first, among the node's own and their issuers. Null without a key.</summary>
     public X509Certificate2? FirstToExpire { get; }
 
+    /// <summary>Says which certificate has expired or is not valid yet. Null if there is none.</summary>
+    public string? DateFault => FirstToExpire is { } first ? CertificateUsage.CheckDates(first) : null;
+
     /// <summary>Null for the authorities of the system.</summary>
     public X509Certificate2Collection? Trusted { get; }
 

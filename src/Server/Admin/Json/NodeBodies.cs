@@ -39,6 +39,10 @@ internal sealed record NodeSample(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TopicFault>? TopicFaults { get; init; }
 
+    /// <summary>What the node's next start would lack. Null if nothing, and on an older release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? NextStart { get; init; }
+
     /// <summary>The node's lasting failures. Null if it has none, and on an older release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Condition>? Conditions { get; init; }

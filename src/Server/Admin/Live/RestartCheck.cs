@@ -58,9 +58,8 @@ internal static class RestartCheck
         await (id == reach.Self ? services.CheckNextStartAsync() : Task.CompletedTask);
         (NodeSample[] samples, int[] silent) = await new PeerSamples(services.Node, services.Peers, services.Time)
             .CollectAsync(reach, checksNextStart: true, only: id);
-        return (id == reach.Self ? services.Node.Conditions.Read() : samples.SelectMany(one => one.Conditions ?? []))
-            .Where(condition => condition.Code == FailureCodes.RestartWouldFail.Code)
-            .Select(condition => FailureCodes.RestartWouldFail.Finding($"Node {id}: {condition.Cause}", []))
-            .Concat(SilenceHealth.Reasons(silent));
+        return (id == reach.Self ? services.NextStartWarning() : samples.FirstOrDefault()?.NextStart) is { } warning
+            ? [FailureCodes.RestartWouldFail.Finding($"Node {id}: {warning}", [])]
+            : SilenceHealth.Reasons(silent);
     }
 }

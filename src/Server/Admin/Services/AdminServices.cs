@@ -116,6 +116,9 @@ internal sealed class AdminServices : IDisposable
     /// <summary>Checks now whether this node would start again. The next <see cref="Sample"/> has the result.</summary>
     public Func<Task> CheckNextStartAsync { get; init; } = static () => Task.CompletedTask;
 
+    /// <summary>Returns the result of the last such check, or null if it has found nothing.</summary>
+    public Func<string?> NextStartWarning { get; init; } = static () => null;
+
     public ShareOffsetCalls Shares { get; }
 
     public IReadOnlyList<SocketListener> Listeners { get; }
@@ -169,6 +172,7 @@ internal sealed class AdminServices : IDisposable
             return _sampler.Take() with
             {
                 Store = Store?.State(),
+                NextStart = NextStartWarning(),
                 Conditions = Node.Conditions.Read() is { Count: > 0 } conditions ? conditions : null,
             };
         }

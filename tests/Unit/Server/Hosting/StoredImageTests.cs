@@ -41,7 +41,7 @@ public sealed class StoredImageTests
     }
 
     [Fact]
-    public void Read_CorruptOrTruncatedFile_GivesAnEarlierStateOrNothing()
+    public void Read_CorruptOrTruncatedFile_GivesAStateThatTheNodeHad()
     {
         List<MetadataImage> states = [MetadataImage.Empty, Read()];
         for (int step = 0; step < 20; step++)
@@ -60,7 +60,11 @@ public sealed class StoredImageTests
             Disk.WriteAtomically(path, round % 3 == 0 ? changed.AsSpan(0, at) : changed);
 
             MetadataImage read = Read();
-            Assert.Contains(states, state => state.Configs == read.Configs && state.Scram == read.Scram);
+
+            // An older snapshot and the log make up for the newest snapshot.
+            Assert.Contains(
+                round % 2 == 0 ? states : states[^1..],
+                state => state.Configs == read.Configs && state.Scram == read.Scram);
             Disk.WriteAtomically(path, intact);
         }
     }

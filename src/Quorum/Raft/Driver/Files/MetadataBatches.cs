@@ -85,9 +85,9 @@ internal static class MetadataBatches
         at, timestampMs, [(ControlRecordType.SnapshotFooter, new SnapshotFooterRecord { Version = ControlVersion })]);
 
     /// <summary>Decodes a committed batch and copies its records.</summary>
-    /// <param name="types">The types of the records to decode, or null for all.</param>
+    /// <param name="isWanted">Chooses the records to decode by their bytes. Null for all.</param>
     /// <exception cref="InvalidDataException">The batch is corrupt or has an unsupported record version.</exception>
-    public static CommittedBatch Decode(RecordBatchView batch, short[]? types = null)
+    public static CommittedBatch Decode(RecordBatchView batch, Func<ReadOnlySpan<byte>, bool>? isWanted = null)
     {
         List<IMetadataRecord> records = [];
         if (!batch.IsControl)
@@ -97,7 +97,7 @@ internal static class MetadataBatches
             {
                 while (reader.MoveNext())
                 {
-                    if (types is not null && !types.AsSpan().Contains(MetadataRecordCodec.KeyOf(reader.Current.Value)))
+                    if (isWanted?.Invoke(reader.Current.Value) == false)
                     {
                         continue;
                     }

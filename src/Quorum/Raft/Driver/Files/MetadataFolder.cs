@@ -15,7 +15,7 @@ internal static class MetadataFolder
     public static void Replay(IStorage storage, string parentDirectory, Action<IReadOnlyList<IMetadataRecord>> replay)
     {
         string directory = $"{parentDirectory}/{MetadataLog.DirectoryName}";
-        long next = ReplaySnapshot(storage, directory, types: null, replay).EndOffset;
+        long next = ReplaySnapshot(storage, directory, storage.ListFiles(directory), null, replay).EndOffset;
         LogFolder folder = new(storage, directory);
         foreach (BatchRun run in folder.Scan(next).Where(run => run.End.EndOffset > next))
         {
@@ -33,28 +33,39 @@ internal static class MetadataFolder
         }
     }
 
-    /// <summary>Like <see cref="Replay"/>, but decodes only some types of records, and ends at a corrupt batch of the
-    /// log. Returns the point up to which it has read.</summary>
-    /// <exception cref="InvalidDataException">The snapshot or a record cannot be read.</exception>
+    /// <summary>Like <see cref="Replay"/>, but decodes only the records that are wanted, and reads what it can: it
+    /// passes over a corrupt snapshot, and ends at a corrupt batch of the log. Returns the point that it has reached.
+    /// </summary>
+    /// <exception cref="InvalidDataException">A record cannot be read.</exception>
     public static LogPoint ReplayOnly(
-        short[] types, IStorage storage, string parentDirectory, Action<IReadOnlyList<IMetadataRecord>> replay)
+        Func<ReadOnlySpan<byte>, bool> isWanted, IStorage storage, string parentDirectory,
+        Action<IReadOnlyList<IMetadataRecord>> replay)
     {
         string directory = $"{parentDirectory}/{MetadataLog.DirectoryName}";
+        string? intact = storage.ListFiles(directory).LastOrDefault(IsIntactSnapshot);
         return new LogFolder(storage, directory).ReadFrom(
-            ReplaySnapshot(storage, directory, types, replay),
-            batch => replay(MetadataBatches.Decode(batch, types).Records));
+            ReplaySnapshot(storage, directory, intact is null ? [] : [intact], isWanted, replay),
+            batch => replay(MetadataBatches.Decode(batch, isWanted).Records));
+
+        bool IsIntactSnapshot(string name)
+        {
+            using IStorageFile? file =
+                SnapshotStore.TryParse(name, out _) ? storage.Open($"{directory}/{name}", StorageOpenMode.Read) : null;
+            return file is not null && SnapshotFileReader.IsComplete(file);
+        }
     }
 
     private static LogPoint ReplaySnapshot(
-        IStorage storage, string directory, short[]? types, Action<IReadOnlyList<IMetadataRecord>> replay)
+        IStorage storage, string directory, IReadOnlyList<string> names, Func<ReadOnlySpan<byte>, bool>? isWanted,
+        Action<IReadOnlyList<IMetadataRecord>> replay)
     {
-        foreach (string name in storage.ListFiles(directory).Reverse())
+        foreach (string name in names.Reverse())
         {
             // The log repeats the records of the snapshot that formatting wrote.
             if (SnapshotStore.TryParse(name, out LogPoint id) && id.EndOffset > 0)
             {
                 using SnapshotFileReader snapshot =
-                    new(id, storage.Open($"{directory}/{name}", StorageOpenMode.Read)) { Types = types };
+                    new(id, storage.Open($"{directory}/{name}", StorageOpenMode.Read)) { IsWanted = isWanted };
                 while (snapshot.ReadBatch() is { } records)
                 {
                     replay(records);

@@ -36,8 +36,8 @@ internal sealed class SnapshotFileReader : ISnapshotReader
 
     public long SizeBytes => _length;
 
-    /// <summary>The types of the records to return, or null for all.</summary>
-    public short[]? Types { get; init; }
+    /// <summary>Chooses the records to return by their bytes. Null for all.</summary>
+    public Func<ReadOnlySpan<byte>, bool>? IsWanted { get; init; }
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public IReadOnlyList<IMetadataRecord>? ReadBatch()
@@ -45,7 +45,7 @@ internal sealed class SnapshotFileReader : ISnapshotReader
         while (_position < _length)
         {
             (CommittedBatch batch, bool isControl, int size) = WithBatch(
-                _position, (view, size) => (MetadataBatches.Decode(view, Types), view.IsControl, size));
+                _position, (view, size) => (MetadataBatches.Decode(view, IsWanted), view.IsControl, size));
             _position += size;
             if (!isControl)
             {

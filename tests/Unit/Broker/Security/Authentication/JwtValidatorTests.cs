@@ -46,6 +46,7 @@ public sealed class JwtValidatorTests : IDisposable
     public async Task Start_WithoutKeys_ClosesLoginsAndKeepsTryingByItself()
     {
         File.Delete(_file);
+        Assert.Throws<NodeConfigException>(_keys.RequireFile);
         _keys.Start();
         Assert.Equal("token-keys-stale", Assert.Single(_board.Read()).Code);
         await Assert.ThrowsAsync<InvalidDataException>(() => PrincipalAsync(Sign(Valid)));

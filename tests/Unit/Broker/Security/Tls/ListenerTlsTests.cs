@@ -255,6 +255,8 @@ public sealed class ListenerTlsTests : IDisposable
     [InlineData("expired", "expired", "CN=dynamic")]
     [InlineData("expired", "missing", "CN=dynamic")]
     [InlineData("expired", "valid", "CN=file")]
+    [InlineData("other host", "valid", "CN=file")]
+    [InlineData("other host", "expired", "CN=dynamic")]
     [InlineData("missing", "valid", "CN=file")]
     [InlineData("missing", "expired", "CN=file")]
     [InlineData("missing", "missing", null)]
@@ -276,10 +278,31 @@ public sealed class ListenerTlsTests : IDisposable
         Assert.Equal(served == "CN=file", listener.StartWarning?.Contains(DynamicStore) == true);
         Assert.Same(listener.Stores, listener.Prepare(null));
 
-        string PathOf(string subject, string state) =>
-            new TestCertificate(subject) { HasExpired = state == "expired" }.Create() is var own && state == "missing"
-                ? $"{_files.FullName}/missing"
-                : Write(KeyPem(own) + Pem(own));
+        string PathOf(string subject, string state)
+        {
+            string host = state == "other host" ? "other" : "h";
+            X509Certificate2 own =
+                new TestCertificate(subject) { HasExpired = state == "expired", Host = host }.Create();
+            return state == "missing" ? $"{_files.FullName}/missing" : Write(KeyPem(own) + Pem(own));
+        }
+    }
+
+    [Fact]
+    public void Renewal_HasExpired_DoesNotReplaceAValidCertificate()
+    {
+        (X509Certificate2 valid, X509Certificate2 old) =
+            (Leaf("CN=kafka"), new TestCertificate("CN=kafka") { HasExpired = true }.Create());
+        string file = Write(KeyPem(valid) + Pem(valid));
+        ManualTime time = new();
+        ConditionBoard board = ConditionLog.NewBoard(time, NullLogger.Instance);
+        using NodeSecurity security = NewNode($"{Listener}ssl.keystore.location={file}", time, board);
+        security.Start();
+
+        File.WriteAllText(file, KeyPem(old) + Pem(old));
+        time.Advance(10_000);
+
+        Assert.Equal(valid.Thumbprint, security.ServerCertificate!.TargetCertificate.Thumbprint);
+        Assert.Contains("has expired", Assert.Single(board.Read()).Cause);
     }
 
     [Theory]

@@ -192,10 +192,14 @@ internal sealed class NodeSecurity : IDisposable
         ListenerConfig broker = LoginAt(_config.InterBrokerListener, BrokerMechanism);
         foreach (ListenerConfig login in _config.IsBroker ? new[] { ControllerLogin, broker } : [ControllerLogin])
         {
-            // A single broker connects to no other, so its SCRAM user need not exist yet.
-            IPasswords? users = ScramAlgorithm.Find(login.Mechanism!) is { } scram
-                ? (login == broker && image.Cluster.Brokers.Count < 2 ? null : new ScramUsers(scram, () => image, null))
-                : _sasl.PasswordChecks.Find(check => check.Source == login.MechanismPrefix).Users;
+            IPasswords? users = ScramAlgorithm.Find(login.Mechanism!) switch
+            {
+                null => _sasl.PasswordChecks.Find(check => check.Source == login.MechanismPrefix).Users,
+
+                // A single broker connects to no other, so its SCRAM user need not exist yet.
+                _ when login == broker && image.Cluster.Brokers.Count < 2 => null,
+                var scram => new ScramUsers(scram, () => image, tokenSecret: null),
+            };
             if (users is not null && PasswordOf(login) is var (user, password) && !users.Accepts(user, password))
             {
                 yield return $"The node could not log in at listener {login.Name}: there is no {login.Mechanism} user "

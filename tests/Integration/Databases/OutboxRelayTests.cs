@@ -68,7 +68,7 @@ public abstract class OutboxRelayTests(DatabaseFixture? server) : Shop(server)
         await SaveAsync(frozen, "a1");
         await AssertSentAsync("a1");
         SemaphoreSlim hasRead = new(0), thaw = new(0);
-        HooksOf(frozen).AfterRead = async sql =>
+        HooksOf(frozen).AfterRows = async sql =>
         {
             if (sql.Contains(RoundQuery))
             {

@@ -10,6 +10,9 @@ internal sealed class StatementHooks : DbCommandInterceptor
 
     public Func<string, Task> AfterRead { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Like <see cref="AfterRead"/>, but only for a query that has found a row.</summary>
+    public Func<string, Task> AfterRows { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>Completes when the next statement with one of these texts begins.</summary>
     public Task NextAsync(params string[] texts)
     {
@@ -53,6 +56,9 @@ internal sealed class StatementHooks : DbCommandInterceptor
         DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
     {
         await AfterRead(TextOf(command));
+
+        // The count includes the read that finds the end.
+        await (eventData.ReadCount > 1 ? AfterRows(TextOf(command)) : Task.CompletedTask);
         return result;
     }
 

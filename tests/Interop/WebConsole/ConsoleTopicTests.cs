@@ -227,7 +227,9 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         await page.BeginAsync("Export", "Format", "jsonl");
         IDownload file = await page.Page.RunAndWaitForDownloadAsync(() => page.SubmitAsync("Exported"));
         await file.SaveAsAsync(cluster.PathOf("decoded"));
-        await cluster.ToolAsync("produce", "console-avro", "--format", "json", "--file", cluster.PathOf("decoded"));
+        await cluster.ToolAsync(
+            "produce", "console-avro", "--format", "json", "--file", cluster.PathOf("decoded"), "--registry",
+            $"http://{cluster.AdminAddressOf(1)}/v1/schema-registry");
         string stored = await cluster.ToolAsync("consume", "console-avro", "-f", "hex", "--from-beginning", "-e");
         Assert.Matches(@"^(00\w+)\n\1\s*$", stored);
         await page.GoAsync("events?filter=subject+console-avro");

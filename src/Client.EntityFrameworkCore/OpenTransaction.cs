@@ -52,10 +52,12 @@ internal sealed class OpenTransaction
 
     /// <summary>Returns Aborted if the context's own transaction is gone, because a commit would have been reported.
     /// </summary>
-    public TransactionStatus OutcomeIn(DbContext db) => Ambient?.Status
-        ?? (db.Database.CurrentTransaction?.TransactionId == Id ? TransactionStatus.Active
-            : IsForeign ? TransactionStatus.InDoubt
-            : TransactionStatus.Aborted);
+    public TransactionStatus OutcomeIn(DbContext db) => Ambient?.Status ?? db.Database.CurrentTransaction switch
+    {
+        { } current when current.TransactionId == Id => TransactionStatus.Active,
+        _ when IsForeign => TransactionStatus.InDoubt,
+        _ => TransactionStatus.Aborted,
+    };
 
     public void OnWritten(bool hasEvents)
     {

@@ -67,7 +67,8 @@ internal sealed class SchemaDecoder(ToolContext context, RemoteSchemas schemas)
             _decoded.Add((topic, isKey));
             RegisteredSchema known = schema.Registered;
             string format = SchemaFiles.Formats[(int)known.Schema.Type];
-            return (json, new(format, bytes.ToArray(), known.Id > 0 ? known.Id : null, known.Guid));
+            StoredForm stored = new(format, bytes.ToArray(), known.Id > 0 ? known.Id : null, known.Guid);
+            return (json, stored with { IsDecodedOnRequest = true });
         }
         catch (Exception error) when (
             mode == Mode.Detected && (error is FormatException || RemoteSchemas.IsFailure(error)))

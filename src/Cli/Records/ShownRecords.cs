@@ -41,6 +41,11 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
             original = schema.Decode(stored.Bytes, header, withDefaults: true);
             if (isCopy && !HasSubject(record.Topic, isKey))
             {
+                if (stored.IsDecodedOnRequest)
+                {
+                    return record; // This is how scripts turn a topic with a schema into one of plain JSON.
+                }
+
                 WarnOnce($"warning: the records keep their schemas, although topic '{record.Topic}' has no subject for "
                     + "them. If its consumers expect plain JSON, use --as-shown");
             }

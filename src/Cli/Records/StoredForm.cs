@@ -13,6 +13,9 @@ internal sealed record StoredForm(string Format, byte[] Bytes, int? SchemaId = n
     public const string Json = "json";
     public const string MessagePack = "msgpack";
 
+    /// <summary>True for a line of <c>consume --decode</c>, whose user has asked for JSON.</summary>
+    public bool IsDecodedOnRequest { get; init; }
+
     /// <exception cref="FormatException">The field is not from <see cref="Write"/>.</exception>
     public static StoredForm Read(JsonProperty field)
     {
@@ -24,6 +27,9 @@ internal sealed record StoredForm(string Format, byte[] Bytes, int? SchemaId = n
             && (format is Json or MessagePack || SchemaFiles.TypeOf(format) is not null)
             && Part("base64", JsonValueKind.String) is { } text && text.TryGetBytesFromBase64(out byte[]? bytes)
             ? new(format, bytes, SchemaGuid: Part("schemaGuid", JsonValueKind.String)?.GetGuid())
+            {
+                IsDecodedOnRequest = Part("decodedOnRequest", JsonValueKind.True) is not null,
+            }
             : throw new FormatException(
                 $"\"{field.Name}\" needs the \"format\" and the \"base64\" that 'search --format json' prints");
     }
@@ -40,6 +46,11 @@ internal sealed record StoredForm(string Format, byte[] Bytes, int? SchemaId = n
         if (SchemaGuid is { } guid)
         {
             json.WriteString("schemaGuid", guid);
+        }
+
+        if (IsDecodedOnRequest)
+        {
+            json.WriteBoolean("decodedOnRequest", true);
         }
 
         json.WriteBase64String("base64", Bytes);

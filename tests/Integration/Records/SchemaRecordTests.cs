@@ -160,11 +160,13 @@ public sealed class SchemaRecordTests(RecordsNode node)
 
         ToolRun refused = await node.RunAsync("produce origin -f json", foreign.ToJsonString());
         ToolRun plain = await node.DoAsync("produce free -f json", foreign.ToJsonString());
-        await node.DoAsync("produce free -f json --as-shown", line);
+        await node.DoAsync("produce free -f json", line);
+        string hit = (await node.DoAsync("search origin -f json")).Output;
+        await node.DoAsync("produce free -f json --as-shown", hit);
 
         Assert.True(refused.Code == 2 && refused.Error.Contains("is another schema"), $"{refused.Error}");
         Assert.Contains("sent as plain JSON", plain.Error);
-        Assert.Contains("--as-shown", (await node.DoAsync("produce kept -f json", line)).Error);
+        Assert.Contains("--as-shown", (await node.DoAsync("produce kept -f json", hit)).Error);
         Assert.All(await node.StoredAsync("free"), one => Assert.Equal("""{"id":1}"""u8, one.Value!));
         Assert.Equal(2, (await node.RunAsync("produce origin -f json", line.Replace(@"\""id\""", @"\""di\"""))).Code);
         Assert.Equal(

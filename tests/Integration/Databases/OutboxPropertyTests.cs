@@ -1,5 +1,4 @@
 using KRaftSharp.Client.EntityFrameworkCore;
-using KRaftSharp.Testing;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -70,11 +70,17 @@ internal sealed class ContextHooks : IDbContextOptionsExtension
         private IInterceptor? _transactions;
 
         public T? Aggregate<T>()
-            where T : class, IInterceptor => !events.HasHooks ? inner.Aggregate<T>()
-            : typeof(T) == typeof(ISaveChangesInterceptor)
-                ? (_saves ??= new(inner.Aggregate<ISaveChangesInterceptor>(), events)) as T
-            : typeof(T) == typeof(IDbTransactionInterceptor) ? (T)(_transactions ??= ChainTransactionHooks())
-            : inner.Aggregate<T>();
+            where T : class, IInterceptor
+        {
+            if (events.HasHooks && typeof(T) == typeof(ISaveChangesInterceptor))
+            {
+                return (_saves ??= new(inner.Aggregate<ISaveChangesInterceptor>(), events)) as T;
+            }
+
+            return events.HasHooks && typeof(T) == typeof(IDbTransactionInterceptor)
+                ? (T)(_transactions ??= ChainTransactionHooks())
+                : inner.Aggregate<T>();
+        }
 
         private IInterceptor ChainTransactionHooks()
         {

@@ -30,6 +30,9 @@ public sealed class RecordDecoder
     internal RecordDecoder(RegistryState state, SchemaCache cache, DecodeBuffers buffers) =>
         (_state, _cache, _buffers) = (state, cache, buffers);
 
+    /// <summary>False if the registry's topic could not be read, so that some or all schemas may be missing.</summary>
+    public bool IsCurrent { get; init; }
+
     /// <summary>Returns the name of the record header that can hold the schema's guid.</summary>
     public static ReadOnlySpan<byte> HeaderName(bool isKey) => SchemaFrame.HeaderName(isKey);
 

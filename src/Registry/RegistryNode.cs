@@ -100,8 +100,8 @@ public sealed class RegistryNode(
     /// <summary>Creates a decoder for the current schemas, or the last known ones if the log is unavailable.</summary>
     public async Task<RecordDecoder> CreateDecoderAsync()
     {
-        await RefreshAsync();
-        return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, _buffers);
+        bool isCurrent = await RefreshAsync() is null;
+        return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, _buffers) { IsCurrent = isCurrent };
     }
 
     /// <summary>Returns true if a subject has a version. It serves a warning, so it waits for the log only briefly, and

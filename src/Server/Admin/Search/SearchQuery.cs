@@ -118,6 +118,9 @@ internal sealed class SearchQuery
 
     public bool IsRaw => _call.Flag("raw");
 
+    /// <summary>A sentence on why <see cref="LoadSchemasAsync"/> has loaded no schemas, or null.</summary>
+    public string? WithoutRegistry { get; private set; }
+
     public bool StartsAtEnd => Follows && (FromOffset ?? Scan.StartMs) is null && _call.Query("order") is null;
 
     public long? FromOffset { get; }
@@ -156,10 +159,16 @@ internal sealed class SearchQuery
     /// <summary>Loads the current schemas, if there are any and the caller may read them.</summary>
     public async Task LoadSchemasAsync(AdminServices services)
     {
-        RecordDecoder? decoder = !IsRaw && services.Image.Topics.ByName.ContainsKey(SchemasTopic.Name)
-            && _call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name)
-            ? await services.Registry.Api.CreateDecoderAsync()
-            : null;
+        WithoutRegistry = services.Image.Topics.ByName.ContainsKey(SchemasTopic.Name) switch
+        {
+            _ when IsRaw => "The search asks for the stored bytes.",
+            false => "This cluster has no schema registry. Unless they are just binary numbers, 'kraftsharp consume "
+                + "--decode --registry URL' decodes them by another one.",
+            true when !_call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name) =>
+                "To decode them, you need READ on the topic _schemas.",
+            true => null,
+        };
+        RecordDecoder? decoder = WithoutRegistry is null ? await services.Registry.Api.CreateDecoderAsync() : null;
         Scan = Scan with { Filter = Scan.Filter with { Decoder = Scan.Filter.Decoder with { Schemas = decoder } } };
     }
 

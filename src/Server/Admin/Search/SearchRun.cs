@@ -174,7 +174,7 @@ internal sealed class SearchRun(
         }
 
         merge.Add(result);
-        _warnings.Add(result);
+        _warnings.Add(result, query.WithoutRegistry);
         _transactions.Add(result);
         _failing.Remove(result.Partition);
         _failed.Remove(result.Partition);
@@ -199,9 +199,6 @@ internal sealed class SearchRun(
         int[] waiting = [.. _failing.Keys.Except(_failed.Keys)];
         bool isScanning = merge is { HitsLeft: > 0, HasMore: true };
         bool isComplete = !merge.HasMore && !query.Follows && _failed.Count + _skipped.Count == 0;
-
-        // The newest hit can pass for the latest record, so its reader is warned at once.
-        bool namesUnread = !isScanning || (query.Scan.IsBackward && merge.HitsLeft < query.Limit);
         output.Write(new SearchProgress(
             type, query.Limit - merge.HitsLeft, _scannedRecords, _scannedBytes, _scannedBytes + merge.RemainingBytes,
             (long)(_scannedBytes / Math.Max(elapsed.TotalSeconds, 0.001)), (long)elapsed.TotalMilliseconds,
@@ -209,10 +206,7 @@ internal sealed class SearchRun(
             waiting, [.. _fetchedFrom],
             [.. _failed.Concat(_skipped).Select(error => new SearchError(error.Key, error.Value))],
             waiting.Select(partition => _failing[partition].Cause).FirstOrDefault(),
-            [
-                .. query.Warnings, .. namesUnread ? _transactions.Describe() : [],
-                .. isScanning ? [] : _warnings.Describe(isComplete),
-            ],
+            [.. query.Warnings, .. _transactions.Describe(), .. _warnings.Describe(isComplete, isScanning)],
             _transactions.Unread));
 
         static string Format(long?[] cursor) => string.Join('.', cursor.Select(one => one is null ? "-" : $"{one}"));

@@ -4,14 +4,18 @@ using KRaftSharp.Server.Admin.Search.Scanning;
 
 namespace KRaftSharp.Server.Admin.Search;
 
-/// <summary>Names the parts of a search that had no effect, from the <see cref="Evidence"/> of its rounds.</summary>
+/// <summary>Names the records that a search could not read, and the parts of it that had no effect, from the
+/// <see cref="Evidence"/> of its rounds.</summary>
 /// <param name="hasRange">True if the caller has limited the offsets or times.</param>
 /// <param name="isContinued">True after a cursor. Another page may then have had the fields that this one lacks.
 /// </param>
 internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange, bool isContinued)
 {
-    private string? _unreadable;
-    private string? _undecoded;
+    private readonly UnreadRecords _unreadable = new(places =>
+        $"The JSON conditions skipped values that they cannot read, as at {places}. They need an object or array in "
+        + "JSON, in MessagePack, or decoded by a schema of this cluster.");
+
+    private readonly Dictionary<string, UnreadRecords> _undecodedByCause = [];
     private bool _hasHits;
 
     /// <summary>True if the caller has asked for the stored bytes.</summary>
@@ -20,21 +24,37 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
     /// <summary>The facts that no further round needs to look for.</summary>
     public long Seen { get; private set; } = isContinued ? Evidence.All : 0;
 
-    public void Add(ScanResult result)
+    /// <param name="withoutRegistry">The reason why the search does not use the registry, or null if it does.</param>
+    public void Add(ScanResult result, string? withoutRegistry = null)
     {
         // A leader of an older release reports nothing, so its records may have any field.
         Seen |= result.Seen ?? Evidence.All;
         _hasHits |= result.Hits.Count > 0;
-        _unreadable ??= result.UnreadableOffset is { } at ? $"offset {at} of partition {result.Partition}" : null;
-        _undecoded ??= result.UndecodedOffset is { } first ? $"offset {first} of partition {result.Partition}" : null;
+        _unreadable.Add(result.Partition, result.UnreadableOffset);
+        if (result.UndecodedOffset is not null && !IsRaw)
+        {
+            string cause = withoutRegistry ?? (result.IsRegistryDown
+                ? "The schema registry's topic _schemas could not be read. Search again when it has a leader."
+                : "This cluster's registry lacks their schema, or they do not fit it.");
+            _undecodedByCause.TryAdd(cause, new(places =>
+                $"Records that seem to have a schema were searched only as bytes, as at {places}. {cause}"));
+            _undecodedByCause[cause].Add(result.Partition, result.UndecodedOffset);
+        }
     }
 
     /// <param name="isComplete">True if the whole range was scanned, and no more records are awaited.</param>
-    public IEnumerable<string> Describe(bool isComplete)
+    /// <param name="isScanning">True if further rounds follow, which may still give each condition an effect.</param>
+    public IEnumerable<string> Describe(bool isComplete, bool isScanning = false) =>
+    [
+        .. _undecodedByCause.Values.Append(_unreadable).SelectMany(one => one.Describe(isScanning)),
+        .. isScanning ? [] : OfConditions(isComplete),
+    ];
+
+    private IEnumerable<string> OfConditions(bool isComplete)
     {
         string none = isComplete ? "No searched record" : "So far, no searched record";
         IEnumerable<string?> warnings = Has(Evidence.Record)
-            ? filter.Patterns.Select(OfText).Concat(OfKeyAndHeaders(none)).Concat(OfFields(none)).Append(OfSchemas())
+            ? filter.Patterns.Select(OfText).Concat(OfKeyAndHeaders(none)).Concat(OfFields(none))
             : [OfEmptyRange(isComplete)];
         return warnings.OfType<string>().Distinct();
     }
@@ -58,11 +78,6 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         _ => null,
     };
 
-    private string? OfSchemas() => _undecoded is null || IsRaw || (filter.Key is null && filter.Patterns is [])
-        ? null
-        : $"Records that seem to have a schema were searched only as bytes, as at {_undecoded}. To be decoded, they "
-            + "must fit a schema of this cluster's registry, and you need READ on _schemas.";
-
     private IEnumerable<string?> OfKeyAndHeaders(string none) => filter.Headers
         .Select((header, i) => Has(Evidence.Header(i)) ? null : $"{none} has a header named '{header.Name.Text}'.")
         .Prepend(OfKey(none));
@@ -78,12 +93,6 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
 
     private IEnumerable<string?> OfFields(string none)
     {
-        if (_unreadable is not null)
-        {
-            yield return $"The JSON conditions skipped values that they cannot read, as at {_unreadable}. They need "
-                + "an object or array in JSON, in MessagePack, or decoded by a schema of this cluster.";
-        }
-
         // Without a candidate, the result is empty whatever the JSON conditions say.
         JsonFilter[] applied = Has(Evidence.Candidate) ? filter.Fields : [];
         bool hasOthers = filter.Key is not null || filter.Patterns.Length + filter.Headers.Length > 0;

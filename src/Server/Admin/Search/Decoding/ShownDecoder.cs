@@ -20,9 +20,6 @@ internal sealed record ShownDecoder(string Topic)
     /// <summary>True if MessagePack is shown as JSON too.</summary>
     public bool ShowsMessagePack { get; init; }
 
-    /// <summary>True if a record can be shown otherwise than it is stored.</summary>
-    public bool Decodes => Schemas is not null || ShowsMessagePack;
-
     /// <summary>Returns the value of the header that holds the schema id, or nothing.</summary>
     public static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey)
     {
@@ -46,6 +43,13 @@ internal sealed record ShownDecoder(string Topic)
 
         return ShowsMessagePack && MessagePack?.Decode(bytes, check) is { } json ? new(json, null) : null;
     }
+
+    /// <summary>Returns true if a key or value that no schema has decoded seems to have one.</summary>
+    /// <remarks>A number of eight bytes, such as a timestamp, can begin like a schema id, and many topics have such
+    /// keys. So does an Avro key with the number 12345. Only a registry that can be read tells them apart.</remarks>
+    public bool NeedsSchema(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader) =>
+        RecordDecoder.HasSchemaId(bytes, idHeader)
+        && !(bytes.Length == sizeof(long) && idHeader.IsEmpty && Schemas is { IsCurrent: true });
 
     /// <summary>Returns the JSON in which conditions and columns look for the fields of a value.</summary>
     public ReadOnlySpan<byte> FieldsOf(ReadOnlySpan<byte> stored, ShownJson? shown, Action? check) =>

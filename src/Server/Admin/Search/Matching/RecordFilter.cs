@@ -1,5 +1,4 @@
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Search.Decoding;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
@@ -39,6 +38,16 @@ internal sealed record RecordFilter(string Topic)
         }
 
         return mayMatch;
+    }
+
+    /// <summary>Checks whether a batch that <see cref="MayMatch"/> rules out could match in its decoded form. Without a
+    /// registry, its records are read only to find the first one that lacks its schema.</summary>
+    public bool MayMatchDecoded(ReadOnlySpan<byte> payload, long seen)
+    {
+        bool hasRegistry = Decoder.Schemas is not null;
+        return (Key is not null || Patterns.Length > 0) && (Decoder.ShowsMessagePack
+            || ((hasRegistry || !Evidence.Has(seen, Evidence.Undecoded))
+                && SchemaIdScan.MayHaveId(payload, keysOnly: Patterns is [], hasRegistry)));
     }
 
     /// <summary>Checks whether a batch without hits is worth reading for evidence that is still missing.</summary>
@@ -140,9 +149,7 @@ internal sealed record RecordFilter(string Topic)
 
         ReadOnlySpan<byte> id = record.HeaderCount > 0 ? ShownDecoder.IdHeaderOf(record, isKey) : default;
         ShownJson? shown = Decoder.Decode(bytes, isKey, id, check);
-
-        // A number of eight bytes can begin like a schema id, and many topics have such keys.
-        if (shown is null && bytes.Length != sizeof(long) && RecordDecoder.HasSchemaId(bytes, id))
+        if (shown?.Schema is null && Decoder.NeedsSchema(bytes, id))
         {
             seen |= Evidence.Undecoded;
         }

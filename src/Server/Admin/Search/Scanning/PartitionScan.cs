@@ -27,6 +27,7 @@ internal sealed class PartitionScan
         long to = Math.Min(range.To, end);
         long from = Math.Min(Math.Max(range.From, start), to);
         Result = new ScanResult(range.Partition) { From = from, To = to, Origin = options.IsBackward ? to : from };
+        Result.IsRegistryDown = options.Filter.Decoder.Schemas is { IsCurrent: false };
         Result.Seen = _seen = options.Seen & ~(Evidence.Unreadable | Evidence.Undecoded);
     }
 
@@ -90,9 +91,11 @@ internal sealed class PartitionScan
         {
             Result.ReachedMs = batch.MaxTimestamp;
             RecordBatchView records = Decompress(batch, thread);
-            bool mayMatch = records.Compression != CompressionCodec.None || _options.Filter.MayMatch(records.Payload);
-            if ((mayMatch || _options.Filter.Decoder.Decodes || _options.Filter.MayAddEvidence(records.Payload, _seen))
-                && FindMatches(batch, records, mayMatch, thread))
+            RecordFilter filter = _options.Filter;
+            bool mayMatch = records.Compression != CompressionCodec.None || filter.MayMatch(records.Payload);
+            bool isWorthReading = mayMatch || filter.MayAddEvidence(records.Payload, _seen)
+                || filter.MayMatchDecoded(records.Payload, _seen);
+            if (isWorthReading && FindMatches(batch, records, mayMatch, thread))
             {
                 CopyMatches(batch, records, thread);
             }

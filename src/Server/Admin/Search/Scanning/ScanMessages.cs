@@ -77,6 +77,9 @@ internal sealed record ScanResult(int Partition)
     /// <summary>The offset of a record with a schema id that could not be decoded.</summary>
     public long? UndecodedOffset { get; set; }
 
+    /// <summary>True if the leader could not read the registry's topic for this round.</summary>
+    public bool IsRegistryDown { get; set; }
+
     /// <summary>The part of the range that an open transaction hides. Only the first round of a range tells it.
     /// </summary>
     public UnsearchedRange? Unread { get; set; }

@@ -49,12 +49,75 @@ public sealed class SearchWarningsTests
 
     [Theory]
     [InlineData("\0\0\0\0\u0007payload", 1)]
-    [InlineData("\0\0\u0001abcde", 0)]
+    [InlineData("\0\0\0\0\u0007abc", 1)]
+    [InlineData("\0\0\0\0\0abc", 0)]
     [InlineData("\0\0\0\0\0zeros", 0)]
     public void Text_InAValueWithAnUnknownSchemaId_IsNamedAsNotDecoded(string value, int warnings) => Assert.Equal(
         warnings,
         Scan(new("t") { Patterns = [new("42", false, false)] }, [value]).Describe(true)
             .Count(one => one.Contains("only as bytes, as at offset 0", StringComparison.Ordinal)));
+
+    [Fact]
+    public void Text_WithoutARegistry_NamesTheFirstRecordWithASchemaIdWhereverItIs()
+    {
+        using ScanThread thread = new(new CpuShare(100, () => 0, TimeProvider.System));
+        Random random = new(1);
+        for (int run = 0; run < 500; run++)
+        {
+            bool byKey = run % 2 == 0;
+            int special = random.Next(12), place = random.Next(5);
+            byte[] framed = [0, 0, (byte)random.Next(2), 0, 7, .. new byte[random.Next(5)]];
+            List<byte> log = [];
+            for (int first = 0; first < 12; first += 3)
+            {
+                using RecordBatchBuilder builder = new(new RecordBatchOptions { BaseOffset = first });
+                for (int offset = first; offset < first + 3; offset++)
+                {
+                    int at = offset == special ? place : -1;
+                    RecordHeader[] headers = at switch
+                    {
+                        2 => [new("__key_schema_id", framed[..5])],
+                        3 => [new("trace", Text()), new("__value_schema_id", framed[..5])],
+                        _ => [.. Enumerable.Range(0, random.Next(2)).Select(_ => new RecordHeader("trace", Text()))],
+                    };
+                    builder.Append(
+                        random.NextInt64(1L << random.Next(45)), at == 0 ? framed : Text(), at == 1 ? framed : Text(),
+                        headers);
+                }
+
+                log.AddRange(builder.Build().ToArray());
+            }
+
+            RecordFilter filter =
+                byKey ? new("t") { Key = new("42") } : new("t") { Patterns = [new("a needle", false, false)] };
+            PartitionScan scan = new(new(filter, run % 3 == 0, true), new(0, 0, 12, 9, 9999, true), 0, 12);
+            scan.Scan([.. log], (_, _) => false, thread);
+
+            bool isNamed = place is 0 or 2 || (place is 1 or 3 && !byKey);
+            Assert.Equal(isNamed ? special : null, scan.Result.UndecodedOffset);
+        }
+
+        // The lengths have one, two or three bytes.
+        byte[] Text() => Encoding.UTF8.GetBytes(new string('x', random.Next(1 << random.Next(16))));
+    }
+
+    [Fact]
+    public void Undecoded_WhileTheScanGoesOn_IsNamedAtOnceAndNoWarningChanges()
+    {
+        SearchWarnings warnings = new(new("t"), hasRange: false, isContinued: true);
+        warnings.Add(new ScanResult(1) { UndecodedOffset = 5, IsRegistryDown = true });
+        string first = Assert.Single(warnings.Describe(isComplete: false, isScanning: true));
+        foreach (int partition in Enumerable.Range(0, 6))
+        {
+            warnings.Add(new ScanResult(partition) { UndecodedOffset = 9, IsRegistryDown = true });
+        }
+
+        Assert.Contains("as at offset 5 of partition 1. The schema registry's topic", first);
+        Assert.Equal([first], warnings.Describe(isComplete: false, isScanning: true));
+        Assert.Contains(
+            "offset 9 of partition 3, and in partition 4, 5.",
+            Assert.Single(warnings.Describe(isComplete: true).Except([first])));
+    }
 
     [Fact]
     public void Field_WithALeaderOfAnOlderRelease_IsNotCalledMissing()

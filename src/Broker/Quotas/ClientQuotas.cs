@@ -40,17 +40,20 @@ internal sealed class ClientQuotas(QuotaWindows windows, TimeProvider time) : IM
     {
         IThrottledResponse? throttled = response as IThrottledResponse;
         int throttleMs = throttled?.ThrottleTimeMs ?? 0; // set by a handler or the controller
+        if (throttleMs > 0 && key is ApiKey.CreateTopics or ApiKey.CreatePartitions or ApiKey.DeleteTopics)
+        {
+            context.ThrottledBy = "controller_mutation_rate";
+        }
+
         if (Request.IsActive && !context.IsExemptFromQuotas
             && (context.IsDenied || !BrokerCalls.Include(key, context.Version)))
         {
-            throttleMs = Math.Max(throttleMs, Request.Record(
-                context.User, context.ClientId, handling.TotalSeconds * PercentPerSecond, time.MonotonicMs()));
+            throttleMs = Record(Request, context, handling.TotalSeconds * PercentPerSecond, throttleMs);
         }
 
         if (key == ApiKey.Produce && Produce.IsActive)
         {
-            throttleMs = Math.Max(throttleMs, Produce.Record(
-                context.User, context.ClientId, requestBytes, time.MonotonicMs()));
+            throttleMs = Record(Produce, context, requestBytes, throttleMs);
         }
 
         if (throttleMs > 0 && throttled is not null)
@@ -68,7 +71,18 @@ internal sealed class ClientQuotas(QuotaWindows windows, TimeProvider time) : IM
 
     /// <summary>Records a fetch and returns 0, or returns the throttle time in milliseconds and records
     /// nothing.</summary>
-    public int AdmitFetch(RequestContext context, long bytes) => Fetch.IsActive
-        ? Fetch.RecordIfWithin(context.User, context.ClientId, bytes, time.MonotonicMs())
-        : 0;
+    public int AdmitFetch(RequestContext context, long bytes)
+    {
+        int ms = Fetch.IsActive ? Fetch.RecordIfWithin(context.User, context.ClientId, bytes, time.MonotonicMs()) : 0;
+        context.ThrottledBy = ms > 0 ? Fetch.Key : null;
+        return ms;
+    }
+
+    /// <summary>Records usage, and returns the longer of the quota's throttle time and the one so far.</summary>
+    private int Record(RateQuota quota, RequestContext context, double usage, int throttleMs)
+    {
+        int ms = quota.Record(context.User, context.ClientId, usage, time.MonotonicMs());
+        context.ThrottledBy = ms > throttleMs ? quota.Key : context.ThrottledBy;
+        return Math.Max(ms, throttleMs);
+    }
 }

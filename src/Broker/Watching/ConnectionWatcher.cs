@@ -65,6 +65,11 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
 
         _now = new Exchange(context, request, hasFailed) { Refusals = changes is null ? 0 : MaxRefusalsOfARequest };
         _client.Touch(context.ReceivedAtMs);
+        if (context.ThrottledBy is { } quota)
+        {
+            _client.NoteThrottle(quota, context.ReceivedAtMs);
+        }
+
         response = hasFailed ? Failure(request, context.Version) : response ?? context.Notes?.Unsent;
         (response as IApiResponse)?.VisitResults(this, (request as IOwnedRequest)?.Owner ?? default);
         _now = default;

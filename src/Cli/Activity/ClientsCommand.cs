@@ -23,10 +23,10 @@ internal static class ClientsCommand
                 ?? throw ActivityCalls.Unsupported("clients");
             Report report = new(
                 "client", "user", "host", "library", "connections", "last seen", "writes", "reads", "groups", "errors",
-                "last error")
+                "last error", "throttled by", "last throttled")
             {
                 Empty = "no such client is known",
-                Minor = ["connections", "errors", "last error"],
+                Minor = ["connections", "errors", "last error", "throttled by", "last throttled"],
                 Expendable = ["user", "host", "library", "last seen"],
             };
             context.Screen.Show(report.AddRange(data.Clients.Select(Row)));
@@ -35,6 +35,12 @@ internal static class ClientsCommand
                 if (client.LastError is { } error)
                 {
                     context.Screen.PrintNote($"{client.Client}, {Cell.Ago(error.TimeMs).Text}: {ErrorOf(client)}");
+                }
+
+                if (client.LastThrottle is var (quota, timeMs))
+                {
+                    context.Screen.PrintNote(
+                        $"{client.Client}, {Cell.Ago(timeMs).Text}: throttled by its quota {quota}");
                 }
             }
 
@@ -47,7 +53,8 @@ internal static class ClientsCommand
     [
         one.Client, one.User, one.Host, one.Software, one.Connections,
         one.Connections > 0 ? Cell.Of(one.LastSeenMs, "connected") : Cell.Ago(one.LastSeenMs), Names(one.Writes),
-        Names(one.Reads), Names(one.Groups), one.Errors, ErrorOf(one),
+        Names(one.Reads), Names(one.Groups), one.Errors, ErrorOf(one), one.LastThrottle?.Quota,
+        one.LastThrottle is { } throttle ? Cell.Ago(throttle.TimeMs) : Cell.None,
     ];
 
     private static string? ErrorOf(ClientReport one) =>

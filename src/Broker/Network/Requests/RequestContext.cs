@@ -60,6 +60,9 @@ public sealed class RequestContext(
     /// <summary>Excludes a request from another broker from the client quotas.</summary>
     public void ExemptFromQuotas() => IsExemptFromQuotas = true;
 
+    /// <summary>The key of the quota that delays the client after this request, or null.</summary>
+    internal string? ThrottledBy { get; set; }
+
     /// <summary>The limit for the records of a fetch, from the memory that is free.</summary>
     public int MaxFetchBytes => connection.Memory?.Total.MaxFetchBytes ?? int.MaxValue;
 

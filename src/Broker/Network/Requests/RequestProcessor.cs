@@ -115,9 +115,9 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
         try
         {
             IApiMessage? result = request.TakeResponse();
-            request.Watch(result, hasFailed: false);
             request.ThrottleMs = Quotas?.Throttle(
                 request.Context, request.Entry.Key, result, request.FrameBytes, request.Handling) ?? 0;
+            request.Watch(result, hasFailed: false);
             ClientTraffic.Add(request.Context.ClientId, request.Entry.Key, result);
             response = result is null ? null : Encode(request.Context, result);
             return true;

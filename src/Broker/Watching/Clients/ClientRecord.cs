@@ -27,6 +27,8 @@ internal sealed class ClientRecord(Actor actor)
     private long _nextSearchMs = long.MinValue;
     private long _errors;
     private volatile NodeEvent? _lastError;
+    private volatile string? _throttledBy;
+    private long _throttledMs;
 
     public Actor Actor => actor;
 
@@ -66,6 +68,12 @@ internal sealed class ClientRecord(Actor actor)
         _lastError = refusal;
     }
 
+    public void NoteThrottle(string quota, long nowMs)
+    {
+        Volatile.Write(ref _throttledMs, nowMs);
+        _throttledBy = quota;
+    }
+
     /// <param name="wallBaseMs">The wall clock minus the monotonic clock.</param>
     public ClientReport Report(TopicsImage topics, long wallBaseMs)
     {
@@ -79,7 +87,10 @@ internal sealed class ClientRecord(Actor actor)
         return new ClientReport(
             actor.Client, actor.User, actor.Host, Software, Connections, wallBaseMs + Volatile.Read(ref _lastSeenMs),
             [.. uses[UseKind.Write]], [.. uses[UseKind.Read]], [.. uses[UseKind.Group]], Interlocked.Read(ref _errors),
-            _lastError);
+            _lastError)
+        {
+            LastThrottle = _throttledBy is { } quota ? new(quota, wallBaseMs + Volatile.Read(ref _throttledMs)) : null,
+        };
     }
 
     /// <summary>Forgets what is older than a minute. A client with more topics in use would search at each request, so

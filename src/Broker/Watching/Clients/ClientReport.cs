@@ -10,7 +10,14 @@ namespace KRaftSharp.Broker.Watching.Clients;
 public sealed record ClientReport(
     string Client, string? User, string? Host, string Software, int Connections, long LastSeenMs,
     IReadOnlyList<ClientUse> Writes, IReadOnlyList<ClientUse> Reads, IReadOnlyList<ClientUse> Groups, long Errors,
-    NodeEvent? LastError);
+    NodeEvent? LastError)
+{
+    /// <summary>Null if no quota has delayed the client, and from a node of an older release.</summary>
+    public ClientThrottle? LastThrottle { get; init; }
+}
+
+/// <summary>A quota, such as <c>producer_byte_rate</c>, and the time at which it last delayed a client.</summary>
+public sealed record ClientThrottle(string Quota, long TimeMs);
 
 /// <summary>A topic or a group, and the time of the client's last successful request to it.</summary>
 public sealed record ClientUse(string Name, long LastMs);

@@ -48,7 +48,7 @@ internal sealed class ActivityReader(string? principal, Func<AclOperation, AclRe
 
         return seen is { Writes: [], Reads: [], Groups: [], LastError: null }
             ? null
-            : seen with { User = null, Host = null };
+            : seen with { User = null, Host = null, LastThrottle = null };
     }
 
     private bool Knows(string? user) => _describesCluster || (user is not null && user == principal);

@@ -87,6 +87,7 @@ internal sealed class ClusterActivity(KafkaNode node, TimeProvider time)
             Groups = Latest(same.SelectMany(static one => one.Groups)),
             Errors = same.Sum(static one => one.Errors),
             LastError = same.Select(static one => one.LastError).MaxBy(static error => error?.TimeMs),
+            LastThrottle = same.Select(static one => one.LastThrottle).MaxBy(static throttle => throttle?.TimeMs),
         };
 
         static ClientUse[] Latest(IEnumerable<ClientUse> uses) =>

@@ -39,6 +39,26 @@ public sealed class ClientWatchTests
     }
 
     [Fact]
+    public void Client_OverItsQuota_HasThatQuotaInItsReport()
+    {
+        AlterClientQuotasRequest quota = new();
+        quota.Entries.Add(new()
+        {
+            Entity = [new() { EntityType = "client-id", EntityName = "shop" }],
+            Ops = [new() { Key = "producer_byte_rate", Value = 1 }],
+        });
+        _cluster.Call<AlterClientQuotasResponse>(quota);
+        _cluster.Advance(1000);
+
+        _cluster.As("shop").Produce().Await();
+        _cluster.As("other").Produce().Await();
+
+        Assert.Equal(
+            [("shop", "producer_byte_rate")],
+            Clients().Where(one => one.LastThrottle is not null).Select(one => (one.Client, one.LastThrottle!.Quota)));
+    }
+
+    [Fact]
     public void Record_WithoutAcks_IsRefusedVisibly()
     {
         _cluster.As("shop").Produce(Orders.Batch(1000), acks: 0);

@@ -12,7 +12,8 @@ import { empty, hint, link, note, pill, section, soft, table, toolbar, topicLink
  *   count: number }} NodeEvent */
 /** @typedef {{ name: string, last_ms: number }} Use */
 /** @typedef {{ client: string, user: string | null, host: string | null, software: string, connections: number,
- *   last_seen_ms: number, writes: Use[], reads: Use[], groups: Use[], last_error: NodeEvent | null }} Client */
+ *   last_seen_ms: number, writes: Use[], reads: Use[], groups: Use[], last_error: NodeEvent | null,
+ *   last_throttle?: { quota: string, time_ms: number } | null }} Client */
 /** @typedef {{ node: number, since_ms: number | null, problem: string | null }} Source */
 /** @typedef {{ events: NodeEvent[], omitted: number, verdicts: { text: string, remedy: string }[],
  *   nodes: Source[] }} Events */
@@ -137,7 +138,9 @@ export const clientList = (view, topic) => polled(view,
   (/** @type {{ clients: Client[], nodes: Source[] }} */ { clients, nodes }) => {
     /** @type {[string, (client: Client) => unknown, string?][]} */
     const columns = [
-      ['Client', one => [h('b', one.client || soft('No id')), h('small.author', soft(originOf(one)))], 'wrap'],
+      ['Client', one => [h('b', one.client || soft('No id')), h('small.author', soft(originOf(one))),
+        one.last_throttle && h('small.author', h('span.warn', `Throttled by its quota ${one.last_throttle.quota}`), ' ',
+          soft(ago(one.last_throttle.time_ms)))], 'wrap'],
       ['Library', one => one.software, 'wide'],
       ['Seen', one => one.connections > 0 ? pill('Connected', 'good') : ago(one.last_seen_ms), 'wide'],
       ['Writes', one => labelled('writes', topic ? lastUse(one.writes, topic) : links(one.writes, topicLink)), 'wrap'],

@@ -57,14 +57,21 @@ internal sealed class GroupProgress
         {
             (_, null) => Cell.None,
             ("caught_up", _) when !now.IsCaughtUp(emptyLag: Field(_rows, group, "lag")?.GetInt64() ?? 0) =>
-                Cell.Of("measuring", "Measuring"),
-            ("no_offsets", _) when now.Counted > 0 => Cell.Of("measuring", "Measuring"),
+                OfNewLag(group),
+            ("no_offsets", _) when now.Counted > 0 => OfNewLag(group),
             var (code, text) => Cell.Of(code, $"{text}"),
         };
 
     public Cell LastCommitOf(string group) => Ago(Field(_rows, group, "last_commit_age_ms"));
 
     public Cell OldestUnreadOf(string group) => Ago(Field(_ages, group, "lag_age_ms"));
+
+    /// <summary>Judges a lag that is newer than the endpoint's sample. Without a member or recent commits, nothing will
+    /// be measured, and the next sample says the same.</summary>
+    private Cell OfNewLag(string group) =>
+        Field(_rows, group, "members")?.GetInt32() == 0 && Field(_rows, group, "rate")?.GetDouble() is null or 0
+            ? Cell.Of("no_progress", "No progress")
+            : Cell.Of("measuring", "Measuring");
 
     private static Cell Ago(JsonElement? age) => age is { ValueKind: JsonValueKind.Number } ms
         ? Cell.Ago(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)ms.GetDouble())

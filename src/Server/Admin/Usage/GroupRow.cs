@@ -126,8 +126,8 @@ internal sealed record GroupRow(
             _ when Behind.Counted <= emptyLag => partial,
 
             // The state is from the last sample, and the members are from now.
-            { HasStopped: true } or { Members: 0, State: "Stable" } or { Rate: 0, AwaitsCommit: false } =>
-                (GroupProgress.NoProgress, "No progress"),
+            { HasStopped: true } or { Members: 0, State: "Stable" } or { Members: 0, Rate: null or 0 }
+                or { Rate: 0, AwaitsCommit: false } => (GroupProgress.NoProgress, "No progress"),
             { Rate: null or 0 } => (GroupProgress.Measuring, "Measuring"),
             { Slowest: null } when Behind.Counted < Rate * UsualLagSeconds =>
                 Behind.IsComplete ? (GroupProgress.KeepingUp, "Keeping up") : partial,

@@ -143,6 +143,10 @@ public sealed class GroupTracksTests
             new UncommittedPart("g", "t", 1, GroupLag.WithoutCommit(10, end), end))[0]).FullLag);
 
     [Fact]
+    public void Group_WithoutMembersInItsFirstSample_MakesNoProgress() => Assert.Equal(
+        "No progress", (GroupRow.Of(Sample("Empty", 7)) with { Members = 0 }).Judge(emptyLag: 0).ProgressText);
+
+    [Fact]
     public void Members_BeforeTheirNextCommitIsDue_AreMeasured() => Assert.Equal(
         [.. Enumerable.Repeat("Measuring", 6), "No progress"],
         Enumerable.Range(0, 7).Select(_ => Row(Sample("Stable", 7)).ProgressText).ToList());

@@ -35,7 +35,8 @@ export function groupPage(view, id) {
       group = { ...group, lags: partitionsOf(group) };
       // The verdict is from a sample, which is older than the lag beside it.
       if (listed?.progress === 'caught_up' && group.full_lag > listed.full_lag) {
-        listed = { ...listed, progress: 'measuring', progress_text: 'Measuring' };
+        listed = group.members.length || listed.rate ? { ...listed, progress: 'measuring', progress_text: 'Measuring' }
+          : { ...listed, progress: 'no_progress', progress_text: 'No progress' };
       }
       return [
         h('p.lead', groupState(group), ' ', progress(group, listed), ' ',

@@ -221,6 +221,7 @@ internal sealed class ProduceCommand
         ProducerRecord[] records = await (context.IsGiven(_partition) || context.IsGiven(_partitioner)
             ? tombstones.PlaceAsync(cancellation)
             : tombstones.FindAsync(cancellation));
+        topic.NoteTombstones(records);
         if (await topic.LimitsAsync(cancellation) is { AreKnown: true, IsCompacted: false })
         {
             Confirmation.Tell(context, RecordEffects.OfIdleTombstone(template.Topic));

@@ -30,8 +30,8 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     private bool _isMissing;
     private bool _hasWarnedOfAge;
     private bool _hasWarnedOfPlacement;
-    private bool _hasPlainKey;
-    private bool _hasPlainValue;
+    private bool _hasCheckedKeys;
+    private bool _hasCheckedValues;
 
     /// <summary>Returns the limits, or null if the topic does not exist yet or may not be described.</summary>
     public async ValueTask<TopicLimits?> LimitsAsync(CancellationToken cancellation)
@@ -98,18 +98,23 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     /// </summary>
     public async ValueTask CheckSchemasAsync(ProducerRecord record)
     {
-        if (!_hasPlainValue && IsPlain(record.Value, record, isKey: false))
+        if (!_hasCheckedValues && IsPlain(record.Value, record, isKey: false))
         {
-            _hasPlainValue = true;
+            _hasCheckedValues = true;
             await WarnOfPlainAsync(isKey: false, "--format avro, json-schema or protobuf");
         }
 
-        if (!_hasPlainKey && IsPlain(record.Key, record, isKey: true))
+        if (!_hasCheckedKeys && IsPlain(record.Key, record, isKey: true))
         {
-            _hasPlainKey = true;
+            _hasCheckedKeys = true;
             await WarnOfPlainAsync(isKey: true, "--key-format schema with --key or --key-separator");
         }
     }
+
+    /// <summary>Takes the tombstones for the stored forms of one key. If one of them deletes the form with a schema,
+    /// another one for the plain text needs no warning.</summary>
+    public void NoteTombstones(IEnumerable<ProducerRecord> tombstones) =>
+        _hasCheckedKeys |= tombstones.Any(one => !IsPlain(one.Key, one, isKey: true));
 
     /// <summary>Warns of the first record that is older than the topic's retention.</summary>
     public async ValueTask CheckAgeAsync(long timestampMs, CancellationToken cancellation)
@@ -150,7 +155,7 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
 
     private async Task WarnOfPlainAsync(bool isKey, string option)
     {
-        if (await schemas.HasSubjectAsync(name, isKey))
+        if (await schemas.HasSubjectAsync(name, isKey) == true)
         {
             context.Warn($"warning: {RecordEffects.OfPlainData(name, isKey).Text} To encode it, use {option}.");
         }

@@ -112,9 +112,9 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
         }
     }
 
-    /// <summary>Returns true if a topic has a subject for its keys or values. The answer serves a warning, so it is
-    /// false if the registry is slow, or closed to the user.</summary>
-    public async Task<bool> HasSubjectAsync(string topic, bool isKey)
+    /// <summary>Returns true if a topic has a subject for its keys or values, and null if the registry is slow,
+    /// cannot be reached, or is closed to the user.</summary>
+    public async Task<bool?> HasSubjectAsync(string topic, bool isKey)
     {
         try
         {
@@ -122,7 +122,7 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
         }
         catch (Exception error) when (IsFailure(error) || error is TimeoutException or ArgumentException)
         {
-            return false;
+            return null;
         }
 
         async Task<bool> LookAsync() =>

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Server.Admin.Search.Decoding;
@@ -16,7 +17,7 @@ namespace KRaftSharp.Cli.Records;
 internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
 {
     private readonly MessagePackDecoder _messagePack = new(int.MaxValue);
-    private readonly Dictionary<bool, bool> _hasSubject = [];
+    private readonly Dictionary<bool, bool?> _hasSubject = [];
     private readonly HashSet<string> _warned = [];
 
     /// <summary>Returns the record with the part in its stored format.</summary>
@@ -36,16 +37,11 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
             original = stored.Format == StoredForm.Json ? stored.Bytes
                 : _messagePack.Decode(stored.Bytes) ?? throw new FormatException("the stored bytes are no MessagePack");
         }
-        else if ((schema = Find(record.Topic, isKey, stored, header)) is not null)
+        else if ((schema = Choose(record.Topic, isKey, stored, header, isCopy)) is not null)
         {
             original = schema.Decode(stored.Bytes, header, withDefaults: true);
-            if (isCopy && !HasSubject(record.Topic, isKey))
+            if (isCopy && HasSubject(record.Topic, isKey) == false)
             {
-                if (stored.IsDecodedOnRequest)
-                {
-                    return record; // This is how scripts turn a topic with a schema into one of plain JSON.
-                }
-
                 WarnOnce($"warning: the records keep their schemas, although topic '{record.Topic}' has no subject for "
                     + "them. If its consumers expect plain JSON, use --as-shown");
             }
@@ -82,7 +78,40 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
             ? text
             : JsonMarshal.GetRawUtf8Value(shown).ToArray();
 
-    /// <summary>Returns null if the part is to be sent as plain JSON, as into a cluster without a registry.</summary>
+    private static string AsPlainJson(bool isKey, string cause) =>
+        $"decoded {(isKey ? "keys" : "values")} are sent as plain JSON, because {cause}";
+
+    /// <summary>Returns null if the part is to be sent as plain JSON. Scripts use the lines of <c>consume --decode</c>
+    /// to turn a topic with a schema into one of plain JSON, so those lines never fail for lack of a registry.
+    /// </summary>
+    private LoadedSchema? Choose(string topic, bool isKey, StoredForm stored, ReadOnlySpan<byte> header, bool isCopy)
+    {
+        try
+        {
+            if (!stored.IsDecodedOnRequest || !isCopy || HasSubject(topic, isKey) == true)
+            {
+                return Find(topic, isKey, stored, header);
+            }
+
+            string subject = SubjectNames.OfTopic(topic, isKey);
+            if (HasSubject(topic, isKey) is null)
+            {
+                WarnOnce($"warning: {AsPlainJson(isKey, $"the subject '{subject}' could not be looked up")}");
+            }
+            else if (schemas.IsExpectedAsync().GetAwaiter().GetResult())
+            {
+                WarnOnce(AsPlainJson(isKey, $"there is no subject '{subject}'"));
+            }
+        }
+        catch (Exception error) when (stored.IsDecodedOnRequest && RemoteSchemas.IsFailure(error))
+        {
+            WarnOnce($"warning: {AsPlainJson(isKey, $"their schema cannot be loaded: {error.Message}")}");
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns null if this cluster lacks the schema, as one without a registry does.</summary>
     private LoadedSchema? Find(string topic, bool isKey, StoredForm stored, ReadOnlySpan<byte> header)
     {
         SchemaFrame frame = SchemaFrame.Require(stored.Bytes, header);
@@ -96,7 +125,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
             }
 
             problem = schema is null ? RemoteSchemas.Lacks(frame) : $"id {frame.Id} is another schema in this registry";
-            if (HasSubject(topic, isKey))
+            if (HasSubject(topic, isKey) == true)
             {
                 throw new FormatException(
                     $"the {(isKey ? "key" : "value")} cannot keep its schema, because {problem}; 'kraftsharp schemas "
@@ -104,11 +133,11 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
             }
         }
 
-        WarnOnce($"warning: decoded {(isKey ? "keys" : "values")} are sent as plain JSON, because {problem}");
+        WarnOnce($"warning: {AsPlainJson(isKey, problem)}");
         return null;
     }
 
-    private bool HasSubject(string topic, bool isKey) => _hasSubject.TryGetValue(isKey, out bool known)
+    private bool? HasSubject(string topic, bool isKey) => _hasSubject.TryGetValue(isKey, out bool? known)
         ? known
         : _hasSubject[isKey] = schemas.HasSubjectAsync(topic, isKey).GetAwaiter().GetResult();
 

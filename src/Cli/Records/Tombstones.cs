@@ -35,7 +35,7 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
         string failure = $"nothing was sent, because topic '{template.Topic}' has no value for this key";
         throw _lookup.Undecoded is { } cause
             ? new ToolException($"{failure} among those that could be read: {cause}", SchemaHint)
-            : new ToolException(failure, await schemas.HasSubjectAsync(template.Topic, isKey: true)
+            : new ToolException(failure, await schemas.HasSubjectAsync(template.Topic, isKey: true) == true
                 ? $"its keys have a schema; give the key as 'kraftsharp search {template.Topic} --format %k' prints it"
                 : Hint);
     }
@@ -45,7 +45,7 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
     public async Task<ProducerRecord[]> PlaceAsync(CancellationToken cancellation)
     {
         if (shown is null || SchemaFrame.IsLikely(template.Key!.Value.Span, [])
-            || !await schemas.HasSubjectAsync(template.Topic, isKey: true))
+            || await schemas.HasSubjectAsync(template.Topic, isKey: true) != true)
         {
             return [template];
         }
@@ -76,8 +76,8 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
         }
     }
 
-    /// <summary>Keys of several types can look alike, as customer 7 and order 7 do. Only a key with the very bytes that
-    /// the user gave is then sure to be meant.</summary>
+    /// <summary>Returns the found keys that the user means. Keys of several types can look alike, as customer 7 and
+    /// order 7 do. In that case, only a key with exactly the bytes that the user gave is deleted.</summary>
     private FoundKey[] OfOneType(FoundKey[] found)
     {
         if (found.Select(one => one.TypeName).OfType<string>().Distinct().Count() < 2)

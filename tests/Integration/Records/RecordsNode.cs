@@ -15,6 +15,8 @@ public sealed class RecordsNode : IAsyncLifetime
 
     public string Bootstrap => $"127.0.0.1:{_server!.ClientPort}";
 
+    public Uri AdminAddress => _http.BaseAddress!;
+
     public SchemaRegistryClient Registry { get; private set; } = null!;
 
     public async ValueTask InitializeAsync()

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
@@ -66,9 +67,33 @@ public sealed class SchemaRecordTests(RecordsNode node)
         Assert.Null((await node.SearchAsync("header", """key={"id":7}""")).Hits[2]["value"]);
     }
 
+    [Fact]
+    public async Task Post_WithAnUnknownSchemaInAHeader_IsStoredWithAWarning()
+    {
+        await node.DoAsync("topics create foreign-header");
+
+        var posted = await node.SendAsync(
+            "POST ~/topics/foreign-header/records",
+            """{"headers":[{"name":"__value_schema_id","value":"AAAAf/8="}],"value":{"data":{"id":7}}}""");
+
+        Assert.All([posted.Body, posted.Warnings], text => Assert.Contains("is stored as plain JSON", text));
+    }
+
+    [Fact]
+    public async Task Search_KeysOfEightBytes_AreToldApartByTheRegistry()
+    {
+        int id = (await node.RegisterAsync("eight-key", SchemaType.Avro, "'int'")).Id;
+        await node.DoAsync("produce eight -f hex -k =", "0000019b8d000000=78");
+        await node.DoAsync("produce eight -f hex -k =", $"00000000{id:x2}f2c001=79");
+
+        ToolRun run = await node.DoAsync("search eight --key 12345");
+
+        Assert.Equal(("y\n", ""), (run.Output, run.Error));
+    }
+
     [Theory]
-    [InlineData("all", "", 3)]
-    [InlineData("one", " --partition 1", 2)]
+    [InlineData("all", "", 4)]
+    [InlineData("one", " --partition 1", 3)]
     public async Task Tombstone_KeyAsShown_DeletesEachStoredFormOfIt(string topic, string option, int tombstones)
     {
         byte first = (byte)(await node.RegisterAsync($"{topic}-key", SchemaType.Avro, Id)).Id;
@@ -76,8 +101,8 @@ public sealed class SchemaRecordTests(RecordsNode node)
         await node.DoAsync($"topics create {topic} -p 2 -c cleanup.policy=compact");
         (int Partition, byte[] Key)[] keys =
         [
-            (1, [0, 0, 0, 0, first, 14]), (1, [0, 0, 0, 0, second, 14]), (0, [0, 0, 0, 0, first, 14]),
-            (1, [0, 0, 0, 0, first, 16]),
+            (1, [.. """{"id":7}"""u8]), (1, [0, 0, 0, 0, first, 14]), (1, [0, 0, 0, 0, second, 14]),
+            (0, [0, 0, 0, 0, first, 14]), (1, [0, 0, 0, 0, first, 16]),
         ];
         await node.ProduceAsync([.. keys.Select(
             one => new ProducerRecord { Topic = topic, Partition = one.Partition, Key = one.Key, Value = one.Key })]);
@@ -87,8 +112,9 @@ public sealed class SchemaRecordTests(RecordsNode node)
         Assert.DoesNotContain("warning", deleted.Error);
         Assert.Equal(
             keys[..tombstones].Select(one => $"{one.Partition} {Convert.ToBase64String(one.Key)}").Order(),
-            (await node.SearchAsync(topic)).Hits.Where(hit => hit["value"] is null)
-                .Select(hit => $"{hit["partition"]} {hit["key"]!["base64"]}").Order());
+            (await node.SearchAsync(topic)).Hits.Where(hit => hit["value"] is null).Select(hit => $"{hit["partition"]} "
+                + (hit["key"]!["base64"] ?? Convert.ToBase64String(Encoding.UTF8.GetBytes($"{hit["key"]!["text"]}"))))
+                .Order());
         Assert.Contains("keys have a schema", (await node.RunAsync($"produce {topic} --key 7 --tombstone")).Error);
     }
 
@@ -147,6 +173,22 @@ public sealed class SchemaRecordTests(RecordsNode node)
         Assert.EndsWith("{\"id\":2}\n", seen.Output);
         Assert.Contains("offset 1 has no schema", seen.Error);
         Assert.Contains("only as bytes, as at offset 3", (await node.DoAsync("search mixed 5")).Error);
+    }
+
+    [Theory]
+    [InlineData("unreached")]
+    [InlineData("unreached-copy")]
+    public async Task DecodedLine_WithoutAReachableRegistry_IsSentAsPlainJsonWithAWarning(string target)
+    {
+        await node.RegisterAsync("unreached-value", SchemaType.Avro, Id);
+        await node.DoAsync("produce unreached -f avro", """{"id":1}""");
+        string line = (await node.DoAsync("consume unreached --from-beginning -n 1 --decode -f json")).Output;
+
+        // The admin endpoint has no registry at this path.
+        ToolRun run = await node.DoAsync($"produce {target} -f json --registry {node.AdminAddress}none", line);
+
+        Assert.Contains("warning: decoded values are sent as plain JSON", run.Error);
+        Assert.Equal("""{"id":1}""", Encoding.UTF8.GetString((await node.StoredAsync(target))[^1].Value!));
     }
 
     [Fact]

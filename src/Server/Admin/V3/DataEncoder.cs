@@ -22,6 +22,7 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
 
     // For the keys and the values, the warning about plain data; null if the topic has no such subject.
     private readonly Dictionary<bool, string?> _warnings = [];
+    private readonly HashSet<string> _warned = [];
 
     public string Topic => topic;
 
@@ -75,7 +76,14 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
                 + "by the schema that it names");
         }
 
-        return (bytes, new(body.Type ?? "JSON", bytes.Length), hasId ? null : await WarnOfPlainAsync(isKey));
+        string? warning = hasId ? null : await WarnOfPlainAsync(isKey);
+        if (isJson && idHeader is not null)
+        {
+            warning = Warn($"The {what} is stored as plain JSON, because the schema in its header was not found in "
+                + "this cluster's registry, or the registry could not be read. That is right only for a JSON Schema.");
+        }
+
+        return (bytes, new(body.Type ?? "JSON", bytes.Length), warning);
     }
 
     /// <summary>Converts BINARY from base64, STRING to UTF-8, and takes JSON verbatim.</summary>
@@ -129,14 +137,20 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
             string subject = SubjectNames.OfTopic(topic, isKey);
             if (MayReadSchemas && await services.Registry.Api.HasSubjectAsync(subject))
             {
-                warning = $"{RecordEffects.OfPlainData(topic, isKey).Text} To encode it, give "
-                    + $"\"subject\":\"{subject}\" in place of the type.";
-                call.Review(call.Http.Response.HasStarted ? [] : [Effect.Notice(warning)]);
+                warning = Warn($"{RecordEffects.OfPlainData(topic, isKey).Text} To encode it, give "
+                    + $"\"subject\":\"{subject}\" in place of the type.");
             }
 
             _warnings[isKey] = warning;
         }
 
+        return warning;
+    }
+
+    /// <summary>Adds a warning to the headers of the response, once and if they are not sent yet. Returns it.</summary>
+    private string Warn(string warning)
+    {
+        call.Review(_warned.Add(warning) && !call.Http.Response.HasStarted ? [Effect.Notice(warning)] : []);
         return warning;
     }
 }

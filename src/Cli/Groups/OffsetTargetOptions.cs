@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Resetting;
@@ -49,6 +50,7 @@ internal sealed class OffsetTargetOptions
     /// <exception cref="ArgumentException">The options give no target, or several.</exception>
     public ResetRequest RequestFor(ToolContext context, string group) => new(group, Parse(context))
     {
+        IsTimeANumber = DoubtfulNumber(context) is not null,
         SourceGroup = context.Value(_source),
         Offsets = context.Value(_file) is { } file
             ? OffsetFile.Parse(file.Name, TextFile.Read(file.FullName), group, context.Warn)
@@ -63,10 +65,19 @@ internal sealed class OffsetTargetOptions
             _ when context.Value(_offset) is { } offset => new(ResetKind.Offset, offset),
             _ when context.Value(_shift) is { } shift => new(ResetKind.Shift, shift),
             _ when context.Value(_current) => new(ResetKind.Shift, 0),
+            _ when DoubtfulNumber(context) is { } ms => new(ResetKind.Time, ms),
             _ when context.Value(_time) is { } time => ResetTarget.At(context.Time(time)),
             _ when context.Value(_duration) is { } age => ResetTarget.At(context.TimeAgo(age)),
             _ => new(context.Value(_earliest) ? ResetKind.Earliest : ResetKind.Latest),
         };
+
+    /// <summary>Returns the time if it is a number that may be a mistake. The reset judges it, because that depends on
+    /// the timestamps in the topic.</summary>
+    private long? DoubtfulNumber(ToolContext context) =>
+        long.TryParse(context.Value(_time)?.TrimStart('@'), CultureInfo.InvariantCulture, out long ms)
+        && UnixTime.Mistake(ms) is not null
+            ? ms
+            : null;
 
     private static string Names(Option[] options, string separator) =>
         string.Join(separator, options.Select(option => option.Name));

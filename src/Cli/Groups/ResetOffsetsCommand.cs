@@ -47,6 +47,10 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
         {
             plan = await GroupReset.PlanAsync(facts, request, DateTimeOffset.UtcNow);
         }
+        catch (RefusalException error) when (error.Error == ErrorCode.InvalidRequest)
+        {
+            throw new FormatException($"{error.Message}. Use {TimeText.Examples}", error);
+        }
         catch (RefusalException error)
         {
             throw error.UnknownTopic is { } topic

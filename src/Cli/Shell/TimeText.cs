@@ -49,14 +49,13 @@ internal static partial class TimeText
     private static string Format(DateTimeOffset time) => time.ToString(
         "yyyy-MM-dd HH:mm:ss.FFF " + (time.Offset == TimeSpan.Zero ? "'UTC'" : "zzz"), CultureInfo.InvariantCulture);
 
-    private static long ParseNumber(string text) => text switch
+    private static long ParseNumber(string text)
     {
-        _ when long.TryParse(text, CultureInfo.InvariantCulture, out long number)
-            && UnixTime.Mistake(number) is { } mistake => throw Invalid(text, mistake),
-        { Length: >= 6 and <= 11 } or (['2', '0', ..] and { Length: 4 or 12 or 14 }) =>
-            throw Invalid(text, "it can be a date or Unix milliseconds; write a time such as 2026-01-31T10:00Z"),
-        _ => long.TryParse(text, CultureInfo.InvariantCulture, out long ms) ? ms : long.MaxValue,
-    };
+        long ms = long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : long.MaxValue;
+        return UnixTime.Mistake(ms, text) is { } mistake
+            ? throw Invalid(text, $"{mistake}; write a time such as 2026-01-31T10:00Z")
+            : ms;
+    }
 
     /// <summary>Reads a day of this machine's calendar. Alone it means its start, as for journalctl.</summary>
     private static DateTimeOffset? ParseNamedDay(string text, DateTimeOffset now, TimeZoneInfo local)

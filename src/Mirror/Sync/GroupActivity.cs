@@ -3,8 +3,8 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>What earlier rounds have seen of one group, from which <see cref="GroupSchedule"/> decides whether the next
-/// round must read it.</summary>
+/// <summary>The state of one group as earlier rounds have seen it. <see cref="GroupSchedule"/> decides from it whether
+/// the next round must read the group.</summary>
 /// <remarks>A group is idle if it has no members in the source, has not committed lately, and its offsets and configs
 /// are copied. This state only saves reads. A broker that takes the mirror over begins without it, and treats all
 /// groups as active.</remarks>

@@ -20,7 +20,7 @@ internal sealed class GroupReset
     private const long Latest = -1;
     private const int MaxNamed = 5;
 
-    // No Kafka record is this old, so such a time is mostly a date that was written as a number.
+    // Kafka did not exist then, so a record is this old only if its producer has chosen the timestamp.
     private static readonly DateTimeOffset OldestTime = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
 
@@ -57,7 +57,6 @@ internal sealed class GroupReset
 
     private async Task<PlannedReset> PlanAsync(DateTimeOffset now)
     {
-        CheckTime(now);
         GroupOffsets? group = await _cluster.FindGroupAsync(_request.Group);
         Offsets before = group?.Committed ?? new Dictionary<TopicPartition, long>();
         Offsets? given = _request.SourceGroup is { } source ? await OffsetsOfAsync(source) : _request.Offsets;
@@ -77,6 +76,11 @@ internal sealed class GroupReset
 
         ResetPlan<TopicPartition> plan = await LocateAsync(_cluster, targets, before);
         RequireAll(plan);
+        if (_request.Target is { Kind: ResetKind.Time, Value: var ms })
+        {
+            await CheckTimeAsync(ms, now, targets.Keys);
+        }
+
         KeyValuePair<TopicPartition, long>[] after =
             [.. targets.Keys.Select(one => KeyValuePair.Create(one, plan.Offsets[one].Offset))];
         string[] limited =
@@ -95,17 +99,17 @@ internal sealed class GroupReset
         return new(before, after, _effects);
     }
 
-    private void CheckTime(DateTimeOffset now)
+    private async Task CheckTimeAsync(long ms, DateTimeOffset now, IReadOnlyCollection<TopicPartition> partitions)
     {
-        if (_request.Target is not { Kind: ResetKind.Time, Value: var ms })
+        // Some producers stamp their records with seconds or with a counter. In their topics, such a number is meant.
+        if (_request.IsTimeANumber && UnixTime.Mistake(ms) is { } mistake
+            && !(ms < OldestTime.ToUnixTimeMilliseconds() && await HasOldTimestampsAsync(partitions)))
         {
-            return;
+            throw new RefusalException(
+                ErrorCode.InvalidRequest, $"invalid time {ms}: {mistake}", "give the time in Unix milliseconds");
         }
 
-        DateTimeOffset time = UnixTime.Mistake(ms) is { } mistake
-            ? throw new RefusalException(
-                ErrorCode.InvalidRequest, $"invalid time {ms}: {mistake}", "give the time in Unix milliseconds")
-            : DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(ms, 0));
+        DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(ms, 0));
         string text = time.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
         if (time > now + ClockMargin)
         {
@@ -115,6 +119,14 @@ internal sealed class GroupReset
         {
             _effects.Add(Effect.Notice($"The time is {text}, so the group repeats all later records."));
         }
+    }
+
+    /// <summary>Returns true if some partition begins with a record from before <see cref="OldestTime"/>.</summary>
+    private async Task<bool> HasOldTimestampsAsync(IReadOnlyCollection<TopicPartition> partitions)
+    {
+        Offsets first = await _cluster.ListOffsetsAsync(partitions, timestamp: 0);
+        Offsets firstRecent = await _cluster.ListOffsetsAsync(partitions, OldestTime.ToUnixTimeMilliseconds());
+        return first.Any(one => one.Value >= 0 && firstRecent.GetValueOrDefault(one.Key, one.Value) != one.Value);
     }
 
     private async Task<Offsets> OffsetsOfAsync(string source) =>
@@ -219,8 +231,9 @@ internal sealed class GroupReset
         }
     }
 
-    /// <summary>A script may select nothing, as with an empty list of topics. But a reset of a whole group without
-    /// offsets is mostly one of a mistyped group.</summary>
+    /// <summary>Judges a request that selects no partition. A script may do that on purpose, as with an empty list of
+    /// topics, and gets a warning. A reset of a whole group without offsets is refused, because the group's id is then
+    /// probably mistyped.</summary>
     private Effect OfNoPartitions(string[] known, bool hasOffsets) =>
         _request.Offsets is null && (hasOffsets || _request.Topics is not null)
         ? Effect.Nothing(_request.Group, "Nothing moves: the request selects no partition.")

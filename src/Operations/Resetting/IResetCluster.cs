@@ -2,8 +2,8 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Operations.Resetting;
 
-/// <summary>The way of a front end to read the facts for a <see cref="GroupReset"/>, with its caller's rights.
-/// </summary>
+/// <summary>Reads the groups, topics and offsets that a <see cref="GroupReset"/> needs. The CLI and HTTP each
+/// implement it, with the rights of their caller.</summary>
 internal interface IResetCluster
 {
     /// <summary>Returns the offsets of a group, or null if it does not exist.</summary>

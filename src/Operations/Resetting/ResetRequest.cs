@@ -16,6 +16,9 @@ internal sealed record ResetRequest(string Group, ResetTarget Target)
     /// <summary>The new offset of each partition, as from a file.</summary>
     public IReadOnlyDictionary<TopicPartition, long>? Offsets { get; init; }
 
+    /// <summary>True if the time was given as a bare number, which may be seconds or a date by mistake.</summary>
+    public bool IsTimeANumber { get; init; }
+
     /// <summary>The group whose offsets are copied.</summary>
     public string? SourceGroup { get; init; }
 }

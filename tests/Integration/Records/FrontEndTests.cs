@@ -1,4 +1,6 @@
+using System.Reflection;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using KRaftSharp.Tests.Integration.Tool;
 
 namespace KRaftSharp.Tests.Integration.Records;
@@ -13,14 +15,17 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     private const string Quota = "POST /v1/quotas:alter";
     private const string Replay = "POST /v1/topics/t/dead-letters:replay?dry_run=true";
 
-    /// <summary>Topic t has ten records in the first of two partitions, and the group billing is at offset 4.</summary>
+    /// <summary>Topic t has ten records in the first of two partitions, and the group billing is at offset 4.
+    /// The record of topic old has a timestamp in seconds.</summary>
     public async ValueTask InitializeAsync()
     {
         if ((await node.SendAsync("GET /v1/groups/billing")).Status != 200)
         {
             await node.DoAsync("topics create t -p 2");
+            await node.DoAsync("topics create old -c retention.ms=-1");
             await node.DoAsync("topics create compacted -c cleanup.policy=compact");
             await node.DoAsync("produce t -p 0", string.Join('\n', Enumerable.Range(0, 10)));
+            await node.DoAsync("produce old -f json", """{"value":"x","timestamp":1798860000}""");
             await node.DoAsync("groups reset-offsets billing t:0 --to-offset 4 --execute");
         }
     }
@@ -37,7 +42,11 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData("t --to-offset -1", "{'to':'offset','value':-1,'topics':['t']}", "t-0 gets 0 instead of -1")]
     [InlineData("--shift-by 7", "{'to':'shift','value':7}", "t-0 gets 10 instead of 11")]
     [InlineData("t --to-datetime 9000000000000", "{'to':'timestamp','value':9000000000000,'topics':['t']}", "future")]
-    [InlineData("t --to-datetime 1971-01-01Z", "{'to':'timestamp','value':31536000000,'topics':['t']}", "repeats")]
+    [InlineData("t --to-datetime 1971-01-01Z", "{'to':'timestamp','value':1,'topics':['t']}", "repeats")]
+    [InlineData("t --to-datetime 1000", "{'to':'timestamp','value':1000,'topics':['t']}", "repeats")]
+    [InlineData("old --to-datetime 2000", "{'to':'timestamp','value':2000,'topics':['old']}", "repeats")]
+    [InlineData("old --to-datetime 20260101", "{'to':'timestamp','value':20260101,'topics':['old']}", "repeats")]
+    [InlineData("old --to-datetime 1798864000", "{'to':'timestamp','value':1798864000,'topics':['old']}", "repeats")]
     public async Task Reset_SameInput_HasTheSamePlanAndWarnings(string arguments, string body, string warning)
     {
         ToolRun run = await node.DoAsync($"groups reset-offsets billing {arguments}");
@@ -64,10 +73,17 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData(
         "groups reset-offsets billing --to-datetime 1798864000000000", Reset,
         "{'to':'timestamp','value':1798864000000000}", "after the year 9999")]
+    [InlineData("groups reset-offsets billing --since 2026", Reset, "{'to':'timestamp','value':2026}", "a date or")]
+    [InlineData(
+        "groups reset-offsets billing --since 20260101", Reset, "{'to':'timestamp','value':20260101}", "a date or")]
+    [InlineData(
+        "groups reset-offsets billing --since 202601012400", Reset, "{'to':'timestamp','value':202601012400}",
+        "a date or")]
     [InlineData(
         "groups reset-offsets biling --to-latest", "POST /v1/groups/biling/offsets:reset", "{'to':'latest'}",
         "billing")]
     [InlineData("groups delete none", "DELETE /v1/groups/none", "", "")]
+    [InlineData("groups delete none", "DELETE ~/consumer-groups/none", "", "none")]
     [InlineData("topics create a/b", Create, "{'topic_name':'a/b'}", "")]
     [InlineData("topics create t", Create, "{'topic_name':'t'}", "exists")]
     [InlineData("topics create n -p 0", Create, "{'topic_name':'n','partitions_count':0}", "")]
@@ -91,6 +107,19 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData(
         "configs alter broker 1 --set kraftsharp.x=1", "PUT ~/brokers/1/configs/kraftsharp.x", "{'value':'1'}",
         "not known")]
+    [InlineData(
+        "configs alter broker 1 --set log.retention.ms=1x", "POST ~/brokers/1/configs:alter",
+        "{'data':[{'name':'log.retention.ms','value':'1x'}]}", "1x")]
+    [InlineData(
+        "configs alter broker default --set log.retention.ms=1x", "PUT ~/broker-configs/log.retention.ms",
+        "{'value':'1x'}", "1x")]
+    [InlineData(
+        "configs alter broker default --set log.retention.ms=1x", "POST ~/broker-configs:alter",
+        "{'data':[{'name':'log.retention.ms','value':'1x'}]}", "1x")]
+    [InlineData(
+        "configs alter topic t --set retention.ms=1x", "PUT ~/topics/t/configs/retention.ms", "{'value':'1x'}", "")]
+    [InlineData(
+        "configs alter broker-logger 1 --set root=LOUD", "PUT /v1/brokers/1/loggers/root", "{'level':'LOUD'}", "LOUD")]
     [InlineData("topics delete none", "DELETE ~/topics/none", "", "none")]
     [InlineData("topics delete __consumer_offsets", "DELETE ~/topics/__consumer_offsets", "", "internal")]
     [InlineData(
@@ -102,6 +131,33 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData(
         "partitions reassign t:0 --brokers 7 --execute", "POST /v1/reassignments",
         "{'moves':[{'topic':'t','partition':0,'replicas':[7]}]}", "7")]
+    [InlineData(
+        "partitions cancel t:0", "POST /v1/reassignments", "{'moves':[{'topic':'t','partition':0}]}",
+        "No reassignment")]
+    [InlineData("balance --drain 7", "POST /v1/balance?dry_run=true", "{'drain':[7]}", "there is no broker 7")]
+    [InlineData("balance --drain 7", "POST /v1/brokers/7:drain?dry_run=true", "", "roker 7")]
+    [InlineData("balance --throttle 0", "POST /v1/balance?dry_run=true", "{'throttle_bytes':0}", "throttle")]
+    [InlineData("quorum remove-voter 7", "DELETE /v1/quorum/voters/7", "", "voter")]
+    [InlineData(
+        "quorum add-voter 7 --listener CONTROLLER=127.0.0.1:1", "POST /v1/quorum/voters",
+        "{'voter_id':7,'directory_id':'AAAAAAAAAAAAAAAAAAAABw','endpoints':[]}", "")]
+    [InlineData(
+        "mirror create a/b --source 127.0.0.1:1", "POST /v1/mirrors", "{'name':'a/b','source':'127.0.0.1:1'}",
+        "The name of a mirror")]
+    [InlineData("mirror alter none --topics x", "POST /v1/mirrors/none:alter", "{'topics':'x'}", "no mirror")]
+    [InlineData("mirror promote none", "POST /v1/mirrors/none:promote", "", "no mirror")]
+    [InlineData("mirror failover none", "POST /v1/mirrors/none:failover", "", "no mirror")]
+    [InlineData("mirror delete none", "DELETE /v1/mirrors/none", "", "no mirror")]
+    [InlineData(
+        "acls add --principal a --topic t --operation read", "POST /v1/acls",
+        "{'principal':'a','resources':[{'type':'TOPIC','name':'t'}],'operations':['READ']}", "not a valid principal")]
+    [InlineData(
+        "acls remove --topic t --execute",
+        "DELETE ~/acls?resource_type=TOPIC&resource_name=t&pattern_type=LITERAL&operation=ANY&permission=ANY", "",
+        "No Authorizer")]
+    [InlineData("tokens create", "POST /v1/tokens", "", "token")]
+    [InlineData("tokens renew AAAA", "POST /v1/tokens/none:renew", "", "token")]
+    [InlineData("tokens expire AAAA", "DELETE /v1/tokens/none", "", "token")]
     [InlineData("cluster unregister 7", "DELETE /v1/brokers/7", "", "7")]
     [InlineData(
         "quotas set --user a producer_byte_rate=-1", Quota,
@@ -152,6 +208,15 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData(
         "groups reset-offsets biling t --to-latest", "POST /v1/groups/biling/offsets:reset?dry_run=true",
         "{'to':'latest','topics':['t']}", "Did you mean")]
+    [InlineData(
+        "configs alter topic t --delete retention.ms --dry-run", "DELETE ~/topics/t/configs/retention.ms?dry_run=true",
+        "", "Nothing to reset")]
+    [InlineData(
+        "configs alter broker 1 --delete log.retention.ms --dry-run",
+        "DELETE ~/brokers/1/configs/log.retention.ms?dry_run=true", "", "Nothing to reset")]
+    [InlineData(
+        "configs alter broker default --delete log.retention.ms --dry-run",
+        "DELETE ~/broker-configs/log.retention.ms?dry_run=true", "", "Nothing to reset")]
     public async Task DryRun_SameInput_HasTheSameWarnings(string command, string request, string body, string warning)
     {
         ToolRun run = await node.DoAsync(command);
@@ -160,6 +225,46 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
         Assert.True(reply.Status < 300, $"{reply}");
         AssertWarned(warning, run, reply.Warnings);
         Assert.Equal(10, (await node.SearchAsync("t")).Hits.Length);
+    }
+
+    /// <summary>Each of these calls succeeds in a released front end, so that one may only warn.</summary>
+    [Theory]
+    [InlineData("cluster unregister 1", "DELETE /v1/brokers/1?dry_run=true", "Broker 1 is running")]
+    [InlineData("search t --since 20260101", "GET /v1/topics/t/search?from_ms=20260101", "a date or")]
+    [InlineData("transactions fence typo", "POST /v1/transactions/typo:abort", "ransactional")]
+    [InlineData("users remove none --dry-run", "POST /v1/users/none:remove?dry_run=true", "would end 0 SCRAM")]
+    public async Task DoubtfulInput_IsNamedByBoth(string command, string request, string cause)
+    {
+        var reply = await node.SendAsync(request);
+        ToolRun run = await node.RunAsync(command, "n\n", onTerminal: true);
+
+        Assert.All([run.Error + run.Output, reply.Warnings + reply.Body], text => Assert.Contains(cause, text));
+    }
+
+    [Fact]
+    public async Task Tables_HaveEachRouteThatChangesSomething()
+    {
+        // The CLI has no command for these, or it is a client of the route itself.
+        Regex exempt = new("/session|/faults|/schema-re|fence$|/throttle|^DELETE /v1/balance|:batch|^POST /v3.*/acls$");
+        string[] requests =
+        [
+            .. from method in typeof(FrontEndTests).GetMethods()
+               from row in method.GetCustomAttributes<InlineDataAttribute>()
+               from text in row.Data.OfType<string>()
+               select text.Split('?')[0].Replace("~", "/v3/clusters/c"),
+        ];
+        JsonNode api = JsonNode.Parse((await node.SendAsync("GET /openapi/v1.json")).Body)!;
+        string[] routes =
+        [
+            .. from path in api["paths"]!.AsObject()
+               from method in path.Value!.AsObject()
+               where method.Key is "post" or "put" or "patch" or "delete"
+               select $"{method.Key.ToUpperInvariant()} {path.Key}",
+        ];
+
+        Assert.Contains("DELETE /v1/brokers/{broker_id}", routes);
+        Assert.DoesNotContain(routes, route => !exempt.IsMatch(route)
+            && !requests.Any(new Regex($"^{Regex.Replace(route, "{.*?}", "[^/:]+")}$").IsMatch));
     }
 
     [Fact]

@@ -56,6 +56,8 @@ public sealed class TimeTextTests
     [InlineData("1798459200", "1798459200000")]
     [InlineData("2026", "a date or")]
     [InlineData("20261228", "a date or")]
+    [InlineData("010126", "a date or")]
+    [InlineData("20261231240000", "a date or")]
     [InlineData("20261228120000", "a date or")]
     [InlineData("1798459200000000000", "13 digits")]
     public void Parse_UnclearTime_IsRefused(string text, string expected) =>

@@ -81,9 +81,6 @@ internal sealed class FieldCheck(RequestUrl url)
     private static string ListFields(BodyObject owner) =>
         $"The fields here are {string.Join(", ", owner.Shape.Fields.Select(field => field.Name.Text))}";
 
-    private static string ShowExample(BodyObject owner) =>
-        owner.Shape.Example is { } example ? $". For example: {example}" : "";
-
     private static string? AdviseSpelling(FieldName name, BodyObject owner)
     {
         FieldName[] meant = [.. owner.Shape.Fields.Select(field => field.Name).Where(name.MayMean)];
@@ -127,7 +124,9 @@ internal sealed class FieldCheck(RequestUrl url)
 
         if (owner.Shape.Decisive is { } decisive && !owner.Known.ContainsKey(decisive))
         {
-            return $"It may stand for '{decisive}', which is missing. {ListFields(owner)}{ShowExample(owner)}";
+            return owner.Shape.Example is { } example
+                ? $"It is not ignored, because '{decisive}' is missing. {ListFields(owner)}. For example: {example}"
+                : $"It may stand for '{decisive}', which is missing. {ListFields(owner)}";
         }
 
         return owner.Known.Count == 0 ? ListFields(owner) : null;

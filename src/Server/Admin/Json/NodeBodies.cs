@@ -39,7 +39,8 @@ internal sealed record NodeSample(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TopicFault>? TopicFaults { get; init; }
 
-    /// <summary>What the node's next start would lack. Null if nothing, and on an older release.</summary>
+    /// <summary>A warning about the node's next start, such as a removed keytab. Null if its check finds nothing, and
+    /// from a node of an older release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? NextStart { get; init; }
 

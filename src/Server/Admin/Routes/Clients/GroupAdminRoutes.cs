@@ -87,6 +87,7 @@ internal sealed class GroupAdminRoutes(AdminServices services)
         {
             Topics = body.Topics?.Select(topic => (topic, (int[]?)null)).ToArray(),
             Partitions = body.Partitions,
+            IsTimeANumber = true,
         };
         ResetFacts facts = new(services, call.Caller);
         PlannedReset plan;

@@ -11,6 +11,7 @@ using KRaftSharp.Benchmarks.Idle;
 using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Benchmarks.Mirror;
 using KRaftSharp.Benchmarks.Partitions;
+using KRaftSharp.Benchmarks.Quorum;
 using KRaftSharp.Benchmarks.Registry;
 using KRaftSharp.Benchmarks.Report;
 using KRaftSharp.Benchmarks.Tail;
@@ -146,6 +147,19 @@ if (args is ["cores", ..])
 if (args is ["tail", ..])
 {
     return await new TailBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
+}
+
+// "quorum OPTION VALUE...": kills and commits on our Raft and on DotNext's, for scripts/bench.sh quorum.
+if (args is ["quorum", ..])
+{
+    return await new EngineTrial(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
+}
+
+// "voter ENGINE ID DIRECTORY PORT...": one process of that trial.
+if (args is ["voter", ..])
+{
+    await VoterProcess.ServeAsync(args[1..]);
+    return 0;
 }
 
 // "growth": the steps of a log at two sizes, for scripts/bench.sh growth.

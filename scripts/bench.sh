@@ -14,6 +14,7 @@
 #   idle         the CPU time, memory and start of nodes without clients, beside another checkout
 #   mirror       the first copy beside kcat and a producer; the lag; 1,000 and 10,000 partitions
 #   outbox       the outbox and the inbox on PostgreSQL, beside Wolverine
+#   quorum       our Raft beside DotNext.Net.Cluster: records lost in two schedules of kills; commits per second
 #   registry     the schema registry: lookups, registrations, failover, memory and start
 #   scale        very many partitions, groups and connections: memory, failover and start
 #   secure       SASL_SSL: throughput, CPU per GB, authentications per second

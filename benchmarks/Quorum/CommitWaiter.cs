@@ -1,21 +1,49 @@
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Benchmarks.Quorum;
 
-/// <summary>Completes waits for offsets as they are committed.</summary>
+/// <summary>Completes waits for offsets as they are committed, and remembers the names of the committed records.
+/// </summary>
 internal sealed class CommitWaiter(int nodeId) : IQuorumListener
 {
     private readonly PriorityQueue<TaskCompletionSource, long> _waits = new();
+    private readonly HashSet<string> _names = [];
     private readonly Lock _lock = new();
     private long _committed = -1;
+    private int? _leadsIn;
 
-    /// <summary>The epoch in which this node leads.</summary>
-    public TaskCompletionSource<int> Epoch { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>The epoch in which this node leads, or null.</summary>
+    public int? LeadsIn
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _leadsIn;
+            }
+        }
+    }
 
-    public Task WaitFor(long offset)
+    public bool HasApplied(string name)
     {
         lock (_lock)
         {
+            return _names.Contains(name);
+        }
+    }
+
+    /// <summary>Fails if the leadership of this epoch ends first, because the next leader can commit another record at
+    /// the same offset.</summary>
+    public Task WaitFor(int epoch, long offset)
+    {
+        lock (_lock)
+        {
+            if (epoch != _leadsIn)
+            {
+                return Task.FromException(LeaderChanged());
+            }
+
             if (offset <= _committed)
             {
                 return Task.CompletedTask;
@@ -31,6 +59,8 @@ internal sealed class CommitWaiter(int nodeId) : IQuorumListener
     {
         lock (_lock)
         {
+            _names.UnionWith(
+                batches.SelectMany(batch => batch.Records).OfType<TopicRecord>().Select(it => it.Name.TrimEnd()));
             _committed = batches[^1].LastOffset;
             while (_waits.TryPeek(out TaskCompletionSource? wait, out long offset) && offset <= _committed)
             {
@@ -44,9 +74,15 @@ internal sealed class CommitWaiter(int nodeId) : IQuorumListener
 
     public void HandleLeaderChange(LeaderAndEpoch leader)
     {
-        if (leader.IsLeader(nodeId))
+        lock (_lock)
         {
-            Epoch.TrySetResult(leader.Epoch);
+            _leadsIn = leader.IsLeader(nodeId) ? leader.Epoch : null;
+            while (_leadsIn is null && _waits.TryDequeue(out TaskCompletionSource? wait, out _))
+            {
+                wait.SetException(LeaderChanged());
+            }
         }
     }
+
+    private static InvalidOperationException LeaderChanged() => new("the leader changed before the commit");
 }

@@ -20,72 +20,67 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Benchmarks.Quorum;
 
-/// <summary>Our quorum with the server's own sockets and disk.</summary>
-internal sealed class OwnEngine : IQuorumEngine
+/// <summary>A voter of our quorum, with the server's own sockets and disk.</summary>
+internal sealed class OwnVoter : IVoter
 {
     private const string Cluster = "AAAAAAAAAAAAAAAAAAAAAA";
 
-    private readonly List<RaftDriver> _drivers = [];
-    private readonly List<SocketListener> _listeners = [];
-    private readonly List<CommitWaiter> _waiters = [];
+    // The other fields of a TopicRecord fill it up to about 200 bytes.
+    private const int NameBytes = 180;
+
     private readonly Lock _lock = new();
-    private readonly VersionedRecord[] _records = [new(new TopicRecord { Name = new string('x', 180) }, 0)];
-    private RaftDriver _leader = null!;
-    private CommitWaiter _waiter = null!;
-    private int _epoch;
+    private readonly CommitWaiter _waiter;
+    private readonly RaftDriver _driver;
+    private readonly int _port;
+    private SocketListener _listener = null!;
 
-    public async Task StartAsync(string directory)
+    public OwnVoter(int id, int[] ports, string directory)
     {
-        VoterSet voters = VoterSet.FromEndpoints(
-            FreePorts.Take(3).Select((port, id) => new PeerEndpoint(id, "127.0.0.1", port)));
-        foreach (Voter voter in voters.All)
-        {
-            CommitWaiter waiter = new(voter.Id);
-            RaftDriver driver = new(
-                new RaftOptions
-                {
-                    NodeId = voter.Id,
-                    DirectoryId = default,
-                    ClusterId = Cluster,
-                    Voters = voters,
-                },
-                new DiskStorage(),
-                Path.Combine(directory, $"{voter.Id}"),
-                new SocketTransport($"raft-{voter.Id}", TimeProvider.System, NullLogger.Instance),
-                TimeProvider.System,
-                new Prng((ulong)voter.Id),
-                NullLogger.Instance);
-            driver.Register(waiter);
-            _drivers.Add(driver);
-            _waiters.Add(waiter);
-            _listeners.Add(Listen(driver, voter.Endpoint.Port));
-            await driver.StartAsync();
-        }
-
-        Task<int> elected = await Task.WhenAny(_waiters.Select(waiter => waiter.Epoch.Task));
-        int leader = _waiters.FindIndex(waiter => waiter.Epoch.Task == elected);
-        (_leader, _waiter, _epoch) = (_drivers[leader], _waiters[leader], await elected);
+        _port = ports[id];
+        _waiter = new CommitWaiter(id);
+        _driver = new RaftDriver(
+            new RaftOptions
+            {
+                NodeId = id,
+                DirectoryId = default,
+                ClusterId = Cluster,
+                Voters = VoterSet.FromEndpoints(
+                    ports.Select((port, voter) => new PeerEndpoint(voter, "127.0.0.1", port))),
+            },
+            new DiskStorage(),
+            directory,
+            new SocketTransport($"raft-{id}", TimeProvider.System, NullLogger.Instance),
+            TimeProvider.System,
+            new Prng((ulong)id),
+            NullLogger.Instance);
+        _driver.Register(_waiter);
     }
 
-    public Task CommitAsync()
+    public bool IsLeader => _waiter.LeadsIn is not null;
+
+    public Task StartAsync()
     {
-        long offset;
+        _listener = Listen(_driver, _port);
+        return _driver.StartAsync();
+    }
+
+    public Task CommitAsync(string name)
+    {
+        VersionedRecord[] records = [new(new TopicRecord { Name = name.PadRight(NameBytes) }, 0)];
         lock (_lock)
         {
-            offset = _leader.TryAppend(_epoch, _records)
-                ?? throw new InvalidOperationException("the leader changed during the measurement");
+            return _waiter.LeadsIn is { } epoch && _driver.TryAppend(epoch, records) is { } offset
+                ? _waiter.WaitFor(epoch, offset)
+                : throw new InvalidOperationException("this voter does not lead");
         }
-
-        return _waiter.WaitFor(offset);
     }
+
+    public bool HasApplied(string name) => _waiter.HasApplied(name);
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_drivers.Select(driver => driver.ShutdownAsync()));
-        foreach (SocketListener listener in _listeners)
-        {
-            await listener.DisposeAsync();
-        }
+        await _driver.ShutdownAsync();
+        await _listener.DisposeAsync();
     }
 
     private static SocketListener Listen(RaftDriver driver, int port)

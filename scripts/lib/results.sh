@@ -50,10 +50,16 @@ list_results() {
   awk -F'\t' '$1 == "failed" { print "failed: " $3 }' "$1"/*.log
 }
 
+# seconds_of_classes LOG...: prints the seconds of each class's passed tests, a tab and the class, the slowest first.
+seconds_of_classes() {
+  awk -F'\t' '$1 == "passed" { sub(/\(.*/, "", $3); sub(/\.[^.]*$/, "", $3); took[$3] += $2 }
+    END { for (name in took) printf "%.3f\t%s\n", took[name], name }' "$@" | LC_ALL=C sort -rn
+}
+
 # list_slow_classes FOLDER: names the classes that make the default tier slow. Durations depend on the machine, so the
 # limit is a share of the run.
 list_slow_classes() {
-  awk -F'\t' '$1 == "passed" { sub(/\(.*/, "", $3); sub(/\.[^.]*$/, "", $3); took[$3] += $2; all += $2 }
-    END { for (name in took) if (took[name] > 10 && took[name] > all / 40) printf "slow: %s, %d s\n", name, took[name] }' \
-    "$1"/*.log
+  seconds_of_classes "$1"/*.log | awk -F'\t' '{ took[NR] = $1; name[NR] = $2; all += $1 } END {
+    for (at = 1; at <= NR; at++) if (took[at] > 10 && took[at] > all / 40) printf "slow: %s, %d s\n", name[at], took[at]
+  }'
 }

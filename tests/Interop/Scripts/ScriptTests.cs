@@ -172,6 +172,20 @@ public sealed class ScriptTests : IDisposable
             """), StringComparison.Ordinal);
 
     [Fact]
+    public async Task Ci_AtItsEnd_ListsTheStepsAndTheTwentySlowestClassesOfBothTiers() => Assert.Matches(
+        @"default tier\n +7 s +tests/Unit\n.*second tier.*\n +7 s +tests/Unit\.Rest\n(.*\n){4}"
+        + @" +60 s  A\.C30\n(.*\n){18} +22 s  A\.C11\n31 passed, 0 failed, 0 skipped\n$",
+        await RunAsync(FakeSdk + """
+            cp -R "$origin/.ci" .
+            cat >scripts/test.sh <<'TESTS'
+            mkdir -p artifacts/tests; echo "10:00:00  tests/Unit${1:+.Rest}, 7 s: 30 passed"
+            for n in $(seq 30); do printf 'passed\t%s.2\tA.C%s.Run(x: 1.5)\n' $n $n; done >artifacts/tests/A.log
+            TESTS
+            echo : | tee scripts/check.sh scripts/publish.sh >scripts/lib/install-clients.sh
+            bash .ci/run
+            """));
+
+    [Fact]
     public async Task Test_WithoutOptions_BuildsOnceInstallsNothingAndCountsTheRest() => Assert.Matches(
         "\nleft to --all: 4 tests.*\n4 passed, 0 failed, 0 skipped\nbuild tests/Tests.slnf .*Analyzers=false.*\n$",
         await RunAsync(FakeSdk + """

@@ -6,26 +6,24 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
-/// <summary>
-/// Kafka's own kafka-dump-log reads what we wrote. Runs where KRAFTSHARP_KAFKA_HOME names Kafka's folder.
-/// </summary>
+/// <summary>Kafka's own kafka-dump-log reads what we wrote.</summary>
+[Trait("Category", "Slow")]
 public sealed class KafkaToolTests : IDisposable
 {
-    private static readonly string? Tool = Environment.GetEnvironmentVariable("KRAFTSHARP_KAFKA_HOME") is null or ""
-        ? null
-        : Path.Combine(Architecture.SourceTree.Root, "scripts", "lib", "kafka-tool.sh");
+    private static readonly string Tool = Repository.PathOf("scripts", "lib", "kafka-tool.sh");
 
     private readonly LogFixture _fixture = new();
+
+    private static string? MissingKafka => Environment.GetEnvironmentVariable("KRAFTSHARP_KAFKA_HOME") is null or ""
+        ? "Kafka's tools are not there (KRAFTSHARP_KAFKA_HOME names Kafka's folder, java runs them)"
+        : null;
 
     public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task DumpLog_ReadsSegmentsIndexesAndSnapshots()
     {
-        if (Tool is null)
-        {
-            return;
-        }
+        Require.All(MissingKafka);
 
         _fixture.Options = _fixture.Options with { SegmentBytes = 20_000, IndexIntervalBytes = 500 };
         using (PartitionLog log = _fixture.Open())
@@ -82,7 +80,7 @@ public sealed class KafkaToolTests : IDisposable
 
     private static async Task<string> DumpAsync(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Tool!) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(Tool) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.ArgumentList.Add("dump-log");
         foreach (string argument in arguments)
         {

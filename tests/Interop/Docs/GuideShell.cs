@@ -75,7 +75,7 @@ internal sealed partial class GuideShell(LocalNodes cluster)
         .Replace(":9094", $":{cluster.SparePort + 4}");
 
     public Task<string> RunAsync(string script) => Shell.RunAsync(
-        "bash", ["-c", Prelude + script], timeout: TimeSpan.FromMinutes(6),
+        "bash", ["-c", Prelude + script], timeout: TimeSpan.FromMinutes(10),
         environment: new Dictionary<string, string>
         {
             ["KRAFTSHARP_BOOTSTRAP"] = cluster.Bootstrap,

@@ -5,7 +5,10 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller;
 
-/// <summary>The committed metadata. A controller reverts to it when it loses leadership.</summary>
+/// <summary>The metadata image of the committed records.</summary>
+/// <remarks>The active controller works with a newer image, which includes the records that it has only appended. If it
+/// loses the leadership, these may never commit, so it returns to this image. A standby controller has no other.
+/// </remarks>
 internal sealed class CommittedState(IReadOnlyList<VersionedRecord> bootstrapRecords)
 {
     private readonly MetadataTransaction _transaction = new();
@@ -59,6 +62,7 @@ internal sealed class CommittedState(IReadOnlyList<VersionedRecord> bootstrapRec
         Image = delta.Apply(reader.SnapshotId, reader.LastContainedTimestampMs);
     }
 
-    /// <summary>Adopts an equal image, so that only one copy stays in memory.</summary>
+    /// <summary>Replaces the image with the controller's latest one when both end at the same offset. They are equal
+    /// then, and only one copy stays in memory.</summary>
     public void Share(MetadataImage same) => Image = same;
 }

@@ -11,7 +11,11 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller;
 
-/// <summary>The controller's logic. It depends only on state and uses no clock, disk or network.</summary>
+/// <summary>Passes each request to the class for its subject, and returns the records and the response.</summary>
+/// <remarks>These classes append nothing, and use no disk or network. They read the image and the time from
+/// <see cref="ControllerState"/>, so tests and <see cref="ControllerDryRun"/> can call them without a quorum. A case
+/// with <c>OwnMessages</c> is a request that Kafka lacks, which travels as a tagged field of one of Kafka's requests;
+/// see docs/internals/protocol.md.</remarks>
 internal sealed class ControllerDecisions
 {
     private readonly ControllerState _state;
@@ -105,6 +109,7 @@ internal sealed class ControllerDecisions
     /// <summary>Handles the requests that count against controller_mutation_rate.</summary>
     private ControllerDecision DecideTopics(in ControllerRequestContext context, IApiMessage request, long nowMs)
     {
+        // From this version of each API on, a client above its quota is rejected, and not only throttled.
         short strictFrom = request switch
         {
             CreateTopicsRequest => 6,
@@ -112,7 +117,8 @@ internal sealed class ControllerDecisions
             _ => 3,
         };
 
-        // Kafka charges a validation too, so the real request that follows it finds the quota used up.
+        // A request that only validates is free. Kafka charges it too, so there the real request that follows finds the
+        // quota used up.
         MutationQuota quota =
             request is CreateTopicsRequest { ValidateOnly: true } or CreatePartitionsRequest { ValidateOnly: true }
                 ? MutationQuota.Unlimited

@@ -2,7 +2,9 @@ using KRaftSharp.Quorum.Controller.State;
 
 namespace KRaftSharp.Quorum.Controller;
 
-/// <summary>The schedule of the active controller's periodic tasks, on the monotonic clock.</summary>
+/// <summary>The times of the active controller's periodic tasks, on the monotonic clock. The tasks are a NoOpRecord in
+/// an idle log, the return of leaderships to preferred replicas, unclean elections, and the removal of expired tokens.
+/// </summary>
 internal sealed class ControllerSchedule(ControllerOptions options)
 {
     /// <summary>The delay between the rounds of a large rebalance.</summary>

@@ -7,6 +7,9 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>Handles UpdateFeatures (KIP-584, KIP-778). Applies all updates of a request or none.</summary>
+/// <remarks>A feature is a named level for the whole cluster, such as metadata.version. A level can be raised only if
+/// every registered broker and every controller that still belongs to the cluster (<see cref="Presence"/>) supports it.
+/// </remarks>
 internal sealed class FeatureControl(ControllerState state)
 {
     private const string MinInsyncReplicas = "min.insync.replicas";
@@ -32,6 +35,8 @@ internal sealed class FeatureControl(ControllerState state)
             ?? state.MetadataVersion.Level;
         foreach (var update in request.FeatureUpdates.OrderByDescending(IsMetadataVersion))
         {
+            // A controller that lacks this level may be gone for good, or may not have found this new leader yet. The
+            // request waits until that is known.
             if (CheckControllers(update.Feature, update.MaxVersionLevel, Presence.Unknown) is not null)
             {
                 return ControllerDecision.Premature;

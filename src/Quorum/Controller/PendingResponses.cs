@@ -5,6 +5,10 @@ using KRaftSharp.Quorum.Controller.State;
 namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>An ordered queue of responses that wait for their records to commit.</summary>
+/// <remarks>The controller decides with records that are not committed yet. Say it has appended the topic <c>orders</c>
+/// at offset 100, and a second request to create that topic arrives. The response "already exists" has no records, but
+/// it would be false if offset 100 never committed. So each response waits for all records that were appended before
+/// it. Belongs to the controller's strand.</remarks>
 internal sealed class PendingResponses
 {
     private readonly Queue<Waiting> _waiting = new();
@@ -26,7 +30,8 @@ internal sealed class PendingResponses
         _waiting.Enqueue(new Waiting(_lastOffset, request, response, done));
     }
 
-    /// <summary>Keeps a request that cannot be decided yet until the next <see cref="Resume"/>.</summary>
+    /// <summary>Keeps a request that cannot be decided yet (<see cref="ControllerDecision.Premature"/>). The next
+    /// <see cref="Resume"/> decides it again.</summary>
     public void Postpone(Action decide) => _postponed.Add(decide);
 
     public void Resume()

@@ -17,8 +17,13 @@ namespace KRaftSharp.Quorum.Controller;
 
 /// <summary>The controller, active only on the quorum leader. It runs on one strand. For each decision it appends
 /// records, replays them immediately, and responds after they commit.</summary>
-/// <remarks>Keeps a committed image and a latest image that share unchanged parts. On loss of leadership it reverts to
-/// the committed image with one assignment.</remarks>
+/// <remarks>
+/// <para>It keeps two images of the metadata, which share their unchanged parts. The latest image has all appended
+/// records, and decisions read it, so a request need not wait for the commit of the one before. The committed image has
+/// only the records that a majority has stored. On loss of leadership the controller returns to that image with one
+/// assignment.</para>
+/// <para>Begin with <see cref="Process"/>. The README.md in this directory follows a request through all steps.</para>
+/// </remarks>
 public sealed class QuorumController : IQuorumListener
 {
     private static readonly TimeSpan Never = Timeout.InfiniteTimeSpan;
@@ -40,7 +45,11 @@ public sealed class QuorumController : IQuorumListener
     private volatile bool _isActive;
     private int _epoch = -1;
     private long _activatedMs;
+
+    // The offset after the last record that this controller has appended in its epoch, or -1.
     private long _appendedEnd = -1;
+
+    // The time for which the timer is set.
     private long _wakeAtMs = long.MaxValue;
 
     public QuorumController(
@@ -98,6 +107,8 @@ public sealed class QuorumController : IQuorumListener
             _sessions.OnArrival(heartbeat.BrokerId, heartbeat.BrokerEpoch, _time.MonotonicMs());
         }
 
+        // A broker whose metadata log has another history than this quorum's must not register, even with the same
+        // cluster id. See docs/internals/histories.md.
         if (Introduction.In(request)?.ConflictsWith(_quorum.History) == true)
         {
             return new(ErrorResponses.Create(request, ErrorCode.InconsistentClusterId));
@@ -191,7 +202,8 @@ public sealed class QuorumController : IQuorumListener
 
     private Presence PresenceOf(int controllerId)
     {
-        // A former controller that is now a broker fetches too. Its registration as a broker speaks for it.
+        // A node that was a controller and is now only a broker fetches the log too, but that does not make it a
+        // controller. Its features are checked in its registration as a broker.
         bool isBroker = _state.Image.Cluster.Brokers.ContainsKey(controllerId);
         long sinceMs = _time.MonotonicMs() - _options.BrokerSessionTimeoutMs;
         if (_quorum.Voters.Contains(controllerId) || (!isBroker && _quorum.LastObservedMs(controllerId) > sinceMs))

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>The heartbeat state of a broker. Only the active controller keeps it, in memory.</summary>
+/// <summary>The heartbeat state of one broker process. Only the active controller keeps it, in memory; see
+/// <see cref="BrokerSessions"/>.</summary>
 internal sealed class BrokerSession(int brokerId, long epoch)
 {
     private long _arrivalMs = long.MinValue;
@@ -24,8 +25,8 @@ internal sealed class BrokerSession(int brokerId, long epoch)
     /// <summary>The broker's position in the metadata log.</summary>
     public long MetadataOffset { get; set; } = -1;
 
-    /// <summary>The last offset of the controlled shutdown. The broker may stop once all active brokers reach
-    /// it.</summary>
+    /// <summary>The offset of the last record with which the controller began the broker's controlled shutdown. The
+    /// broker may stop once all active brokers have read that record.</summary>
     public long? ShutdownOffset { get; set; }
 
     /// <summary>The connection of the last request, or null if it has closed or fallen silent.</summary>

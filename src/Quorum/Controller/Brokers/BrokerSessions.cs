@@ -4,7 +4,12 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>The sessions of registered brokers, by id.</summary>
+/// <summary>The sessions of registered brokers, by id. A session is the time for which a broker's last heartbeat
+/// counts.</summary>
+/// <remarks>With the default timeout of 9 seconds, a broker that was last heard at second 100 is fenced at second 109.
+/// Heartbeats are not written to the metadata log, so a newly elected controller knows of none, and gives every broker
+/// a full timeout. A session also remembers the connection of its heartbeats, from which <see cref="EarlyFencing"/>
+/// learns of a crash before the timeout. See docs/internals/quorum.md.</remarks>
 internal sealed class BrokerSessions(int sessionTimeoutMs)
 {
     private volatile ImmutableSortedDictionary<int, BrokerSession> _sessions =
@@ -50,8 +55,11 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
         && session is { HasContact: true, ConnectionId: not null }
         && nowMs - session.LastHeardMs < sessionTimeoutMs;
 
-    /// <summary>True if the silent process is the registered one, and no heartbeat contradicts its silence.</summary>
-    /// <remarks>An early heartbeat does not: a broker that no longer receives anything can still send one.</remarks>
+    /// <summary>True if the process that the voters report as silent is the registered one, and no heartbeat
+    /// contradicts the report.</summary>
+    /// <remarks>A heartbeat contradicts it only if it has unfenced the broker since, or has arrived more than a silence
+    /// timeout later. An earlier one proves little: a broker that no longer receives anything can still send a
+    /// heartbeat.</remarks>
     public bool Confirms(SilentNode node) => Find(node.NodeId) is { } session && session.Epoch == node.BrokerEpoch
         && session.UnfencedMs <= node.SinceMs
         && !(session.HasContact && session.LastHeardMs - node.TimeoutMs > node.SinceMs);
@@ -65,7 +73,8 @@ internal sealed class BrokerSessions(int sessionTimeoutMs)
     }
 
     /// <summary>Returns the unfenced brokers whose sessions have expired.</summary>
-    /// <remarks>Each is checked only in its turn, because heartbeats arrive while the one before is fenced.</remarks>
+    /// <remarks>The sequence is lazy on purpose. While the caller fences one broker, a heartbeat of the next can
+    /// arrive, and that broker must then stay.</remarks>
     public IEnumerable<int> Expired(ClusterImage cluster, long nowMs) => Unfenced(cluster)
         .Where(session => nowMs - session.LastHeardMs >= sessionTimeoutMs).Select(session => session.BrokerId);
 

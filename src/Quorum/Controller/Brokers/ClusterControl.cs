@@ -7,7 +7,11 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>Registration of brokers and controllers.</summary>
+/// <summary>Registers and unregisters brokers and controllers.</summary>
+/// <remarks>Each start of a broker is a new incarnation, with a random id. Its registration gives it a broker epoch,
+/// which is the offset of the registration's record: a broker that is registered at offset 500 sends the epoch 500 in
+/// its later requests. So the controller can reject a delayed request of an earlier process. A new incarnation begins
+/// fenced, and <see cref="HeartbeatControl"/> unfences it.</remarks>
 internal sealed class ClusterControl(ControllerState state, BrokerSessions sessions, PartitionControl partitions)
 {
     /// <param name="nextOffset">The offset of the next record. A new broker epoch is the offset of its
@@ -35,8 +39,9 @@ internal sealed class ClusterControl(ControllerState state, BrokerSessions sessi
             record.Fenced = true;
             if (existing is not null)
             {
-                // The old incarnation has ended, cleanly or not. Remove its leaderships, and remove it from each ISR
-                // that has other members until the new incarnation catches up.
+                // The old incarnation has ended, so it leaves its leaderships and ISRs. A broker sends its previous
+                // epoch only after a clean shutdown. Without that epoch it may have lost unflushed records, and must
+                // not stay eligible as a leader.
                 partitions.RemoveBroker(
                     request.BrokerId, records, mayHaveLostData: request.PreviousBrokerEpoch != existing.Epoch);
             }

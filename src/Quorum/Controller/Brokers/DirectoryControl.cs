@@ -9,6 +9,8 @@ namespace KRaftSharp.Quorum.Controller.Brokers;
 
 /// <summary>Handles AssignReplicasToDirs, in which brokers report the log directory of each replica
 /// (KIP-858).</summary>
+/// <remarks>The controller needs this when a disk fails. The broker's heartbeat then names only the failed directory,
+/// and the controller finds the replicas in it and gives their partitions other leaders.</remarks>
 internal sealed class DirectoryControl(ControllerState state, PartitionControl partitions)
 {
     public ControllerDecision Assign(AssignReplicasToDirsRequest request)

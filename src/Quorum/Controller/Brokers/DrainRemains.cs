@@ -5,13 +5,17 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>The cordon and the throttles that the balancer has set on a broker. They end with its registration, because
-/// the next broker with that id is another one. Its other configs stay, as in Kafka.</summary>
+/// <summary>Removes the configs that the balancer has left on a broker, when that broker is unregistered.</summary>
+/// <remarks>To empty broker 4, the balancer cordons it, so that it gets no new replicas, and throttles its replication.
+/// Both are configs of the id 4. If they stayed, a new machine with that id would never get a replica. The broker's
+/// other configs stay, as in Kafka.</remarks>
 internal static class DrainRemains
 {
     public static IEnumerable<VersionedRecord> Remove(ConfigsImage configs, int id)
     {
         ConfigResource broker = ConfigResource.Broker(id);
+
+        // The balancer notes its work in the configs of all brokers. Only a throttle that has such a note is its own.
         var run = configs.Written(ConfigResource.DefaultBroker);
         foreach ((string key, string value) in configs.Written(broker))
         {

@@ -5,14 +5,27 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>Decides which brokers are fenced before their session expires: dead ones, and silent ones that another
-/// broker can replace. Belongs to the controller's strand.</summary>
+/// <summary>Decides which brokers are fenced before their session expires. Belongs to the controller's strand.
+/// </summary>
+/// <remarks>
+/// <para>Kafka waits for the whole session of a crashed broker, by default 9 seconds, and its partitions have no
+/// working leader for that long. This class ends the session early in two cases.</para>
+/// <para>A broker is dead if its heartbeat connection has closed, the voters have lost its pulse connections, and its
+/// listener refuses a new connection (<see cref="LivenessProbes"/>). A killed process shows all three signs at once. A
+/// firewall can imitate a single sign, so one is not enough.</para>
+/// <para>A broker is silent if a majority of the voters no longer gets its pulses, the heartbeats that each node sends
+/// eight times a second. That happens after a power loss or in a network partition. A silent broker may still serve
+/// clients, so it is fenced only if others can take over (<see cref="Successors"/>). See docs/internals/quorum.md.
+/// </para>
+/// </remarks>
 internal sealed class EarlyFencing
 {
     private readonly ControllerState _state;
     private readonly BrokerSessions _sessions;
     private readonly Func<bool> _isActive;
     private readonly Action<int, string, IReadOnlyCollection<int>> _fence;
+
+    // The nodes that still have their pulse connections to the voters. None of them counts as dead.
     private IReadOnlyCollection<int> _running = [];
 
     /// <param name="fence">Receives the broker, the reason, and the brokers that should not take over.</param>

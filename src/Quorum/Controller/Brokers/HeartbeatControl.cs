@@ -8,6 +8,10 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
 /// <summary>Handles broker heartbeats: fencing, unfencing and controlled shutdown.</summary>
+/// <remarks>A broker begins fenced: it may neither lead nor join an ISR. If it has registered at offset 500, it is
+/// unfenced once it asks for that in a heartbeat which reports the metadata offset 500 or more. A broker that wants to
+/// stop first gives up its leaderships (controlled shutdown). It may stop when all active brokers have read those
+/// changes, so that none of them still sends clients to it.</remarks>
 internal sealed class HeartbeatControl(ControllerState state, BrokerSessions sessions, PartitionControl partitions)
 {
     private const short FenceVersion = 0;

@@ -5,11 +5,17 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>Detects dead brokers: an address that accepted a connection in a broker's life now refuses one. Any other
-/// refusal proves nothing, because Kafka's controllers need no route to the brokers.</summary>
-/// <remarks>Standby controllers look for the addresses too, so that they can judge as soon as they are elected.
-/// Belongs to the controller's strand; the callbacks run on it.</remarks>
+/// <summary>Finds out whether a broker's process is dead, by opening a connection to its listener (a probe).</summary>
+/// <remarks>
+/// <para>A refused connection alone proves nothing, because Kafka's controllers need no route to the brokers, and a
+/// firewall may always refuse them. So when a broker registers, this class searches its listeners for an address that
+/// accepts a connection. Only a later refusal at that address counts, and only while <see cref="EarlyFencing"/> sees
+/// the other signs of death.</para>
+/// <para>Standby controllers search for the addresses too, so that they can judge as soon as they are elected. Belongs
+/// to the controller's strand; the callbacks run on it. See docs/internals/quorum.md.</para>
+/// </remarks>
 /// <param name="mayBeDead">Tests if all other signs of a broker's death are present.</param>
+/// <param name="refused">Receives the id of a broker that is found dead.</param>
 internal sealed class LivenessProbes(
     ControllerOptions options,
     ITransport transport,
@@ -98,7 +104,8 @@ internal sealed class LivenessProbes(
         }
     }
 
-    // An address that several brokers advertise, such as localhost, leads to one of them at most.
+    // An address that several brokers advertise, such as localhost:9092, leads to one of them at most, so it is
+    // skipped. The inter-broker listener is tried first.
     private IEnumerable<PeerEndpoint> AddressesOf(BrokerRegistration broker) =>
         from listener in broker.Listeners
         let address = new PeerEndpoint(broker.Id, listener.Value.Host, listener.Value.Port)

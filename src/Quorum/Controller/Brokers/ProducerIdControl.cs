@@ -5,7 +5,10 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>Allocates unique blocks of producer ids.</summary>
+/// <summary>Handles AllocateProducerIds: gives a broker a block of 1,000 ids, which the broker hands out to producers.
+/// </summary>
+/// <remarks>The record stores only the start of the next block, so no id is ever given twice, not even by a later
+/// controller.</remarks>
 internal sealed class ProducerIdControl(ControllerState state)
 {
     public const int BlockSize = 1000;

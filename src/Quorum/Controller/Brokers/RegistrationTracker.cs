@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>Updates sessions and writes log messages after a node registers or unregisters.</summary>
+/// <summary>Applies the effects of a registration that are not metadata records. It starts or removes the broker's
+/// session, writes to the server log, and reports a rejected broker to the cluster's health.</summary>
 internal sealed class RegistrationTracker(
     ControllerState state, BrokerSessions sessions, ILogger logger, ConditionBoard conditions)
 {
@@ -28,7 +29,8 @@ internal sealed class RegistrationTracker(
             }
             else
             {
-                // After a crash, the broker's previous session has to end first.
+                // After a crash, the broker is rejected as a duplicate until its previous session has ended. That is
+                // normal, so it may last one session longer than other rejections before it is reported.
                 bool waits = result.ErrorCode == ErrorCode.DuplicateBrokerRegistration;
                 string error = ErrorCodes.KafkaName(result.ErrorCode);
                 string cause = $"The controller rejects {subject} with {error}";

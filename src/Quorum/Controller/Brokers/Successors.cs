@@ -5,12 +5,18 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Brokers;
 
-/// <summary>Finds the in-sync replicas that can take over from a silent broker, because they are still heard.</summary>
+/// <summary>Finds the in-sync replicas that can take over from a silent broker.</summary>
+/// <remarks>A silent broker is one whose pulses no longer reach the voters; see <see cref="EarlyFencing"/>. Say broker
+/// 1 leads a partition with the ISR 1, 2, 3, and the rack of brokers 1 and 2 loses its network. The ordinary rule would
+/// elect broker 2, and a moment later broker 3. So a parameter <c>unheard</c> has the brokers whose latest pulses are
+/// missing too, and this class passes them over.</remarks>
 internal static class Successors
 {
-    /// <summary>Tests if fencing helps some partition and harms none. The broker may still serve its clients, so a
-    /// partition must neither lose its leader nor go to a replica that lacks records.</summary>
-    /// <remarks>A partition with one replica does not object, or one such topic would delay all others.</remarks>
+    /// <summary>True if fencing the broker harms no partition, and is of use. The broker may still serve its clients,
+    /// so each partition that it leads needs another in-sync replica that is heard and may lead.</summary>
+    /// <remarks>A partition with only one replica cannot get another leader. It does not prevent the fencing, or one
+    /// such topic would delay the failover of all others. But a broker that has only such partitions is not fenced
+    /// early.</remarks>
     public static bool Exist(ControllerState state, int brokerId, IReadOnlyCollection<int> unheard)
     {
         bool helps = false;
@@ -36,7 +42,8 @@ internal static class Successors
         return helps || !isOnlyReplica;
     }
 
-    /// <summary>Replaces each new leader that is not heard, so that its partition does not move twice.</summary>
+    /// <summary>Changes the records of a fencing: where they elect an unheard broker, an in-sync replica that is heard
+    /// becomes the leader instead, if there is one.</summary>
     public static void Prefer(
         ControllerState state, IReadOnlyList<VersionedRecord> records, IReadOnlyCollection<int> unheard)
     {

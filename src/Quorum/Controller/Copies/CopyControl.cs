@@ -9,8 +9,16 @@ using static KRaftSharp.Quorum.Controller.State.CopyRecords;
 
 namespace KRaftSharp.Quorum.Controller.Copies;
 
-/// <summary>Decides one change of the topics that a mirror or a restore has created. A topic that has been deleted, or
-/// that has another owner, is left out.</summary>
+/// <summary>Decides one change of the topics that a mirror or a restore has created, and adds its records to a list.
+/// </summary>
+/// <remarks>
+/// <para>Such a topic is a copy, and the mirror or restore is its owner. A copy keeps the offsets of its original, so
+/// it is closed to producers until its <see cref="CopyPhase"/> is Writable. There are two ways to that phase. A
+/// promotion holds the topics, compares them with the source, and then opens or releases them. A failover or a restore
+/// lets the leaders abort the open transactions, and then opens the topics.</para>
+/// <para>The sender may be late. So a topic that has been deleted, or that has another owner, is left out of the
+/// change. See docs/internals/mirror.md.</para>
+/// </remarks>
 internal sealed class CopyControl(ControllerState state, MirrorChangeData change, List<VersionedRecord> records)
 {
     private const int MaxReasonLength = 4000;
@@ -34,9 +42,12 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
         Store(new CopiedTopic(topicId, _owner, sourceTopicId, state.WallClockMs()));
     }
 
-    /// <summary>Merges the leaders' reports, so that a repeated or late one changes nothing.</summary>
-    /// <param name="fenced">Receives the positions of those from a former leader, whose successor would not know them.
-    /// </param>
+    /// <summary>Stores what the leaders of the copies report: the source's latest leader epoch, and the offsets that
+    /// they skip because the source has deleted them. The values only grow, so a repeated or late report changes
+    /// nothing.</summary>
+    /// <param name="fenced">Receives the positions in the request of the rejected reports. A report is rejected if its
+    /// topic no longer follows the source, or if it is from a former leader, because the new leader would not know of
+    /// it.</param>
     public ApiError Progress(List<int> fenced)
     {
         Dictionary<Uuid, CopiedTopic> changed = [];
@@ -61,7 +72,8 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
             records.Add(Record(MirrorKeys.Partition(report.TopicId, report.PartitionIndex), MirrorKeys.Encode(after)));
             CopiedTopic copy = changed.GetValueOrDefault(report.TopicId, stored);
 
-            // A copy begins with the losses of the mirrors before it. Their later ones are skips here too.
+            // If the source is itself a mirror's copy, the first report brings what that copy has lost so far. Its
+            // later losses arrive here as skipped offsets.
             lost += known is null ? Math.Max(0, report.UpstreamLost - copy.Lost) : 0;
             bool getsId = copy.SourceTopicId.IsZero && !report.SourceTopicId.IsZero;
             if (lost > 0 || report.MayLackTombstones || getsId || !copy.Upstream.SequenceEqual(report.Upstream))
@@ -80,7 +92,9 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
         return ApiError.None;
     }
 
-    /// <summary>Holds all topics or none. An earlier promotion loses its hold.</summary>
+    /// <summary>Stops the appends to the named topics for a promotion, in all of them or in none. If an earlier
+    /// promotion holds a topic, this one takes it over.</summary>
+    /// <param name="hold">The id of the promotion, which its later requests must carry.</param>
     public ApiError Hold(long hold) => Named().Find(static copy => !copy.IsFollowing) is { } other
         ? Changed(other)
         : StoreAll(Named().Select(copy => copy with { Phase = CopyPhase.Held, Hold = hold }));
@@ -105,7 +119,8 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
         where copy.Phase is not (CopyPhase.Aborting or CopyPhase.Writable)
         select copy with { Phase = CopyPhase.Aborting, Hold = CopiedTopic.NoHold, Reason = null });
 
-    /// <summary>Opens all topics or none: those of a hold, or without a hold those that have been aborted.</summary>
+    /// <summary>Opens the named topics to producers, all of them or none. Each must be held by the promotion that sends
+    /// the request. If the request has no hold, each must be in the phase Aborting.</summary>
     public ApiError Open()
     {
         List<CopiedTopic> closed = Named().FindAll(static copy => copy.IsClosed);
@@ -126,7 +141,9 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
         return ApiError.None;
     }
 
-    /// <summary>Gives all topics of an owner the same shift, because a transaction can span them.</summary>
+    /// <summary>Chooses the number that is added to each producer id in a copy, so that the source's producer 42 is not
+    /// taken for this cluster's producer 42. All topics of an owner get the same shift, because a transaction can span
+    /// them.</summary>
     private long ChooseShift()
     {
         if (Owned().FirstOrDefault(static copy => copy.IsClosed) is { } earlier)
@@ -134,7 +151,8 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
             return _image.Mirrors.ProducerIdShift(earlier.TopicId);
         }
 
-        // Clusters that were set up from one example have the same id, so the address counts too.
+        // The shift is a hash of the source and this cluster. Clusters that were set up from one example configuration
+        // have the same id, so the source's address is part of the hash.
         MirrorDefinition? mirror = _owner.IsRestore ? null : _image.Mirrors.Definitions[_owner.Name];
         string origin = mirror is null ? _owner.Name : $"{mirror.SourceClusterId} {mirror.Servers}";
         return _image.Cluster.Brokers.Values.All(static one => one.Features.ContainsKey(KnownFeatures.CopyOrigins))
@@ -142,7 +160,7 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
             : ForeignBatches.CommonShift;
     }
 
-    // A controller of Apache Kafka deletes a topic without its state.
+    // If a controller of Apache Kafka has deleted the topic, its state as a copy has stayed behind.
     private bool IsOwned(CopiedTopic copy) => copy.Owner == _owner && _image.Topics.ById.ContainsKey(copy.TopicId);
 
     private CopiedTopic? Find(Uuid topicId) =>

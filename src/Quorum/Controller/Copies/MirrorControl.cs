@@ -8,14 +8,23 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Copies;
 
-/// <summary>Decides the changes of mirrors, and creates topics that are closed to writers from their first moment.
-/// </summary>
+/// <summary>Decides the changes of mirrors and restores.</summary>
+/// <remarks>
+/// <para>A mirror copies topics from another cluster, and a restore copies them from a backup. Both keep the offsets.
+/// If a producer wrote to the new topic first, it would take offset 0, which belongs to a copied record. So this class
+/// creates a topic together with the record that closes it to producers, in one batch. <see cref="CopyControl"/>
+/// decides the later changes of such a topic.</para>
+/// <para>Kafka has no metadata records for this state, so it is stored as configs with reserved keys
+/// (<c>MirrorKeys</c>). Kafka has no request for it either, so a change arrives as a tagged field of
+/// AssignReplicasToDirs. See docs/internals/mirror.md.</para>
+/// </remarks>
 internal sealed class MirrorControl(ControllerState state, TopicCreation topics, PartitionCreation partitions)
 {
     private const int MaxLoginBytes = 2 * 1024 * 1024;
     private const int MaxKeyLength = 8000;
 
-    // More would not fit into one batch. The records that matter come first.
+    // More records would not fit into one batch. A larger change, such as the opening of very many partitions, is
+    // split. The records that change a topic's phase come first, and the removal of leftover keys follows.
     private const int MaxAtomicRecords = 30_000;
 
     private MirrorsImage Mirrors => state.Image.Mirrors;
@@ -159,7 +168,8 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
             return new(ErrorCode.InvalidRequest, "The mirror's addresses, topic pattern or credentials are too long.");
         }
 
-        // An earlier login can have more parts than this one.
+        // Long credentials are split over several keys. The earlier ones can have had more parts than the new ones, so
+        // all parts are removed first.
         string name = change.Owner;
         records.AddRange(Mirrors.KeysWith(MirrorKeys.Logins(name)).Select(static key => Record(key, null)));
         records.Add(Record(MirrorKeys.Definition + name, MirrorKeys.Encode(mirror)));
@@ -243,7 +253,8 @@ internal sealed class MirrorControl(ControllerState state, TopicCreation topics,
         return ApiError.None;
     }
 
-    // The marker of log reports came with the same release as closed topics.
+    // Every broker must be able to keep a topic closed. That has no feature of its own: each broker that registers the
+    // feature of log reports can do it.
     private ApiError CheckBrokers() => state.Image.Cluster.Brokers.Values
         .FirstOrDefault(static broker => !broker.Features.ContainsKey(KnownFeatures.LogReports)) is { } other
         ? new(

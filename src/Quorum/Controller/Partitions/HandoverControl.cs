@@ -6,9 +6,17 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
-/// <summary>Decides the requests with a <see cref="HandoverData"/>.</summary>
-/// <remarks>Each change is one that fencing, an unclean restart or a preferred election could make, so it is safe in
-/// any epoch. That matters, because the sender's metadata may hang on the same disk.</remarks>
+/// <summary>Decides the requests with which a replica gives up its role because its disk fails it, or asks for its
+/// leadership back. They are AlterPartition requests with a <see cref="HandoverData"/>.</summary>
+/// <remarks>
+/// <para>Say broker 1 leads a partition with the ISR 1, 2, 3, and its disk hangs. It still sends heartbeats, so it is
+/// not fenced, and the producers would wait for as long as the disk does. So broker 1 asks to leave the ISR, and names
+/// the replicas that can write. If one of them is in the ISR, the controller elects it. Otherwise nothing changes. When
+/// the disk works and broker 1 is in the ISR again, it reclaims the leadership.</para>
+/// <para>A request to leave is accepted even with an old leader epoch, because the sender's metadata may hang on the
+/// same disk. That is safe: each change is one that fencing, an unclean restart or a preferred election could make too.
+/// See docs/internals/broker.md.</para>
+/// </remarks>
 internal sealed class HandoverControl(ControllerState state)
 {
     /// <summary>Returns the error, and the change unless there is none to make.</summary>
@@ -28,6 +36,9 @@ internal sealed class HandoverControl(ControllerState state)
 
         int[] isr = request.IsReclaim ? partition.Isr : [.. partition.Isr.Where(member => member != brokerId)];
         int minIsr = MinIsr(topic, partition);
+
+        // A replica that gives up its copy will empty its log and fetch it again, so it must also leave the ELR. That
+        // is granted only while enough other replicas are in sync.
         bool givesUp = request.GivesUp && isr.Length >= IsrRules.NeededForRenewal(minIsr, partition.Replicas.Length);
         if (!partition.Isr.Contains(brokerId) && !(givesUp && partition.Elr.Contains(brokerId)))
         {
@@ -39,7 +50,8 @@ internal sealed class HandoverControl(ControllerState state)
             partition, replica => candidates.Contains(replica) && state.Image.Cluster.IsActive(replica));
         bool isFollowerLeaving = !request.IsReclaim && brokerId != partition.Leader;
 
-        // A follower that leaves must help: its leader can write, and acks=all stays possible.
+        // A follower may leave only if that helps: its leader can write, and acks=all stays possible without the
+        // follower. Any other change needs a member of the ISR that can lead.
         bool helps = isFollowerLeaving
             ? mayLead(partition.Leader) && (givesUp || IsrRules.CanSpare(isr, brokerId, minIsr))
             : isr.Any(mayLead);

@@ -7,7 +7,13 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
 /// <summary>Handles AlterPartition: validates and applies the ISR changes that leaders propose.</summary>
-/// <remarks>Version 2 sends broker ids only. Version 3 adds their broker epochs (KIP-903).</remarks>
+/// <remarks>
+/// <para>A leader sees which followers keep up, but only the controller may change the ISR, because it elects the next
+/// leader from it. A proposal carries the leader epoch and the partition epoch on which it is based. If the leader
+/// proposes with partition epoch 7 and the controller is at 8, the leader has missed a change, and is rejected.</para>
+/// <para>Version 2 sends broker ids only. Version 3 adds their broker epochs (KIP-903), so that a follower which has
+/// restarted since its last fetch cannot join.</para>
+/// </remarks>
 internal sealed class IsrControl(ControllerState state)
 {
     private readonly HandoverControl _handovers = new(state);

@@ -1,14 +1,16 @@
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
-/// <summary>The ground on which a leader was chosen.</summary>
+/// <summary>Says how safe the choice of a partition's new leader is.</summary>
 internal enum LeaderChoice
 {
-    /// <summary>It is in the ISR or the ELR, or there is no leader.</summary>
+    /// <summary>The leader is in the ISR or the ELR, and so has all committed records. Also used if no leader is found.
+    /// </summary>
     Clean,
 
-    /// <summary>Its log holds each acknowledged record that any replica holds.</summary>
+    /// <summary>The leader is in neither set, but its log holds each acknowledged record that any replica still holds.
+    /// </summary>
     Recovered,
 
-    /// <summary>It may lack acknowledged records that another replica holds.</summary>
+    /// <summary>The leader may lack acknowledged records that another replica holds.</summary>
     Lossy,
 }

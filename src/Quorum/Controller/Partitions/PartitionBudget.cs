@@ -5,6 +5,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
 /// <summary>Counts the replicas that one request adds against each broker's <see cref="PartitionLimit"/>.</summary>
+/// <remarks>The image does not yet have the earlier topics of the same request. If a broker has room for 100 more
+/// replicas and two topics each want 60 of them, this count lets the first pass and rejects the second.</remarks>
 internal sealed class PartitionBudget(MetadataImage image)
 {
     private readonly Dictionary<int, int> _taken = [];

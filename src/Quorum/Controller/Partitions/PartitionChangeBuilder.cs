@@ -8,10 +8,15 @@ namespace KRaftSharp.Quorum.Controller.Partitions;
 /// <summary>Computes a partition change: leader, ISR, eligible leader replicas (ELR), recovery state and the completion
 /// of a reassignment.</summary>
 /// <remarks>
-/// With ELR (KIP-966), a replica stays eligible if it leaves the ISR and the ISR is then below min.insync.replicas. The
-/// high watermark cannot advance in that state, so the replica has all acknowledged records. Without ELR, the last
-/// member stays in the ISR unless it may have lost records. The leader epoch increases when the leader changes or a
-/// replica is removed. Before metadata version 3.6-IV0 it also increases when the ISR shrinks.
+/// <para>The caller sets the wanted ISR or replicas, and <see cref="Build"/> derives the rest. The current leader stays
+/// if it can. Otherwise the first replica leads that is in the ISR and for which <c>mayLead</c> is true. With an empty
+/// ISR it comes from the ELR, and without either <see cref="RecoveryCase"/> decides.</para>
+/// <para>With ELR (KIP-966), a replica stays eligible if it leaves the ISR and the ISR is then below
+/// min.insync.replicas. Say that minimum is 2, and the ISR shrinks from 1, 2 to 1. The high watermark cannot advance in
+/// that state, so replica 2 keeps all acknowledged records, and can take over if broker 1 fails. Without ELR, the last
+/// member stays in the ISR unless it may have lost records.</para>
+/// <para>The leader epoch increases when the leader changes or a replica is removed. Before metadata version 3.6-IV0 it
+/// also increases when the ISR shrinks.</para>
 /// </remarks>
 internal sealed class PartitionChangeBuilder(
     PartitionContext context, int partitionId, PartitionRegistration partition, Func<int, bool> mayLead)
@@ -38,7 +43,8 @@ internal sealed class PartitionChangeBuilder(
     /// <summary>A broker that may have lost records and must leave the ELR.</summary>
     public int? UncleanShutdown { get; init; }
 
-    /// <summary>A broker whose replica is a new one, because the old one is gone or given up.</summary>
+    /// <summary>A broker whose replica starts again with an empty log, because its directory is gone or it has given up
+    /// a damaged copy. The controller forgets that this replica was once in sync.</summary>
     public int? Replaced { get; init; }
 
     /// <summary>Returns the change record, or null if nothing changes.</summary>
@@ -49,6 +55,8 @@ internal sealed class PartitionChangeBuilder(
         _elr = TargetElr();
         LeaderChoice choice = Elect(record);
         bool isUnclean = choice != LeaderChoice.Clean;
+
+        // A record that names a leader raises the leader epoch, even if it is the same leader.
         if (record.Leader == PartitionRegistration.NoLeaderChange && partition.Replicas.Except(_replicas).Any())
         {
             record.Leader = partition.Leader;
@@ -98,8 +106,9 @@ internal sealed class PartitionChangeBuilder(
         && record.RemovingReplicas is null && record.AddingReplicas is null && record.LeaderRecoveryState < 0
         && record.Directories is null;
 
-    /// <summary>Completes a reassignment once its new replicas are in the ISR (KIP-455). One that lowers the
-    /// replication factor waits for all that stay, because it would shrink the ISR (KAFKA-19975).</summary>
+    /// <summary>Completes a reassignment once its new replicas are in the ISR (KIP-455). A reassignment that lowers the
+    /// replication factor also waits until all replicas that stay are in the ISR, because it would otherwise shrink the
+    /// ISR too far (KAFKA-19975).</summary>
     private void CompleteReassignment()
     {
         (_isr, _replicas) = ([.. TargetIsr], [.. TargetReplicas]);
@@ -127,7 +136,9 @@ internal sealed class PartitionChangeBuilder(
                 .Order(),
         ];
 
-    /// <summary>True if the last member of an ISR without ELR must not lead again for its place alone.</summary>
+    /// <summary>True if the ISR may become empty although the cluster has no ELR.</summary>
+    /// <remarks>Without ELR, the last member normally stays in the ISR, and leads again when it returns. That is wrong
+    /// if it is no replica any more, or if it may have lost records which another replica still has.</remarks>
     private bool DropsLastMember()
     {
         if (!partition.Isr.Any(_replicas.Contains))
@@ -215,7 +226,8 @@ internal sealed class PartitionChangeBuilder(
         (_isr.Contains(replica) || (_isr.Count == 0 && _elr.Contains(replica))) && mayLead(replica);
 
     /// <summary>Returns the replicas that were in sync when the high watermark last moved, and are no longer eligible
-    /// (KIP-966). Without a leader, the last one comes first. Kafka keeps only that one.</summary>
+    /// (KIP-966). If the partition has no leader, its last leader comes first. Kafka keeps only that last leader, but
+    /// <see cref="LogRanking"/> needs them all.</summary>
     private List<int> LastKnownElr(PartitionChangeRecord record, LeaderChoice choice)
     {
         if (!context.HasElr || _isr.Count >= context.MinIsr || choice == LeaderChoice.Lossy)

@@ -7,7 +7,8 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
-/// <summary>Updates leaders and ISRs when brokers join or leave, and runs requested elections.</summary>
+/// <summary>Updates leaders and ISRs when brokers join or leave, and runs requested elections. It finds the affected
+/// partitions, and <see cref="PartitionChangeBuilder"/> computes the change of each.</summary>
 /// <remarks>Scans all partitions, at about 1 ms per 10,000. That is cheaper than an index, which would have to track
 /// every record and every revert to the committed state.</remarks>
 internal sealed class PartitionControl(ControllerState state)
@@ -54,8 +55,8 @@ internal sealed class PartitionControl(ControllerState state)
     public void Recover(TopicImage topic, int id, List<VersionedRecord> records) =>
         Update(records, state.ContextOf(topic), id, topic.Partitions[id], state.Image.Cluster.IsActive, without: null);
 
-    /// <summary>Adds the record that makes a replica ineligible, because its broker has created it again in
-    /// place of one whose directory is gone.</summary>
+    /// <summary>Adds the record that takes a replica out of the ISR and the ELR. Its directory has failed, and its
+    /// broker has created the replica again in another directory, where it is empty.</summary>
     /// <param name="partition">The partition with the new directory.</param>
     public void Replace(
         int brokerId, TopicImage topic, int id, PartitionRegistration partition, List<VersionedRecord> records)

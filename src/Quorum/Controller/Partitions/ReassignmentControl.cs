@@ -9,6 +9,9 @@ namespace KRaftSharp.Quorum.Controller.Partitions;
 
 /// <summary>Handles reassignments (KIP-455). Adds the new replicas first, and removes the old ones once the new ones
 /// are in the ISR.</summary>
+/// <remarks>A move from the replicas 1, 2, 3 to 1, 2, 4 first gives the partition all four. Broker 4 copies the log
+/// like any follower. When the leader adds it to the ISR, <see cref="PartitionChangeBuilder"/> removes broker 3 in the
+/// same record.</remarks>
 internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignments assignments)
 {
     /// <summary>Starts or cancels reassignments. Version 1 can forbid replication factor changes (KIP-860).</summary>
@@ -152,7 +155,8 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
                 $"The replication factor is changed from {factor} to {target.Count}");
         }
 
-        // A replica that leaves frees its room only when the move has ended.
+        // Each new replica counts against its broker's limit of partitions at once. A replica that leaves still counts
+        // until the move has ended.
         error = budget.Take(target.Except(partition.Replicas));
         if (error.IsFailure)
         {

@@ -8,8 +8,10 @@ using KRaftSharp.Quorum.Topics;
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
 /// <summary>Receives the brokers' reports on partitions without a leader, and describes those partitions.</summary>
-/// <remarks>In KIP-966 the controller asks. Here brokers send without being asked, because networks are built in which
-/// a controller cannot reach them.</remarks>
+/// <remarks>After a power loss of all brokers, no replica is known to have all committed records. Each broker then
+/// reports where its log ends, <see cref="LogReports"/> collects the reports, and <see cref="RecoveryCase"/> decides
+/// whom to elect and when. In KIP-966 the controller asks for the reports. Here brokers send without being asked,
+/// because in many networks a controller cannot reach them. See docs/internals/recovery.md.</remarks>
 internal sealed class RecoveryControl(ControllerState state, PartitionControl partitions)
 {
     /// <summary>Stores the reports, and runs the elections that they allow.</summary>
@@ -40,8 +42,9 @@ internal sealed class RecoveryControl(ControllerState state, PartitionControl pa
         return new ControllerDecision(records, response, IsAtomic: false);
     }
 
-    /// <summary>Describes the partitions without a leader, in order. If not all fit, it prefers the users' topics,
-    /// and names as many topics as it can.</summary>
+    /// <summary>Describes the partitions without a leader, in the order of their names. If there are more than
+    /// <paramref name="maxPartitions"/>, it prefers the users' topics to internal ones, and takes one partition of each
+    /// topic before it takes a second.</summary>
     public ControllerDecision Describe(int maxPartitions)
     {
         var all = (

@@ -4,7 +4,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Quorum.Controller.Partitions;
 
-/// <summary>Puts the state of a partition without a leader into the words that health, console and tool show.</summary>
+/// <summary>Explains a <see cref="RecoveryCase"/> to an operator: which brokers the partition waits for, and what a
+/// forced election would lose. The health check, the console and the CLI show these texts.</summary>
 internal sealed class RecoveryDescription(RecoveryCase found, PartitionRegistration partition, ClusterImage cluster)
 {
     private readonly int[] _awaited = found.Absent.Count > 0 ? [.. found.Absent.Order()] : [.. found.Unknown];

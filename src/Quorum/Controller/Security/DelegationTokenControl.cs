@@ -9,7 +9,10 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Security;
 
-/// <summary>Creates, renews and expires delegation tokens (KIP-48, KIP-373). No record contains an HMAC.</summary>
+/// <summary>Creates, renews and expires delegation tokens (KIP-48, KIP-373).</summary>
+/// <remarks>A token lets a client log in as the token's owner without the owner's credentials. Its password is an HMAC
+/// of the token's id, which each node computes with the shared secret key. So no metadata record contains an HMAC.
+/// </remarks>
 internal sealed class DelegationTokenControl(ControllerState state, UserRemovalControl removals)
 {
     private readonly DelegationTokenOptions _options = state.Options.Tokens;
@@ -64,7 +67,8 @@ internal sealed class DelegationTokenControl(ControllerState state, UserRemovalC
         response.ExpiryTimestampMs = token.ExpirationTimestampMs;
         response.MaxTimestampMs = maxMs;
 
-        // Expired tokens take memory until they are removed.
+        // The limits above ignore expired tokens, but these take memory until they are removed. If the new token does
+        // not fit beside them, they are removed now.
         IReadOnlyList<VersionedRecord> removed = TokenLimits.HasRoom(token, Tokens) ? [] : RemoveExpired();
         return new ControllerDecision(
             [.. removed, new VersionedRecord(token.ToRecord(), 0)], response, IsAtomic: removed.Count == 0);

@@ -4,6 +4,8 @@ namespace KRaftSharp.Quorum.Controller.Security;
 
 /// <summary>The memory that delegation tokens may take. Every user can create them without an ACL, and every node
 /// keeps all of them.</summary>
+/// <remarks>Without limits, one user could fill the heap of all nodes. So one token may take 16 KiB, the tokens of one
+/// requester 4 MiB, and all tokens 16 MiB, by an estimate of their size in memory.</remarks>
 internal static class TokenLimits
 {
     private const int MaxTokenBytes = 16 * 1024;

@@ -7,15 +7,21 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Security;
 
-/// <summary>Removes the SCRAM credentials and the delegation tokens of a user in one decision, and then bars the user
-/// from new tokens until the brokers have closed its connections.</summary>
-/// <remarks>The bar is not in the metadata. The sender repeats its request after the connections are closed, which
-/// covers a change of the active controller.</remarks>
+/// <summary>Removes the SCRAM credentials and the delegation tokens of a user in one decision.</summary>
+/// <remarks>
+/// <para>The user's open connections outlive the removal. Over one of them, the user could create a new token and log
+/// in again with that. So the controller also bars the user from new tokens for five minutes, in which the sender has
+/// the brokers close those connections.</para>
+/// <para>The bar is not in the metadata, so a newly elected controller does not know it. To cover that case, the sender
+/// repeats its request after the connections are closed. See docs/internals/protocol.md.</para>
+/// </remarks>
 internal sealed class UserRemovalControl(ControllerState state)
 {
-    /// <summary>Longer than a broker keeps a forwarded request, and than the sender needs for all brokers.</summary>
+    /// <summary>The duration of a bar. It is longer than a broker keeps a forwarded request, and longer than the sender
+    /// needs to reach all brokers.</summary>
     public const long BarMs = 300_000;
 
+    // The number of SASL_PLAINTEXT among the security protocols. SASL_SSL follows it.
     private const short FirstSaslProtocol = 2;
 
     private readonly Dictionary<string, (string User, long EndMs)> _barred = new(StringComparer.Ordinal);

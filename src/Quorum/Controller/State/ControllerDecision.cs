@@ -11,7 +11,9 @@ internal sealed record ControllerDecision(
     /// <summary>A kraft.version upgrade that the quorum must apply or validate first.</summary>
     public short? KRaftVersion { get; init; }
 
-    /// <summary>The decision needs reports or fetches that have not arrived, and must be made again.</summary>
+    /// <summary>The result for a request that cannot be decided yet, because the controller still waits for the
+    /// brokers' log reports or for a sign of another controller. It decides the request again after a later request.
+    /// </summary>
     public static ControllerDecision Premature { get; } = new([], null);
 
     /// <summary>Creates a decision with a response and no records.</summary>

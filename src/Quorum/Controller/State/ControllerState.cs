@@ -5,8 +5,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Quorum.Controller.State;
 
-/// <summary>The input of controller decisions: the latest image, the options and the brokers' reports. Only replay
-/// changes the image.</summary>
+/// <summary>The input of the controller's decisions: the latest image, the options, the clocks and the brokers' reports
+/// on their logs. A decision never changes the image. It returns records, and <c>QuorumController</c> replays them.
+/// </summary>
 internal sealed class ControllerState(ControllerOptions options, Prng prng)
 {
     public ControllerOptions Options => options;

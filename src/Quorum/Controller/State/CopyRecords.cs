@@ -4,13 +4,17 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.State;
 
-/// <summary>The records that keep the state of a copied topic, and that go with the topic.</summary>
+/// <summary>Builds the records that remove the stored state of a copy, which is a topic that a mirror or a restore has
+/// created.</summary>
+/// <remarks>That state consists of configs with reserved keys (<see cref="MirrorKeys"/>). They belong to the cluster
+/// and not to the topic, so a RemoveTopicRecord alone would leave them behind.</remarks>
 internal static class CopyRecords
 {
     /// <summary>Returns the keys that a topic can have besides those of its partitions.</summary>
     public static string[] KeysOf(Uuid topicId) => [MirrorKeys.Topic + topicId, MirrorKeys.Shift + topicId];
 
-    /// <summary>Returns the records that go with the deletion of a topic.</summary>
+    /// <summary>Returns the records that must follow the deletion of a topic. They also remove its notes on missing
+    /// records (lacks), which an ordinary topic can have too.</summary>
     public static IEnumerable<VersionedRecord> Deletion(MetadataImage image, Uuid topicId) =>
         image.Mirrors.Values.ContainsKey(MirrorKeys.Lacks + topicId)
             ? Removal(image, topicId).Append(Record(MirrorKeys.Lacks + topicId, null))

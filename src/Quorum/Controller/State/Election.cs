@@ -12,6 +12,7 @@ internal enum Election
     /// <summary>Elects the best live replica if no ISR member can lead. Acknowledged records may be lost.</summary>
     Unclean,
 
-    /// <summary>The same at an operator's request, which does not wait for brokers that may be starting.</summary>
+    /// <summary>Like <see cref="Unclean"/>, but at an operator's request. It does not wait for brokers that may be
+    /// starting.</summary>
     Forced,
 }

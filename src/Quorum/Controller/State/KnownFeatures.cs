@@ -17,7 +17,8 @@ public static class KnownFeatures
     /// copied topics closed. It is never finalized, and its range includes 0, so Apache Kafka accepts it.</summary>
     public const string LogReports = "kraftsharp.log.reports";
 
-    /// <summary>Marks, in the same way, a broker that gives each origin of copies its own producer ids.</summary>
+    /// <summary>Marks, in the same way, a broker that supports a separate shift of producer ids for each mirror or
+    /// restore. While a broker lacks it, new copies get one common shift.</summary>
     public const string CopyOrigins = "kraftsharp.copy.origins";
 
     /// <summary>The features, sorted by name, as sent in registrations and in ApiVersions.</summary>

@@ -7,8 +7,9 @@ namespace KRaftSharp.Quorum.Controller.State;
 
 /// <summary>The latest reports of brokers on their logs of partitions without a leader. They are not in the metadata
 /// log: brokers repeat them until there is a leader.</summary>
-/// <remarks>A report holds for one leader epoch and one broker epoch, because a log changes only under a leader or at a
-/// restart.</remarks>
+/// <remarks>A report is valid for one leader epoch and one broker epoch, because a log changes only under a leader or
+/// at a restart. The reports on one partition in one leader epoch form a round. <see cref="RecoveryCase"/> decides from
+/// them; see docs/internals/recovery.md.</remarks>
 internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
 {
     /// <summary>The time for which an election waits for further reports, as in KIP-966.</summary>
@@ -49,7 +50,8 @@ internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
         }
     }
 
-    /// <summary>Sorts the replicas of a partition by what is known of them.</summary>
+    /// <summary>Sorts the replicas of a partition by whether they may lead, and whether they have a valid report.
+    /// </summary>
     public RecoveryCase CaseOf(Uuid topicId, int index, PartitionRegistration partition, Func<int, bool> mayLead)
     {
         Round? round = _rounds.GetValueOrDefault((topicId, index));

@@ -7,8 +7,14 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Quorum.Controller.State;
 
 /// <summary>The number of partitions that a broker can hold, as leader or follower (after KIP-578).</summary>
-/// <remarks>A broker registers it in the name of a feature, because a level has only 15 bits. Every controller stores
-/// such a feature, also Apache Kafka's, so the limit is known after a failover and while the broker is down.</remarks>
+/// <remarks>
+/// <para>Each replica takes heap, so one request for too many partitions could make a broker run out of memory. The
+/// limit lets the controller reject that request. By default it follows from the heap: 1 GiB allows 43,690 partitions.
+/// </para>
+/// <para>A broker registers its limit in the name of a feature, such as <c>kraftsharp.max.broker.partitions.43690</c>,
+/// because a feature's level has only 15 bits. Every controller stores such a feature, also Apache Kafka's, so the
+/// limit is known after a failover and while the broker is down.</para>
+/// </remarks>
 public static class PartitionLimit
 {
     public static readonly string Remedy = HealthCodes.NearPartitionLimit.Remedy;

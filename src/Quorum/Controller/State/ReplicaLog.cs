@@ -2,7 +2,8 @@ using KRaftSharp.Log.Epochs;
 
 namespace KRaftSharp.Quorum.Controller.State;
 
-/// <summary>The log of a replica, as its broker reports it while the partition has no leader.</summary>
+/// <summary>The log of a replica, as its broker reports it while the partition has no leader. <see cref="LogRanking"/>
+/// compares these reports.</summary>
 /// <param name="HighWatermark">After a restart, the last checkpointed value.</param>
 /// <param name="IsFlushed">True if the replica has flushed each record before it counted for an acknowledgement, and
 /// still has that disk.</param>

@@ -26,7 +26,8 @@ internal static class ConfigRules
         };
 
     /// <summary>Returns the value with which a stored config takes part in the check of a change, or null if it takes
-    /// no part. A removed key, or a value outside today's range, stays stored and must not block other keys.</summary>
+    /// no part. An earlier version may have stored a key that no longer exists, or a value outside today's range. Such
+    /// a config stays stored, and must not block the change of other keys.</summary>
     public static string? StoredValue(
         ConfigResource resource, KeyValuePair<string, string> stored, ICollection<string> changed,
         ControllerState state) => resource.Type switch

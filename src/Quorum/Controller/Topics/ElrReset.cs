@@ -5,9 +5,15 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Topics;
 
-/// <summary>Clears the ELR when min.insync.replicas changes, because it depends on the old value (KIP-966).</summary>
-/// <remarks>A ClearElrRecord also erases who was in sync, which <see cref="LogRanking"/> needs. Further records put
-/// that back, so that Apache Kafka and older releases replay the log to the same state.</remarks>
+/// <summary>Clears the eligible leader replicas (ELR) when min.insync.replicas changes (KIP-966).</summary>
+/// <remarks>
+/// <para>Say the minimum is 2, the ISR has only broker 1, and broker 2 is in the ELR. Broker 2 is eligible because
+/// nothing can be committed without a second replica. If the minimum becomes 1, broker 1 commits alone, and an election
+/// of broker 2 would lose those records.</para>
+/// <para>Kafka's ClearElrRecord also erases which replicas were last in sync, and <see cref="LogRanking"/> needs that.
+/// Its meaning cannot change, because Apache Kafka and older releases must replay the log to the same state. So further
+/// records put that list back. See docs/internals/recovery.md.</para>
+/// </remarks>
 internal static class ElrReset
 {
     /// <summary>Returns the records that must follow those of a config change.</summary>
@@ -45,7 +51,8 @@ internal static class ElrReset
         int minIsr = state.MinIsrOf(topic, after);
         foreach (int index in cleared.Partitions.Keys)
         {
-            // An ISR that is now large enough commits records without the others, so they are members no more.
+            // An ISR that now reaches the minimum commits records without the other replicas. That these were once in
+            // sync then says nothing about their logs, so the list stays empty.
             PartitionRegistration before = topic.Partitions[index];
             if (before.Isr.Length < minIsr && state.Reports.AreSentByAll(before.Replicas))
             {

@@ -12,7 +12,8 @@ namespace KRaftSharp.Quorum.Controller.Topics;
 /// <summary>Handles CreatePartitions.</summary>
 internal sealed class PartitionCreation(ControllerState state, ReplicaAssignments assignments)
 {
-    /// <param name="isForCopy">True for the mirror of the topics, which are closed to all others.</param>
+    /// <param name="isForCopy">True if a mirror adds partitions to its own topics. Nobody else may do that while a
+    /// topic is closed to producers.</param>
     public ControllerDecision Create(CreatePartitionsRequest request, MutationQuota quota, bool isForCopy = false)
     {
         CreatePartitionsResponse response = new();
@@ -110,8 +111,10 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
         return error;
     }
 
-    /// <summary>Kafka also counts the replicas that a move is about to remove. That is left out while the balancer
-    /// runs, because a user cannot know of its moves.</summary>
+    /// <summary>Returns the replication factor for the new partitions, from the topic's first partition.</summary>
+    /// <remarks>During a move from the brokers 1, 2, 3 to 1, 2, 4, that partition has four replicas, and Kafka gives
+    /// the new partitions four too. While the balancer runs, they get three, because a user cannot know of its moves.
+    /// </remarks>
     private int FactorOf(PartitionRegistration first) =>
         state.Image.Configs.Written(ConfigResource.DefaultBroker).Keys.Any(BalanceConfigs.IsRunKey)
             ? first.Replicas.Length - first.RemovingReplicas.Length

@@ -8,7 +8,9 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Quorum.Controller.Topics;
 
-/// <summary>Handles CreateTopics.</summary>
+/// <summary>Handles CreateTopics. For each topic it checks the name and the configs, places the replicas, and returns a
+/// TopicRecord with the records of the configs and the partitions. An error in one topic does not fail the others.
+/// </summary>
 internal sealed class TopicCreation(ControllerState state, ConfigControl configs, ReplicaAssignments assignments)
 {
     private const int MaxExemptPartitions = 200;
@@ -118,7 +120,8 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
             return MutationQuota.Exceeded;
         }
 
-        // The first group or transaction of a full cluster must still work.
+        // The brokers create internal topics such as __consumer_offsets at first use. These may exceed the brokers'
+        // limit of partitions, so that the first group or transaction of a full cluster still works.
         bool isExempt = state.Options.InternalTopics.Contains(topic.Name) && partitions.Count <= MaxExemptPartitions;
         error = budget.Take(isExempt ? [] : partitions.SelectMany(static partition => partition.Replicas));
         if (error.IsFailure)

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Quorum;
 
-/// <summary>Writes the lines of a <see cref="ConditionBoard"/>: events 3200 and 3201.</summary>
+/// <summary>Writes to the server log when a failure of a background task lasts, and when it ends: events 3200 and 3201.
+/// The <see cref="ConditionBoard"/> tracks these failures; see docs/internals/conditions.md.</summary>
 public static partial class ConditionLog
 {
     public const string Category = "kraftsharp.health";

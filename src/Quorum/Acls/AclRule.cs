@@ -2,7 +2,7 @@ using System.Net;
 
 namespace KRaftSharp.Quorum.Acls;
 
-/// <summary>An ACL, prepared for decisions.</summary>
+/// <summary>One ACL, with its host parsed, so that the authorizer can match requests against it.</summary>
 public sealed record AclRule(
     AclResourceType ResourceType, string ResourceName, AclPatternType PatternType, string Principal, string Host,
     AclOperation Operation, AclPermission Permission)

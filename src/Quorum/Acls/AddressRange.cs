@@ -24,7 +24,8 @@ internal readonly record struct AddressRange(UInt128 Bits, int PrefixLength, boo
                 static part => part.Length > 1 ? part[..^1].TrimStart('0') + part[^1] : part));
         }
 
-        // The parser also takes "10.1", octal numbers and ports, and looks up the interface of a scope.
+        // .NET's parser also accepts "10.1", octal numbers and a port, which are no valid hosts here. It would also
+        // look up the interface of a scope such as %eth0, so that is cut off.
         if (host.StartsWith('[') || !IPAddress.TryParse(host.Split('%')[0], out IPAddress? address)
             || (!hasColon && address.ToString() != host))
         {

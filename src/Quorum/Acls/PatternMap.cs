@@ -5,6 +5,8 @@ namespace KRaftSharp.Quorum.Acls;
 
 /// <summary>An immutable map from resource patterns to values. Finds all patterns that apply to a name with one
 /// lookup for each prefix length in use, and without allocation.</summary>
+/// <remarks>If the map has the prefixes <c>app</c> and <c>team-</c>, the name <c>team-orders</c> needs four lookups:
+/// the name itself, the wildcard <c>*</c>, and its first three and first five characters.</remarks>
 internal sealed class PatternMap<T>
 {
     /// <summary>The position in <see cref="TryGetNext"/> that skips the literal name.</summary>

@@ -1,6 +1,9 @@
 namespace KRaftSharp.Quorum.Configs;
 
 /// <summary>The keys of the balancer. They are dynamic, and only for the whole cluster.</summary>
+/// <remarks>A run of the balancer must survive its process, so it also keeps its state in the cluster's configs, under
+/// keys that begin with <see cref="RunPrefix"/>. For example, <c>kraftsharp.balance.run|cordon|4</c> says that broker 4
+/// must still be cordoned. See docs/internals/balancing.md.</remarks>
 public static class BalanceConfigs
 {
     public const string Prefix = "kraftsharp.balance.";

@@ -1,6 +1,8 @@
 namespace KRaftSharp.Quorum.Configs;
 
-/// <summary>The keys of <c>__remote_log_metadata</c> that have an effect, without their prefix (KIP-405).</summary>
+/// <summary>The configs of the topic <c>__remote_log_metadata</c>, the catalog in which brokers list their segments in
+/// the object store (KIP-405). A node's configuration has them after a prefix, by default <c>rlmm.config.</c>.
+/// </summary>
 public static class CatalogConfigs
 {
     public const string Partitions = "remote.log.metadata.topic.num.partitions";

@@ -38,7 +38,8 @@ public static class GroupConfigs
         ("streams.num.warmup.replicas", null, "group.streams.max.warmup.replicas"),
     ];
 
-    /// <summary>The times of each kind of group.</summary>
+    /// <summary>For each kind of group, the keys of its heartbeat interval, session timeout and assignment interval.
+    /// </summary>
     public static IReadOnlyList<(string Kind, string Heartbeat, string Session, string Assignment)> Times { get; } =
     [
         ("consumer", "consumer.heartbeat.interval.ms", "consumer.session.timeout.ms",

@@ -4,6 +4,10 @@ namespace KRaftSharp.Quorum.Configs;
 
 /// <summary>The three limits of a tiered topic in one unit, as they are written (KIP-405, KIP-1241).</summary>
 /// <param name="Unit">"bytes" or "ms", the end of the keys' names.</param>
+/// <param name="Total">The retention of records anywhere, or -1 for no limit.</param>
+/// <param name="Local">The retention on the broker's disk: -1 for no limit, and -2 for the same as the total.</param>
+/// <param name="CopyLag">The amount by which uploads may lag behind the log, or -1 for as much as the local retention.
+/// </param>
 public sealed record TieringLimits(string Unit, long Total, long Local, long CopyLag)
 {
     private const long Unlimited = -1;

@@ -2,7 +2,8 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>The changes that balance a cluster, with the load of each broker before and after them.</summary>
+/// <summary>The changes that balance a cluster, with the load of each broker before and after them.
+/// <see cref="Planner.Balance"/> makes it.</summary>
 /// <param name="Moves">The partitions that change, in the order of their names.</param>
 public sealed record BalancePlan(
     BalanceCause Cause, IReadOnlyList<PlannedMove> Moves, IReadOnlyList<BrokerLoad> Before,
@@ -15,11 +16,17 @@ public sealed record BalancePlan(
 public enum BalanceCause
 {
     None,
+
+    /// <summary>The brokers' totals are even, but the replicas or leaders of some topic are not.</summary>
     Topics,
+
+    /// <summary>Some brokers are the preferred leader of too many partitions.</summary>
     Leaders,
 
     /// <summary>The brokers are uneven, and only copies can change that.</summary>
     Load,
+
+    /// <summary>The replicas of a partition could be spread over more racks.</summary>
     Racks,
 
     /// <summary>A broker must be emptied.</summary>

@@ -1,6 +1,8 @@
 namespace KRaftSharp.Quorum.Placement;
 
 /// <summary>The range around the brokers' mean in which a load counts as even.</summary>
+/// <remarks>With a mean of 100 GB, a broker is even from 90 to 110 GB. A small count cannot come that near: with a mean
+/// of 4.5 replicas, 4 and 5 are even too.</remarks>
 /// <param name="MinGap">Two brokers must differ by more than this before one gives load to the other.</param>
 public readonly record struct Band(double Mean, double Low, double High, double MinGap)
 {

@@ -1,15 +1,19 @@
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>An assignment while the planner changes it, with the load of each broker. The planner works in passes,
-/// and can undo the moves of the current one.</summary>
+/// <summary>The assignment of replicas to brokers while <see cref="Planner.Balance"/> changes it, with the load of each
+/// broker.</summary>
+/// <remarks>The planner works in passes (<see cref="LoadPass"/>), and can undo the moves of the current one. A move
+/// here copies no data yet: the plan is the difference between the first assignment and the last. Brokers are named by
+/// their position in <see cref="PlacementRules.Brokers"/>, and not by their id.</remarks>
 internal sealed class Draft
 {
-    /// <summary>The partitions that one step looks at, where racks or disks let hardly any of them move.</summary>
+    /// <summary>The most partitions that one search for candidates looks at. It limits the work in a cluster whose
+    /// racks or full disks let hardly any partition move.</summary>
     public const int MaxReach = 1024;
 
     private const int Sample = 16;
 
-    /// <summary>The copied bytes for each byte that a broker has above the mean.</summary>
+    /// <summary>The bytes that a plan should copy at most, for each byte that a broker has above the mean.</summary>
     private const double CopyBound = 1.5;
 
     /// <summary>The bytes that each broker must copy.</summary>
@@ -17,7 +21,8 @@ internal sealed class Draft
     private readonly List<Step> _moves = [];
     private readonly Band _leaders;
 
-    /// <summary>The partitions of each broker that have no other replica.</summary>
+    /// <summary>For each broker, the number of its partitions that have no other replica. It must lead all of these.
+    /// </summary>
     private readonly int[] _sole;
 
     public Draft(PlacementRules rules, IReadOnlyList<PlacementPartition> partitions)
@@ -57,8 +62,10 @@ internal sealed class Draft
     /// <summary>The topics with several partitions, the one with the largest partition first.</summary>
     public IReadOnlyList<DraftPartition[]> Topics { get; }
 
+    /// <summary>For each broker, the partitions of which it has a replica in this draft.</summary>
     public PartitionList[] Held { get; }
 
+    /// <summary>For each broker, the size of its replicas in this draft.</summary>
     public long[] Bytes { get; }
 
     public double MeanBytes => Rules.Targets.Average(at => (double)Bytes[at]);
@@ -71,8 +78,8 @@ internal sealed class Draft
     /// <summary>The bytes that the moves of this pass copy.</summary>
     public long CopiedBytes { get; private set; }
 
-    /// <summary>Returns partitions that fit: some whose size is nearest to a wanted one, and some of all sizes.
-    /// </summary>
+    /// <summary>Returns a sample of a broker's partitions that pass a test: some whose size is nearest to a wanted one,
+    /// and some of all sizes. A step chooses from this sample, so that it need not try every partition.</summary>
     /// <param name="reach">The number of neighbours after which the search gives up.</param>
     public static List<DraftPartition> Candidates(
         PartitionList held, double size, Func<DraftPartition, bool> fits, int reach = MaxReach)
@@ -118,7 +125,8 @@ internal sealed class Draft
         return new Band(mean, mean - slack, mean + slack, MinGap: 1);
     }
 
-    /// <summary>Returns the bound for the copies that have led from these sizes of the brokers to even ones.</summary>
+    /// <summary>Returns the bytes that a plan should copy at most, if the brokers had these sizes at its start.
+    /// </summary>
     public double MaxCopiedBytes(long[] startBytes)
     {
         double mean = Rules.Targets.Length == 0 ? 0 : MeanBytes;
@@ -126,7 +134,8 @@ internal sealed class Draft
             (bytes, at) => Math.Max(0, bytes - (Rules.Brokers[at].IsTarget ? mean : Bytes[at]))).Sum();
     }
 
-    /// <summary>Counts the leaders that must stay uneven, because brokers have too many sole replicas.</summary>
+    /// <summary>Counts the leaders that no choice of preferred leaders could even out. A partition with one replica
+    /// must be led by its broker, so a broker with too many of them leads too many partitions.</summary>
     public double LeaderExcess()
     {
         (double above, double needed) = (0, 0);

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>A partition of a <see cref="Draft"/>. Its brokers are positions of the <see cref="PlacementRules"/>.
+/// <summary>A partition of a <see cref="Draft"/>, with its brokers at three times: in the cluster, at the start of the
+/// planner's current pass, and now. Brokers are named by their position in <see cref="PlacementRules.Brokers"/>.
 /// </summary>
 /// <param name="rank">Its place among all partitions, ordered by size.</param>
 /// <param name="spread">Its topic's replicas on each broker. Null if the topic has no other partition.</param>
@@ -10,13 +11,17 @@ internal sealed class DraftPartition(PlacementPartition source, int rank, List<i
 
     public long Size { get; } = source.SizeBytes;
 
+    /// <summary>The brokers that have a replica in the real cluster.</summary>
     public List<int> Current { get; } = current;
 
+    /// <summary>The brokers that have a replica after the draft's moves so far.</summary>
     public List<int> Chosen { get; } = [.. current];
 
-    /// <summary>The brokers that need no copy in this pass.</summary>
+    /// <summary>The value of <see cref="Chosen"/> at the start of the current pass. A replica that moves back to one of
+    /// these brokers needs no copy.</summary>
     public List<int> Start { get; set; } = current;
 
+    /// <summary>True if the plan must leave the partition where it is.</summary>
     public bool IsPinned { get; set; }
 
     public int[]? Spread => spread;

@@ -1,18 +1,26 @@
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>Chooses preferred leaders. In this order: the brokers lead equally many partitions, they lead equally many
-/// of each topic, and few leaders change.</summary>
-/// <remarks>It is a minimum-cost flow, so the result is the best one. There is a node for each broker, and one for its
-/// share of each topic. Each topic is evened out first. The brokers then pass leaders on along the cheapest paths.
+/// <summary>Chooses the preferred leader of each partition from its replicas. The goals are, in this order: the brokers
+/// lead equally many partitions, they lead equally many of each topic, and few leaders change.</summary>
+/// <remarks>
+/// <para>Say broker 1 leads three partitions, broker 2 two, and broker 3 one, but broker 3 has no replica of broker 1's
+/// partitions. Then broker 1 must pass a leadership to broker 2, and broker 2 another one to broker 3. Finding the
+/// cheapest such paths is a minimum-cost flow, so the result is the best one.</para>
+/// <para>The graph has a node for each broker, and a node for each broker's share of a topic, which counts its leaders
+/// in that topic. An edge between two shares is a partition whose leader can change from the one broker to the other.
+/// Each topic is evened out first, and then the brokers' totals. See docs/internals/balancing.md.</para>
 /// </remarks>
 internal static class LeaderFlow
 {
-    // The parts of a cost. Each edge also costs 1, so that the cheapest paths are short and form no circle.
+    // The parts of a cost: an uneven topic weighs more than any number of changed leaders. Each edge also costs 1, so
+    // that the cheapest paths are short and form no circle.
     private const long TopicCost = 1L << 40;
     private const long ChangeCost = 1L << 20;
     private const long Unreached = long.MaxValue;
 
-    /// <param name="seats">Each must begin with its current leader, if that is a candidate.</param>
+    /// <summary>Sets the leader of each seat.</summary>
+    /// <param name="seats">The partitions. The candidates of each must begin with its current leader, if that is a
+    /// candidate.</param>
     public static void Level(IEnumerable<int> brokers, IEnumerable<Seat> seats)
     {
         Dictionary<int, Node> totals = brokers.ToDictionary(id => id, id => new Node(id));
@@ -49,7 +57,8 @@ internal static class LeaderFlow
         Offer(new Place(seat, seat.Candidates.ConvertAll(id => nodes[id])), nodes[seat.Leader]);
     }
 
-    /// <summary>Makes a node the leader, with edges to the other candidates. They stay next to each other.</summary>
+    /// <summary>Makes a node the leader of a partition, and gives it an edge to each other candidate. These edges stay
+    /// next to each other in its list, so that <see cref="Push"/> can remove them as one range.</summary>
     private static void Offer(Place place, Node leader)
     {
         place.Seat.Leader = leader.Broker;
@@ -62,12 +71,14 @@ internal static class LeaderFlow
         }
     }
 
-    /// <summary>Evens out the counts of the ends, by paths through all nodes.</summary>
+    /// <summary>Evens out the numbers of leaders among the <paramref name="ends"/>, which are the shares of one topic
+    /// or the totals of the brokers. A path between two of them may lead through any node.</summary>
     private static void EvenOut(List<Node> ends, List<Node> all)
     {
         for (bool hasMoved = ends.Count > 1; hasMoved;)
         {
-            // The mean does most of the work. The other levels serve brokers that cannot reach it.
+            // Moving leaders from above the mean to below it does most of the work. If some brokers cannot reach the
+            // mean, the levels between the remaining counts even them out among each other.
             int mean = ends.Sum(end => end.Count) / ends.Count;
             Drain(mean);
             int[] counts = [.. ends.Select(end => end.Count).Distinct().Order()];
@@ -177,7 +188,7 @@ internal static class LeaderFlow
         return false;
     }
 
-    // Each further leader of a share costs more.
+    // The more leaders of a topic a broker has, the more a further one costs. That keeps each topic even.
     private static long CostOf(Node from, Edge edge) => 1 + edge switch
     {
         { Place: not null } => edge.Cost,

@@ -1,8 +1,11 @@
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>Swaps chosen brokers until each is chosen as evenly as the rules allow, with the fewest changes.</summary>
-/// <remarks>A broker may get rid of a partition only through others: 1 gives one to 2, and 2 gives another to 3. The
-/// search for the cheapest such chain is a step of a minimum-cost flow, so the result is the best one.</remarks>
+/// <summary>Evens out the number of replicas on each broker, with the fewest copies that the rules of racks allow. It
+/// ignores sizes.</summary>
+/// <remarks>Say broker 1 has too many replicas and broker 3 too few, but none of broker 1's may move to broker 3. Then
+/// 1 gives a replica to 2, and 2 gives another to 3. The search for the cheapest such chain is a step of a minimum-cost
+/// flow, so the result is the best one. A swap replaces one broker of a partition by another, and costs 1 if it adds a
+/// copy.</remarks>
 internal sealed class Leveler(IReadOnlyList<int> brokers)
 {
     private readonly Dictionary<int, int> _counts = brokers.ToDictionary(id => id, _ => 0);
@@ -21,7 +24,8 @@ internal sealed class Leveler(IReadOnlyList<int> brokers)
 
         while (brokers.OrderByDescending(id => _counts[id]).Select(FindChain).FirstOrDefault(IsGain) is { } chain)
         {
-            // A search costs as much as many swaps, and a chain stays the cheapest while its cost stays.
+            // A search costs as much time as many swaps. So the path through the same brokers is used again, for as
+            // long as its cost stays the same, because it is then still the cheapest.
             int left = Math.Max(1, (_counts[chain.Start] - _counts[chain.End]) / 4);
             for (Chain? next = chain; left > 0 && next?.Cost == chain.Cost; left--, next = Again(chain))
             {
@@ -74,7 +78,8 @@ internal sealed class Leveler(IReadOnlyList<int> brokers)
         {
             foreach (int to in brokers)
             {
-                // Of equally cheap chains, only the shortest can swap twice in one choice and still keep its rules.
+                // Of equally cheap chains, the shortest wins. A longer one could swap twice in one partition, in a way
+                // that breaks that partition's rules.
                 if (Extend(chains[from], to) is { } chain && (!chains.TryGetValue(to, out Chain? known)
                     || (chain.Cost, chain.Length).CompareTo((known.Cost, known.Length)) < 0))
                 {
@@ -105,8 +110,11 @@ internal sealed class Leveler(IReadOnlyList<int> brokers)
     private bool IsGain(Chain chain) =>
         _counts[chain.Start] - _counts[chain.End] is int gap && (gap > 1 || (gap == 1 && chain.Cost < 0));
 
-    /// <summary>The brokers of one partition. At first, it must keep as many current ones as its rules allow.</summary>
+    /// <summary>The brokers of one partition.</summary>
     /// <param name="CanSwap">True if the choice may give up the first broker for the second.</param>
+    /// <param name="Current">The brokers that have a replica now.</param>
+    /// <param name="Chosen">The brokers of the plan, which the leveler changes. At the start, they must include as many
+    /// current ones as the rules allow.</param>
     internal sealed record Choice(List<int> Current, List<int> Chosen, Func<int, int, bool> CanSwap)
     {
         public int Version { get; set; }

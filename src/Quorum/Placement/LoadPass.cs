@@ -1,9 +1,16 @@
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>One pass over the goals of a plan with sizes: safety, then even loads, then evenly spread topics.</summary>
-/// <remarks>A pass depends only on the assignment, and each one that moves a replica improves the first goal that it
-/// changes. So passes end, and a plan that ends with an empty pass is followed by an empty plan, unless it has
-/// made room on a full disk.</remarks>
+/// <summary>One pass of the balancer over a <see cref="Draft"/>. It first moves the replicas that must move, because of
+/// a cordoned broker or of racks. Then it evens out the brokers' loads, and last it spreads each topic.</summary>
+/// <remarks>
+/// <para>Say three brokers hold 130, 100 and 70 GB. That is outside the <see cref="Band"/> of 10 % around the mean, so
+/// the fullest broker gives replicas to the emptiest, or swaps large ones for small ones (<see cref="LoadSteps"/>),
+/// until all are between 95 and 105 GB or no step helps.</para>
+/// <para>The planner repeats passes until one moves nothing. That must happen, because each pass that moves a replica
+/// improves the most important goal that it changes. And a pass depends only on the assignment, so once a plan is
+/// executed, the next plan is empty, unless the first has made room on a full disk. See docs/internals/balancing.md.
+/// </para>
+/// </remarks>
 internal sealed class LoadPass
 {
     /// <summary>An uneven cluster is brought this near to the mean, so that sizes can drift before the next plan.
@@ -64,7 +71,8 @@ internal sealed class LoadPass
             List<int> now = partition.Chosen, chosen = [];
             bool mustLeave = now.Exists(at => brokers[at].IsCordoned);
 
-            // A reassignment ends only when all its replicas are in sync.
+            // A reassignment ends only when all its replicas are in sync. So a partition stays where it is while it has
+            // a replica on a fenced broker that is expected back.
             partition.IsPinned = partition.Source.IsPinned
                 || now.Exists(at => brokers[at] is { IsFenced: true, IsCordoned: false });
             if (partition.IsPinned || !(mustLeave || draft.Rules.LacksRacks(now)))
@@ -84,7 +92,8 @@ internal sealed class LoadPass
 
         return cause;
 
-        // The replicas of the topic decide. The broker's whole load, mapped to a fraction, breaks a tie.
+        // The broker with the fewest replicas of the topic is the best. Its whole load, mapped to a fraction below 1,
+        // only breaks a tie.
         double LoadOf(DraftPartition partition, int at) => draft.HasRoom(at, partition.Size)
             ? (partition.Spread?[at] ?? 0) - (1 / (2 + draft.Held[at].Count + (draft.Bytes[at] / meanSize)))
             : double.PositiveInfinity;
@@ -142,8 +151,8 @@ internal sealed class LoadPass
             || _targets.Any(at => bytes.Excess(before[at]) - bytes.Excess(BytesOf(at)) >= Aim * _meanBytes));
     }
 
-    /// <summary>Spreads the topics that are uneven by the rule for counts. The others are improved only while the
-    /// pass moves replicas anyway, and only within the bound for its copies.</summary>
+    /// <summary>Spreads each topic whose replicas are outside its band (<see cref="Draft.BandOf"/>). The other topics
+    /// are improved only if the pass moves replicas anyway, and only within the bound for its copies.</summary>
     private bool SpreadTopics()
     {
         int moves = _draft.Moves;

@@ -2,9 +2,16 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>A wider search for a small cluster, where single large partitions make a <see cref="LoadPass"/> end uneven
-/// or copy too much. It also takes steps that do harm, ever more rarely (simulated annealing).</summary>
-/// <remarks>Its seed is fixed, and it changes the draft only if it reaches its goal.</remarks>
+/// <summary>A wider search for a cluster with up to 1,000 replicas, in which single large partitions make a
+/// <see cref="LoadPass"/> end uneven or copy too much.</summary>
+/// <remarks>
+/// <para>A pass takes only steps that help, and so can get stuck where two steps would help but the first does harm.
+/// This search is simulated annealing. It draws random moves and swaps, and prices each by the unevenness and the
+/// copies that it adds. It also accepts harmful steps, ever more rarely as the heat falls, and keeps the cheapest even
+/// state that it has passed.</para>
+/// <para>The seed is fixed, so equal clusters get equal plans. If no even state is found, the draft stays as it was.
+/// See docs/internals/balancing.md.</para>
+/// </remarks>
 internal sealed class LoadSearch
 {
     private const int MaxReplicas = 1000;
@@ -28,7 +35,8 @@ internal sealed class LoadSearch
     private readonly Band _counts;
     private readonly Prng _random = new(0);
 
-    /// <summary>For each partition by rank, the brokers that need no copy, and the band of its topic.</summary>
+    /// <summary>For each partition by rank: its homes, which are the brokers that need no copy of it, and the band of
+    /// its topic.</summary>
     private readonly (int[] Homes, Band Spread)[] _facts;
 
     private LoadSearch(Draft draft, double share, Func<DraftPartition, List<int>> homesOf)
@@ -114,7 +122,9 @@ internal sealed class LoadSearch
     private DraftPartition? Draw(int broker) =>
         _draft.Held[broker] is { Count: > 0 } held ? held[_random.Below(held.Count)] : null;
 
-    /// <summary>A replica that returns is often swapped for another copy, so that needless moves disappear.</summary>
+    /// <summary>Draws the replica that moves in the other direction in a swap. If the given replica returns to one of
+    /// its homes, half of the draws look for a partner that is away from home too. Such a swap removes needless moves.
+    /// </summary>
     private DraftPartition? PartnerOf(DraftPartition given, int from, int to)
     {
         int tries = IsHome(given, to) && _random.Below(2) == 0 ? _draft.Held[to].Count : 1;

@@ -1,11 +1,12 @@
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>Chooses the replica that one broker gives to another, and the one that it takes in return. Each method
-/// returns false if no step helps.</summary>
+/// <summary>The single steps of a <see cref="LoadPass"/>. Each chooses the replica that a fuller broker (<c>high</c>)
+/// gives to an emptier one (<c>low</c>), and perhaps one that it takes in return. A method returns false or null if no
+/// step helps.</summary>
 internal sealed class LoadSteps(Draft draft, double meanBytes)
 {
-    /// <summary>A step must narrow the gap by this share of its bytes. A small drift of sizes then reverses none.
-    /// </summary>
+    /// <summary>A step must narrow the gap between the two brokers by at least this share of the bytes that it moves.
+    /// Otherwise a small drift of the sizes could make the next plan reverse it.</summary>
     private const double MinYield = 0.1;
 
     /// <summary>The price of a step, as a share of the wanted bytes. It favours few large steps.</summary>
@@ -14,8 +15,9 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
     private const int SwapReach = 256;
     private const int EqualReach = 4;
 
-    /// <summary>Moves the replica that best spreads its topic and evens out the bytes of the list.</summary>
-    /// <param name="wanted">The size that would do so.</param>
+    /// <summary>Moves one replica of the list: the one that best spreads its topic, and then the one nearest to a size.
+    /// </summary>
+    /// <param name="wanted">The size that would also even out the bytes of the two brokers.</param>
     public DraftPartition? Give(PartitionList held, int high, int low, double wanted)
     {
         DraftPartition? best = Draft.Candidates(held, wanted, one => draft.CanMove(one, high, low))
@@ -84,7 +86,8 @@ internal sealed class LoadSteps(Draft draft, double meanBytes)
     {
         int swapSearches = Draft.MaxReach / Math.Clamp(draft.Held[low].Count, 1, SwapReach);
 
-        // Two brokers beyond the same end of the band can swap only equal sizes, which are neighbours.
+        // If both brokers are above the band of bytes, or both below it, any shift of bytes makes one of them worse.
+        // They can swap only equal sizes, and these are neighbours in the list, so a short search is enough.
         (long first, long second) = (draft.Bytes[high], draft.Bytes[low]);
         bool needsEqualSizes = Math.Max(first, second) < bands.Bytes.Low || Math.Min(first, second) > bands.Bytes.High;
         int reach = needsEqualSizes ? EqualReach : SwapReach;

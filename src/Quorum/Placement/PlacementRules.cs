@@ -1,7 +1,9 @@
 namespace KRaftSharp.Quorum.Placement;
 
-/// <summary>The safety rules of all plans. It numbers the brokers from 0 in the order of their ids, and its methods
-/// take these positions.</summary>
+/// <summary>The rules that all plans obey: a new replica goes only to a target, which is a broker that is neither
+/// fenced nor cordoned, and a partition uses as many racks as it can.</summary>
+/// <remarks>It numbers the brokers from 0 in the order of their ids, so that loads fit into arrays. With the ids 1, 4
+/// and 7, broker 4 has the position 1. Its methods take these positions.</remarks>
 internal sealed class PlacementRules
 {
     private readonly Dictionary<int, int> _positions;
@@ -29,7 +31,8 @@ internal sealed class PlacementRules
 
     public IReadOnlyList<int> IdsOf(IEnumerable<int> positions) => [.. positions.Select(at => Brokers[at].Id)];
 
-    /// <summary>Gives each new broker the place of one that leaves.</summary>
+    /// <summary>Returns the chosen brokers in the order of the current ones, with each new broker in the place of one
+    /// that leaves. So a preferred leader that stays is still the first.</summary>
     public static List<int> InPlace(List<int> current, List<int> chosen)
     {
         if (current.SequenceEqual(chosen))
@@ -42,8 +45,9 @@ internal sealed class PlacementRules
             .Intersect(chosen).Union(chosen)];
     }
 
-    /// <summary>Adds brokers to a choice: of further racks first, then the current ones, then the emptiest. Returns
-    /// false if there are too few.</summary>
+    /// <summary>Adds brokers to <paramref name="chosen"/> until it has <paramref name="factor"/> of them. It prefers a
+    /// rack that is not used yet, then a broker that has a replica already, then the lowest load. Returns false if
+    /// there are too few brokers.</summary>
     /// <param name="loadOf">Returns infinity for a broker without room for a new replica.</param>
     public bool Complete(List<int> chosen, List<int> current, int factor, Func<int, double> loadOf)
     {

@@ -3,6 +3,11 @@ using KRaftSharp.Protocol.Primitives;
 namespace KRaftSharp.Quorum.Placement;
 
 /// <summary>Chooses the brokers of replicas: for new partitions, a reassignment and a balanced cluster.</summary>
+/// <remarks>It only computes, and changes nothing in the cluster. There are three entry points. <see cref="Place"/>
+/// serves the controller when partitions are created. <c>Plan</c> evens out the numbers of replicas for a reassignment
+/// or a drain, without sizes (<see cref="Leveler"/>). <see cref="Balance"/> serves the balancer, and evens out bytes
+/// too (<see cref="LoadPass"/>). All spread a partition over as many racks as they can. See docs/internals/quorum.md
+/// and docs/internals/balancing.md.</remarks>
 public static class Planner
 {
     /// <summary>Returns the replicas of <paramref name="count"/> new partitions, or an error message.</summary>
@@ -74,7 +79,9 @@ public static class Planner
 
         return choices.Keys.Zip(orders).ToDictionary(pair => pair.First, pair => rules.IdsOf(pair.Second.Replicas));
 
-        // The controller rejects an assignment that names a cordoned broker, even one that has the replica already.
+        // A drain keeps all other replicas where they are. But the controller rejects an assignment that names a
+        // cordoned broker, even one that has the replica already. So a partition that moves must leave all cordoned
+        // brokers.
         bool IsPinned(IReadOnlyList<int> ids, int at) =>
             goal.Drained is { } drained && (!rules.Brokers[at].IsCordoned || !ids.Contains(drained));
     }
@@ -116,8 +123,8 @@ public static class Planner
         IReadOnlyList<BrokerLoad> Loads() => LoadsOf(draft, orders.Select(order => order.Replicas[0]));
     }
 
-    /// <summary>Changes a draft until nothing helps, which the next plan then finds too. Returns the most important
-    /// cause so far.</summary>
+    /// <summary>Improves a draft until no step helps, so that a plan made after this one's execution finds nothing to
+    /// do either. Returns the most important cause so far.</summary>
     private static BalanceCause Settle(Draft draft, BalanceCause cause)
     {
         for (BalanceCause found; (found = Improve()) != BalanceCause.None;)

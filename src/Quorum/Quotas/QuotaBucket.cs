@@ -8,6 +8,6 @@ public readonly record struct QuotaBucket(string User, string ClientId)
     /// <summary>An estimate of the memory for this bucket and its measurements. Clients choose the names.</summary>
     public int Bytes => 512 + (sizeof(char) * (User.Length + ClientId.Length));
 
-    /// <summary>The bucket of all clients that find no room for their own.</summary>
+    /// <summary>The one bucket that further clients share when the memory for buckets is used up.</summary>
     public static QuotaBucket Shared { get; } = new("", "");
 }

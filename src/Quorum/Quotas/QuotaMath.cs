@@ -5,6 +5,8 @@ public static class QuotaMath
 {
     /// <summary>Returns the delay that brings the rate down to the bound: the relative excess times the window. Returns
     /// 0 if the rate is within the bound.</summary>
+    /// <remarks>A client with a bound of 10 MB/s that has sent 12 MB/s for 10 seconds is 20 % above it, and waits 2
+    /// seconds.</remarks>
     public static long ThrottleMs(SampledRate measured, double bound, long nowMs)
     {
         ArgumentNullException.ThrowIfNull(measured);

@@ -4,13 +4,15 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Quorum.Transport;
 
 /// <summary>Rewrites a request between nodes for a peer that has only an older version of its API.</summary>
-/// <remarks>A sender does not know the version of its peer, so it fills in the newest fields. A field that changes the
-/// meaning of a request, such as that of a pre-vote, has no rule here: encoding fails, and the sender decides.
-/// </remarks>
+/// <remarks>A sender does not know the version of its peer, so it fills in the newest fields. For example, Fetch has
+/// the replica's id in a new field from version 15 on, and this class moves it back for an older peer. A field that
+/// changes the meaning of a request, such as that of a pre-vote, has no rule here: encoding fails, and the sender
+/// decides what to do.</remarks>
 internal static class OlderRequests
 {
-    /// <summary>Returns the topic names that the newest version would drop for ids (KIP-516).</summary>
-    /// <remarks>A fetch needs none, because it has had ids since before KRaft was ready.</remarks>
+    /// <summary>Returns the topic names of a Produce request. The newest version encodes only topic ids (KIP-516), so
+    /// the names must be kept for an older version.</summary>
+    /// <remarks>A fetch needs no names, because it has had ids since before KRaft was ready.</remarks>
     public static string[] TopicNames(IApiMessage request) =>
         request is ProduceRequest produce ? [.. produce.TopicData.Select(static topic => topic.Name)] : [];
 

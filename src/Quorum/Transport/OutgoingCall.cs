@@ -2,7 +2,9 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Quorum.Transport;
 
-/// <summary>An outgoing request, encoded at the caller's preferred version.</summary>
+/// <summary>A request to another node, from its encoding until its one result.</summary>
+/// <remarks>It is encoded at once, at the caller's preferred version, because the caller may reuse the message before
+/// the connection is ready. If the peer then turns out to be older, <see cref="TryLower"/> encodes it again.</remarks>
 public sealed class OutgoingCall(ApiKey key, int correlationId, long timeoutMs, Action<RpcResult> completion)
 {
     private Action<RpcResult>? _completion = completion;

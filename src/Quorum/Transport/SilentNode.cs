@@ -1,7 +1,8 @@
 namespace KRaftSharp.Quorum.Transport;
 
-/// <summary>A process that a majority of the voters no longer hears. Its epochs distinguish it from a later process
-/// with the same node id.</summary>
+/// <summary>The report of a process whose pulses, the frequent heartbeats between nodes, no longer reach a majority of
+/// the voters. The controller can then fence it, and the quorum can replace it as leader. Its epochs distinguish it
+/// from a later process with the same node id. See docs/internals/quorum.md.</summary>
 /// <param name="BrokerEpoch">The epoch of its broker registration, or -1.</param>
 /// <param name="LeaderEpoch">The epoch in which it led the quorum, or -1.</param>
 /// <param name="SinceMs">Any other message from it after this monotonic time proves that it runs.</param>

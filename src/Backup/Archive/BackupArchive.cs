@@ -5,8 +5,10 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>The files of one backup in a store. It repeats a call that fails for a while. Thread-safe.</summary>
-/// <remarks>A read throws <see cref="DamagedFileException"/> for a file that is missing or damaged.</remarks>
+/// <summary>Reads and writes the files of one backup in an object store. A call that fails with a passing error is
+/// repeated for a while. Thread-safe.</summary>
+/// <remarks><see cref="BackupPoint"/> explains these files. A read throws <see cref="DamagedFileException"/> for a file
+/// that is missing or damaged.</remarks>
 internal sealed class BackupArchive(IObjectStore store, BackupServices services)
 {
     private const int FirstReadBytes = 16 * 1024;
@@ -35,7 +37,8 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
         prefix, static () => new List<ObjectEntry>(), (kept, file) => kept.AddRange(keeps(file) ? [file] : []),
         cancellation);
 
-    /// <summary>Adds each listed file to a result, and keeps none itself.</summary>
+    /// <summary>Passes each listed file to a function that builds a result, so that a listing of millions of files need
+    /// not be held in memory.</summary>
     /// <param name="begin">Makes an empty result for each attempt.</param>
     public Task<T> FoldAsync<T>(
         string prefix, Func<T> begin, Action<T, ObjectEntry> add, CancellationToken cancellation) => _retries.RunAsync(
@@ -106,7 +109,8 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
     public Task WriteSummaryAsync(PointSummary summary, CancellationToken cancellation) => WriteAsync(
         BackupKeys.Summary(summary.Number), SealedFile.Write(summary, BackupJson.Default.PointSummary), cancellation);
 
-    /// <summary>Creates a file unless it exists. Returns true if it has these bytes afterwards.</summary>
+    /// <summary>Creates a file unless it exists. Returns true if it has these bytes afterwards, which includes the case
+    /// that an earlier attempt has created it and only the response was lost.</summary>
     public async Task<bool> TryCreateAsync(string key, byte[] bytes, CancellationToken cancellation) =>
         await _retries.RunAsync(() => store.TryCreateAsync(key, bytes, cancellation), cancellation)
         || (await TryReadAllAsync(key, cancellation) is { } found && found.AsSpan().SequenceEqual(bytes));

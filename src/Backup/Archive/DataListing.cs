@@ -6,8 +6,10 @@ using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>One listing of the files of all runs: their checksums, and the sizes of those that are to be checked.
-/// </summary>
+/// <summary>One listing of a backup's data files and indexes, for <see cref="EarlierFiles"/>.</summary>
+/// <remarks>It keeps a checksum over the name, size and time of the listed files, which changes if one of them vanishes
+/// or is replaced. It keeps single sizes only for the files that are to be checked, because a backup can have millions.
+/// </remarks>
 internal sealed class DataListing
 {
     public const string EmptyChecksum = "0";
@@ -24,14 +26,16 @@ internal sealed class DataListing
 
     public IEnumerable<string> ReadableIndexes => _indexes.Where(one => one.Value != Archived).Select(one => one.Key);
 
-    /// <param name="points">The numbers for <see cref="ChecksumBefore"/>.</param>
+    /// <param name="points">The numbers of the restore points for which <see cref="ChecksumBefore"/> will be called.
+    /// </param>
     /// <param name="checkedPrefix">The start of the keys that are to be checked.</param>
     public static Task<DataListing> ReadAsync(
         BackupArchive archive, int[] points, string checkedPrefix, CancellationToken cancellation) => archive.FoldAsync(
         BackupKeys.Data, () => new DataListing(points, checkedPrefix), static (listing, file) => listing.Add(file),
         cancellation);
 
-    /// <summary>Returns the <see cref="BackupPoint.Listing"/> for the point with this number.</summary>
+    /// <summary>Returns the checksum over the files of all runs before the restore point with this number. It becomes
+    /// that point's <see cref="BackupPoint.Listing"/>.</summary>
     public string ChecksumBefore(int number) => $"{_sums.First(one => one.End == BackupKeys.RunsOf(number)).Sum:x}";
 
     public DamagedFileException? CheckIndex(string key) =>
@@ -57,7 +61,7 @@ internal sealed class DataListing
 
     private void Add(ObjectEntry file)
     {
-        // A sum, because a store lists in any order.
+        // The hashes are added, so that the order of the listing does not matter. Stores list in any order.
         string line = $"{file.Key} {file.Size} {file.WrittenAt.UtcTicks} {file.IsArchived}\n";
         UInt128 hash = BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(line)));
         foreach (ref (string End, UInt128 Sum) sum in _sums.AsSpan())

@@ -3,8 +3,11 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>The check of the files on which a new point builds. Stores expire and archive objects, and people clean up
-/// folders.</summary>
+/// <summary>Checks that the store still has the files on which a new restore point builds.</summary>
+/// <remarks>A point adds only the new records, and relies on the files of earlier points for the rest. If a lifecycle
+/// rule of the bucket has removed a file of point 3, point 50 would be written without an error and could not be
+/// restored. So each run first compares the indexes with a listing of the store, and <c>Coverage.Mend</c> copies the
+/// affected partitions again. See docs/internals/backup-format.md.</remarks>
 internal sealed class EarlierFiles
 {
     private readonly Dictionary<TopicPartition, (long End, DamagedFileException Cause)> _broken = [];
@@ -22,7 +25,8 @@ internal sealed class EarlierFiles
             return new EarlierFiles { Checksum = DataListing.EmptyChecksum };
         }
 
-        // While the older files are as the previous run saw them, its check holds, and their indexes need no read.
+        // The previous run has checked all files before its own, and has stored a checksum of their listing. If the
+        // listing still has that checksum, only the previous run's own files need a check.
         int oldest = previous.Number;
         DataListing listing =
             await DataListing.ReadAsync(archive, [oldest, number], BackupKeys.FolderOf(previous.Run), cancellation);

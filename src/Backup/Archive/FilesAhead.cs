@@ -4,9 +4,10 @@ using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>Reads a row of points, summaries or indexes. With each file that it lacks it reads the next ones too, so
-/// that a long history does not cost one round trip for each file.</summary>
-/// <remarks>A read throws <see cref="DamagedFileException"/> only for its own file.</remarks>
+/// <summary>Reads small files of a backup (restore points, summaries or indexes) ahead of their use.</summary>
+/// <remarks>A year of hourly points has 8,760 indexes, and one round trip for each would take minutes. So when the
+/// caller asks for a file that is not loaded, this class reads up to 64 of the next ones side by side. A read throws
+/// <see cref="DamagedFileException"/> only for its own file.</remarks>
 internal sealed class FilesAhead
 {
     /// <summary>The number of small files that a command reads side by side.</summary>
@@ -63,7 +64,7 @@ internal sealed class FilesAhead
         catch (Exception error) when (
             error is DamagedFileException or ObjectStoreException { Error: ObjectStoreError.Denied })
         {
-            // The error counts only if the file is used, and that read meets it again.
+            // The caller may never ask for this file. If it does, the file is read again, and that read throws.
         }
     }
 }

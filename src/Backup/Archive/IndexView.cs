@@ -3,7 +3,8 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>An index, or a choice of its pieces.</summary>
+/// <summary>A <see cref="BackupIndex"/> with the key of its file, which also tells the folder of its data files. It may
+/// be filtered to the pieces that a command needs.</summary>
 internal sealed record IndexView(string Key, BackupIndex Index)
 {
     public IEnumerable<Piece> Pieces => Index.Files.SelectMany(file => file.Pieces);

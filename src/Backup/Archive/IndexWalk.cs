@@ -4,12 +4,20 @@ using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>Follows the indexes of partitions back to their log starts, newest first. It reads each index once, also
-/// for many points, and holds only the partitions that it has not finished.</summary>
+/// <summary>Finds the pieces that restore points need, by following the chain of indexes from the newest to the oldest.
+/// </summary>
+/// <remarks>
+/// <para>For each partition, a point names only the index with its newest records. Say that index has the offsets 1000
+/// to 1499, and the log starts at 200. The index then names the one with the offsets before 1000, and so on, until the
+/// walk reaches 200.</para>
+/// <para>It reads each index once, also for many points, and holds only the partitions that it has not finished.
+/// Restore, verify and prune all use it. See docs/internals/backup-format.md.</para>
+/// </remarks>
 /// <param name="listed">The keys of the readable indexes, if the caller has listed them.</param>
 internal sealed class IndexWalk(BackupArchive archive, IEnumerable<string>? listed = null)
 {
-    // An index names only the one before it. After so many, a list of all is worth its requests.
+    // An index names only the one before it, so the chain costs one round trip for each. After this many, the walk
+    // lists all indexes, so that it can read ahead.
     private const int ShortChain = 4;
 
     private readonly SortedDictionary<string, Dictionary<TopicPartition, Need>> _pending =
@@ -102,7 +110,8 @@ internal sealed class IndexWalk(BackupArchive archive, IEnumerable<string>? list
             _pending[key] = needs = [];
         }
 
-        // Points that disagree about the end make the index fail.
+        // If two points disagree about the offset at which this index ends, the end becomes -1. No index has that end,
+        // so the read reports damage.
         Need known = needs.GetValueOrDefault(partition, need);
         needs[partition] = new Need(Math.Min(known.Start, need.Start), known.End == need.End ? need.End : -1);
     }

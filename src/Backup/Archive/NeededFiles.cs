@@ -4,13 +4,14 @@ using KRaftSharp.Backup.Running;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>The data files that a plan counts on. An index that names them proves nothing, so it asks the store for
-/// the first byte of each, which also shows its size and whether it may be read.</summary>
+/// <summary>The data files that a restore will read, or that a prune must keep.</summary>
+/// <remarks>That an index names a file does not prove that the store still has it. So <see cref="FindDamageAsync"/>
+/// asks for the first byte of each, which also shows its size and whether it may be read.</remarks>
 internal sealed class NeededFiles
 {
     private const int FilesPerStep = 64 * FilesAhead.Width;
 
-    // By run, and sorted by number. A large backup has millions, so they are no objects.
+    // The files of each run, sorted by number. A large backup has millions, so they are structs in arrays.
     private readonly Dictionary<string, Entry[]> _files = [];
     private readonly HashSet<string> _indexes = [];
 

@@ -4,12 +4,15 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>Receives the checked batches of a piece, which it may change. They are valid until it ends.</summary>
+/// <summary>Receives the checked batches of a piece, and may change them. The memory is valid until the returned task
+/// ends.</summary>
 internal delegate Task PieceHandler(
     TopicPartition partition, Piece piece, Memory<byte> batches, CancellationToken cancellation);
 
-/// <summary>Reads pieces ahead with one request for each file, and hands them on: those of one partition in order,
-/// and different partitions side by side.</summary>
+/// <summary>Reads pieces from a backup's data files, checks them, and passes them to a handler. A <see cref="Piece"/>
+/// is a range of one partition's batches.</summary>
+/// <remarks>Each file is read with one request, while the pieces of earlier files are still being handled. The pieces
+/// of one partition arrive in order, and up to 16 partitions are handled side by side.</remarks>
 internal sealed class PieceFeed
 {
     private const int MaxHandlers = 16;
@@ -61,7 +64,8 @@ internal sealed class PieceFeed
 
     private async Task HandleAsync(Task ready, Func<Task> handle)
     {
-        // A failure of the read or of the previous piece has cancelled the group.
+        // This task does not fail. If the read or the previous piece has failed, the group is cancelled, and the wait
+        // for a handler throws.
         await ready;
         await _handlers.WaitAsync(_group.Token);
         try

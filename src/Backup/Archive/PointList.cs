@@ -4,7 +4,9 @@ using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>The points of a backup, as the names of its files show them.</summary>
+/// <summary>The restore points of a backup, as the names of its files show them.</summary>
+/// <remarks>Each point has two files: the <see cref="BackupPoint"/> and a copy of its summary. A prune first writes a
+/// mark such as <c>0000000007.pruned</c>, which hides the points up to 7 while it deletes them.</remarks>
 internal sealed class PointList
 {
     public PointList(IEnumerable<string> keys)

@@ -2,8 +2,8 @@ using KRaftSharp.Backup.Running;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>The buffers for reading data files: a few for large files, and many for small ones, whose time is that of
-/// the round trip. Thread-safe.</summary>
+/// <summary>The buffers for reading data files. There are four for large files, to limit the memory. There are 64 for
+/// small files, because their reads mostly wait for the round trip, and many must run at once. Thread-safe.</summary>
 internal sealed class ReadBuffers(BackupServices services)
 {
     private const int LargeFiles = 4;

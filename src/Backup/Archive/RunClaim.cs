@@ -3,8 +3,11 @@ using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>The decision between a run that wants to write its point and a prune that takes it for dead. Each creates
-/// the same file, so that only one of them wins, whatever the clocks say.</summary>
+/// <summary>Decides the race between a run of <c>backup create</c> and a prune that takes this run for dead.</summary>
+/// <remarks>A prune removes the files of a run that has written nothing for a day. But that run may only be slow, and
+/// would then write a restore point whose files are gone. So both first try to create the run's file <c>claim</c>, with
+/// the text "keep" or "remove". The store creates a file only once, so only one of them wins, whatever the clocks say.
+/// See docs/internals/backup-format.md.</remarks>
 internal static class RunClaim
 {
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
@@ -15,8 +18,10 @@ internal static class RunClaim
         && await archive.TryReadAllAsync(BackupKeys.Started(run), cancellation) is not null;
 
     /// <summary>Lets the runs that have claimed one number write their point one after another.</summary>
-    /// <remarks>Some S3 servers ignore the condition of a write. Of two runs, at least one sees the other's claim. It
-    /// does not wait for that claim to vanish, because the other run can be dead.</remarks>
+    /// <remarks>Only one run can create a point's file, if the store honours the condition "only if absent". Some S3
+    /// servers ignore it. But of two runs, at least one sees the other's claim, and pauses here; it then finds the
+    /// other's point and gives up. It does not wait for that claim to vanish, because the other run can be dead.
+    /// </remarks>
     public static async Task WaitForTurnAsync(BackupArchive archive, string run, CancellationToken cancellation)
     {
         string[] others =
@@ -42,7 +47,7 @@ internal static class RunClaim
         }
         catch (ObjectStoreException error) when (error.Error is ObjectStoreError.Denied or ObjectStoreError.Locked)
         {
-            // A well-protected backup is set up like this. A prune removes the marks.
+            // A well-protected backup denies deletions to the job that adds points. A prune removes the marks later.
         }
     }
 
@@ -55,14 +60,16 @@ internal static class RunClaim
             return false;
         }
 
-        // A run deletes its claim after it has written its point.
+        // A run that has written its point deletes its claim, so winning the claim does not prove that the run is dead.
+        // The list of points decides.
         bool isDead = (await archive.ListPointsAsync(cancellation)).Next <= BackupKeys.NumberOf(run);
         if (isDead)
         {
             await RemoveFilesAsync(archive, run, cancellation);
         }
 
-        // Without the file of its start, the run can no longer keep anything.
+        // The claim can go now. A run keeps its files only while its file "started" exists, and that of a dead run is
+        // gone.
         await archive.DeleteAsync([claim], cancellation);
         return isDead;
     }
@@ -75,7 +82,7 @@ internal static class RunClaim
         IEnumerable<string> keys = (await archive.ListAsync(folder, cancellation)).Select(entry => entry.Key);
         await archive.DeleteAsync([.. keys.Except([BackupKeys.Claim(run), BackupKeys.Started(run)])], cancellation);
 
-        // Last, because a prune takes a run without this file for a finished one.
+        // This file goes last, because a prune takes a run without it for a finished one, and would keep the rest.
         await archive.DeleteAsync([BackupKeys.Started(run)], cancellation);
     }
 }

@@ -3,8 +3,10 @@ using KRaftSharp.Operations;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>The deadline of a step that hangs, and would keep a scheduler from starting the next one. It counts from
-/// the last progress, because a first point can rightly take days.</summary>
+/// <summary>Ends a backup command that has made no progress for some time.</summary>
+/// <remarks>A command that hangs on a dead network folder would never exit, and its scheduler would start no further
+/// backup. A fixed timeout does not fit, because the first restore point can rightly take days. So the limit counts
+/// from the last response of the store or the last copied bytes.</remarks>
 internal static class StallWatch
 {
     private const int Looks = 10;

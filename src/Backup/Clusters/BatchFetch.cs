@@ -8,7 +8,9 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>One read of raw batches from a partition's leader, with its retries.</summary>
+/// <summary>Fetches raw batches at one offset from a partition's leader for a backup, with retries.</summary>
+/// <remarks>An error or an empty response can mean that the broker is not ready, or that the topic or the offset is
+/// really gone. This class asks again until it can tell which.</remarks>
 internal sealed class BatchFetch(
     ClusterLink link, TopicListing topics, SourceTopic topic, int index, long offset, CancellationToken cancellation)
 {
@@ -90,14 +92,16 @@ internal sealed class BatchFetch(
 
     private async Task<FetchedBatches> ExplainEmptyAsync(long highWatermark)
     {
-        // A new leader lists no end while its high watermark is behind, so a lower one means a truncation.
+        // A high watermark at or below the offset can come from a new leader that is still catching up. But such a
+        // leader gives no result for ListOffsets. So if that end is as low, the log was truncated.
         if (highWatermark <= offset && (await link.Admin.Logs.ListOffsetsAsync(
             [_partition], OffsetSpec.Latest, cancellation: cancellation))[_partition].Value.Offset <= offset)
         {
             return new FetchedBatches(ErrorCode.OffsetOutOfRange);
         }
 
-        // Before Kafka 4.0, compaction can remove the last batches of a log.
+        // Before Kafka 4.0, compaction can remove the last batches of a log, so that offsets below the high watermark
+        // have no batch at all. A second empty response is taken for that.
         return topic.IsCompacted && highWatermark > offset && ++_emptyResponses >= MaxEmptyResponses
             ? new FetchedBatches(ErrorCode.None)
             : throw new KafkaException(

@@ -54,8 +54,8 @@ internal static class ClusterRights
                 cancellation: cancellation)).ThrowIfAnyFailed();
         }
 
-        // The ACLs of the cluster come last, because they can take away the right to add more. Before them, no ALLOW
-        // comes without its DENYs.
+        // The ACLs of the cluster resource come last, because they can take away this user's right to add more. Among
+        // the others the DENYs come first, so that nobody is allowed too much in between.
         foreach (AclBinding[] some in acls
             .OrderBy(acl => (acl.ResourceType == AclResourceType.Cluster, acl.Permission != AclPermission.Deny))
             .Chunk(MaxChanges))

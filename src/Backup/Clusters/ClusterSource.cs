@@ -13,7 +13,11 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>A Kafka cluster as the source of a backup. It only reads.</summary>
+/// <summary>Reads a Kafka cluster for a backup, with the requests of an ordinary client. It changes nothing there.
+/// </summary>
+/// <remarks>A part that the user may not read, such as the ACLs, does not fail the backup. It gives a warning, and is
+/// named in the restore point. An error that could make the point silently lack a topic or a group is retried instead.
+/// </remarks>
 internal sealed class ClusterSource(ClusterLink link) : IBackupSource
 {
     private readonly HashSet<string> _warnings = [];

@@ -9,7 +9,8 @@ using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>The steps of a restore that are the same in every Kafka cluster.</summary>
+/// <summary>The steps of a restore that are the same in every Kafka cluster: checks, group offsets, ACLs and quotas.
+/// <see cref="SameOffsetsTarget"/> and <see cref="NewOffsetsTarget"/> add the two ways to write records.</summary>
 internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
 {
     // A controller takes up to 10,000 records for one request.
@@ -160,7 +161,7 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
 
     private static async Task<Dictionary<string, long>> ReadRoomAsync(ClusterLink link, CancellationToken cancellation)
     {
-        // The plan has named a refusal.
+        // If the cluster refuses to describe its disks, the plan has already said so, and the restore does not pause.
         var disks = await link.TryAsync(new TargetSurvey(link, cancellation).DisksAsync, cancellation);
         return (disks.IsOk ? disks.Value : []).Where(disk => disk.Value.UsableBytes >= 0).ToDictionary(
             disk => $"{disk.Key.Path} of broker {disk.Key.Broker}", disk => DiskRoom.FreeOf(disk.Value));

@@ -3,8 +3,10 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>Finds the topic configs that a cluster accepts, by requests that only validate. A hosted service has limits
-/// that it tells in no other way.</summary>
+/// <summary>Finds out which topic configs a cluster accepts, with requests that only validate (trials).</summary>
+/// <remarks>A hosted service can limit <c>retention.ms</c> or <c>max.message.bytes</c>, and tells its limits in no
+/// other way. So a restore first tries all configs of a topic together. If they are rejected, it adds them one at a
+/// time, to find those that it must leave out.</remarks>
 /// <param name="existing">The topics that an earlier run has created.</param>
 internal sealed class ConfigTrials(ClusterLink link, HashSet<string> existing, CancellationToken cancellation)
 {
@@ -51,8 +53,8 @@ internal sealed class ConfigTrials(ClusterLink link, HashSet<string> existing, C
         return accepted;
     }
 
-    /// <summary>Returns null unless the cluster refuses the configs. Most topics have the same, and share a trial.
-    /// </summary>
+    /// <summary>Returns the cluster's reason for rejecting these configs, or null. The result is cached, because most
+    /// topics have the same configs.</summary>
     private async Task<string?> TryAsync(NewTopic topic, IEnumerable<KeyValuePair<string, string>> configs)
     {
         topic = topic with { Configs = configs.ToDictionary() };

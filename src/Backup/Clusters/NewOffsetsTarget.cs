@@ -13,10 +13,16 @@ using Lack = KRaftSharp.Quorum.Metadata.Lack;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>A Kafka cluster, written as by an idempotent producer.</summary>
-/// <remarks>A topic gets its own configs after its records, which they could reject or change. Until then it has a
-/// <c>retention.ms</c> of millions of years whose digits name the restore: Kafka has no other place for a mark that
-/// is created together with the topic.</remarks>
+/// <summary>Writes a restore into any Kafka cluster, as an idempotent producer would. The records get new offsets.
+/// </summary>
+/// <remarks>
+/// <para>A topic's own configs could reject or change the old records: a short retention would delete them, and
+/// LogAppendTime would replace their timestamps. So the topic is created with open configs, which take every record as
+/// it is, and gets its own configs last.</para>
+/// <para>A restore that was killed must recognize its unfinished topics. Kafka has no place for such a mark except the
+/// configs. So an unfinished topic has a <c>retention.ms</c> of millions of years, whose digits are a checksum of the
+/// restore's id. See docs/internals/mirror.md.</para>
+/// </remarks>
 internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
 {
     private const string RetentionKey = "retention.ms";
@@ -161,7 +167,8 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
         $"the cluster refuses {key}={topic.Configs[key]}, so its own default applies: {reason}",
         "Have the cluster's limit changed, or check that the default fits");
 
-    // A tiered topic must upload from its first record on, and some services allow no later change to compaction.
+    // These configs are set from the start and not at the end. A tiered topic must upload from its first record on, and
+    // some services allow no later change to compaction.
     private static IEnumerable<KeyValuePair<string, string>> EarlyConfigsOf(NewTopic topic) => topic.Configs.Where(
         one => CopiedConfigs.IsTiering(one.Key) || one.Key == "segment.bytes"
             ? one.Value != "-1" && topic.Configs.Keys.Any(CopiedConfigs.IsTiering)
@@ -215,11 +222,13 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
 
     private NewTopic Opened(NewTopic topic) => topic with { Configs = _openConfigs[topic.Name] };
 
-    // Without the mark, the policy "delete" would remove old records.
+    // Compaction is paused by setting the policy "delete". That is safe only with the very long retention of the mark,
+    // because it would otherwise remove old records.
     private bool CanPauseCompaction(string topic) =>
         _hasMark && _openConfigs[topic].GetValueOrDefault(PolicyKey, "delete") != "delete";
 
-    /// <summary>Lets a compacted topic take the records without a key from the time before its compaction.</summary>
+    /// <summary>Turns compaction off until the restore ends. A compacted topic rejects records without a key, but can
+    /// have some from the time before it was compacted.</summary>
     private async Task PauseCompactionAsync(string topic, CancellationToken cancellation)
     {
         Dictionary<string, string> configs = new(_openConfigs[topic]) { [PolicyKey] = "delete" };

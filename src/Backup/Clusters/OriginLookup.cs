@@ -6,7 +6,9 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>Asks any broker which topics a mirror writes, and then their leaders how current they are.</summary>
+/// <summary>Finds the topics of a backup's cluster that a mirror writes, and how far each lags behind its original. Any
+/// broker knows which topics these are, but only the leaders know the lag, so they are asked in a second step.
+/// </summary>
 internal static class OriginLookup
 {
     /// <summary>Makes one attempt.</summary>

@@ -10,8 +10,10 @@ using LackList = KRaftSharp.Quorum.Metadata.LackList;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>A KRaftSharp cluster, which takes batches with their offsets into topics that are closed to producers.
-/// </summary>
+/// <summary>Writes a restore into a KRaftSharp cluster, and keeps the offsets.</summary>
+/// <remarks>A producer cannot choose offsets. So the restore uses requests of our own, with which a leader appends
+/// batches as they are, like a follower. Its topics are closed to producers until the last step opens them all at once.
+/// See docs/internals/mirror.md.</remarks>
 internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
 {
     private const string RetentionKey = "retention.ms";
@@ -81,7 +83,8 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
     public override async Task FinishAsync(
         string id, IReadOnlyList<NewTopic> topics, ILookup<string, Lack> lacks, CancellationToken cancellation)
     {
-        // Records can have become too old since the run that created their topic.
+        // The plan turns retention off for a topic whose records are so old that they would be deleted at once. They
+        // can have become that old since an earlier run created the topic, so the setting is repeated here.
         foreach (NewTopic topic in topics.Where(
             one => one.Configs[RetentionKey] == "-1" && _resumed.Contains(one.Name)))
         {

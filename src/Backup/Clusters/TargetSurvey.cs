@@ -11,8 +11,9 @@ using TieringKeys = KRaftSharp.Quorum.Configs.TieringKeys;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>Reads the cluster of a restore for its plan, and changes nothing. A request that the cluster forbids or
-/// lacks costs only its part.</summary>
+/// <summary>Reads the facts that the plan of a restore needs from the target cluster: its defaults, topics, groups,
+/// ACLs, schemas and free disk space. It changes nothing. If the cluster forbids or lacks a request, the plan names
+/// that part as unread, and continues without it.</summary>
 internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellation)
 {
     private readonly List<PlanItem> _gaps = [];
@@ -24,7 +25,8 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
     {
         Dictionary<string, string> broker = await TryAsync("its brokers' settings", BrokerConfigsAsync) ?? [];
 
-        // A trial needs no right that the restore itself does not need.
+        // A trial is a request to create a topic that only validates. It shows the cluster's defaults, and needs no
+        // right that the restore itself does not need.
         NewTopic plain = new(original.Topics[^1].NewName) { Partitions = 1 };
         Dictionary<string, string> tiered = new() { [TieredTopics.EnableKey] = "true", ["cleanup.policy"] = "delete" };
         bool hasStore = broker.TryGetValue(TieringKeys.Enable, out string? enabled)

@@ -4,8 +4,10 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Backup.Clusters;
 
-/// <summary>Lists the topics of a source. An empty list counts only when it lasts, because a broker that waits for
-/// its controller gives it too. Thread-safe.</summary>
+/// <summary>Lists the topics of the cluster that a backup reads. Thread-safe.</summary>
+/// <remarks>A broker that has just started and waits for its controller lists no topics. A backup must not conclude
+/// that all were deleted. So an empty list counts only after it has lasted for a while: 30 seconds if the previous list
+/// had topics.</remarks>
 internal sealed class TopicListing(ClusterLink link)
 {
     private const int DoubtAfterTopicsMs = 30_000;

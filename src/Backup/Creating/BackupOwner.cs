@@ -5,16 +5,23 @@ using KRaftSharp.Log.Remote.Layout;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>The rules that keep a backup's place to one living cluster.</summary>
-/// <remarks>A clone has all ids of its original. But it has other addresses, and lacks the original's later records.
-/// Either alone is no proof: brokers move, and an unclean election loses records.</remarks>
+/// <summary>Keeps the clone of a cluster from adding restore points to the backup of its original.</summary>
+/// <remarks>
+/// <para>A test cluster that is started from snapshots of production's disks has all ids of production, and may have
+/// its backup job too. Its point would become the newest, and a restore would then lack production's later records.
+/// </para>
+/// <para>A clone shows two signs: none of its brokers has an address of the previous point, and it lacks records that
+/// this point has saved. Either alone is no proof, because brokers move, and an unclean election loses records. So both
+/// together refuse the run, and new addresses alone give a warning. See docs/recover/backup.md.</para>
+/// </remarks>
 /// <param name="takesOver">True if the user has said that this cluster is the rightful one.</param>
 internal sealed class BackupOwner(BackupPoint? previous, string[] brokers, bool takesOver)
 {
     private bool HasOtherBrokers =>
         previous?.Brokers is [_, ..] before && brokers.Length > 0 && !before.Intersect(brokers).Any();
 
-    // A clone that has added a point must not lock the original out.
+    // True if these are the brokers from before the last change of addresses. If a clone has managed to add a point,
+    // the original must still be able to continue its backup.
     private bool IsReturn => previous?.Change is { IsFinal: false } change && change.Brokers.Intersect(brokers).Any();
 
     /// <summary>Refuses to begin a backup among the objects of tiered storage.</summary>
@@ -55,7 +62,8 @@ internal sealed class BackupOwner(BackupPoint? previous, string[] brokers, bool 
             .ToLookup(one => one.Name, one => (one.index, (int?)one.Series)),
         store);
 
-    /// <summary>Returns the <see cref="BackupPoint.Change"/> of the new point, and names a new one.</summary>
+    /// <summary>Returns the <see cref="BackupPoint.Change"/> of the new point, and warns if the addresses have just
+    /// changed.</summary>
     public BrokerChange? FindChange(Action<string> warn)
     {
         if (!HasOtherBrokers)

@@ -63,7 +63,8 @@ internal sealed class ClusterContinuity(BackupPoint previous, string store, bool
         // A point of an earlier release lacks the time, but it cannot be older than its own cluster.
         (null, { } founded) when founded > previous.Time => false,
 
-        // Apache Kafka tells no time. But its offsets topic outlasts the deletion of all ordinary topics.
+        // Apache Kafka does not tell the time of its bootstrap. But its offsets topic outlasts the deletion of all
+        // ordinary topics, so a cluster without the saved one is a new cluster.
         _ when previous.OffsetsTopicId is not null => false,
         _ => null,
     };

@@ -11,7 +11,11 @@ namespace KRaftSharp.Backup.Creating;
 internal sealed class NoPointException(string cause, string hint)
     : BackupException($"{cause}, so no restore point was added", hint);
 
-/// <summary>The rules that keep a new point from protecting less than before in silence.</summary>
+/// <summary>Checks that a new restore point does not protect less than the previous one without anybody noticing.
+/// </summary>
+/// <remarks>A scheduled backup can succeed for months and be useless: its volume is not mounted, its user has lost the
+/// right to see a topic, or the store has expired an old file. Each method here finds one such case, and refuses the
+/// run, warns, or copies the records again. See docs/recover/backup.md.</remarks>
 internal static class Coverage
 {
     /// <summary>Refuses to begin a new backup in the place of one that is known to exist.</summary>
@@ -60,7 +64,8 @@ internal static class Coverage
         unmatched.ForEach(part => warn($"no topic matches '{part}' of --topics, so nothing is saved for it"));
         List<PointLack> lacks = [.. PointLack.Of(point, next: null, point.Time)];
 
-        // An accepted entry never ends, so it is named once. Each restore names it again.
+        // A lack is a note that a topic misses records. One that an operator has accepted stays for ever, so only the
+        // first point that has it warns. Each restore names it again.
         HashSet<PointLack> known = [.. previous is null ? [] : PointLack.Of(previous, next: null, previous.Time)];
         lacks.FindAll(lack => lack.IsLoss || !known.Contains(lack))
             .ForEach(lack => warn($"topic {lack.Topic}: {LackText.DetailOf(lack.Lack)}"));
@@ -72,7 +77,8 @@ internal static class Coverage
         };
     }
 
-    /// <summary>Returns the <see cref="BackupPoint.Absent"/> of a new point.</summary>
+    /// <summary>Returns the <see cref="BackupPoint.Absent"/> of a new point: the topics that earlier points have, that
+    /// this one lacks, and that the cluster may still have.</summary>
     public static async Task<PointLack[]?> FindAbsentAsync(
         BackupPoint point, TopicPattern pattern, BackupPoint? previous, IBackupSource source,
         CancellationToken cancellation)
@@ -98,7 +104,8 @@ internal static class Coverage
         ];
     }
 
-    /// <summary>Replaces the plans that would continue a file which the store no longer has.</summary>
+    /// <summary>Makes each partition whose earlier files are missing from the store start again with a whole copy.
+    /// </summary>
     public static List<PartitionPlan> Mend(
         List<PartitionPlan> plans, EarlierFiles files, Func<PartitionPlan, PartitionPlan> copyAgain,
         Action<string> warn)

@@ -9,7 +9,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>The cluster that a backup reads. A result leaves out the partitions of a topic that is deleted.</summary>
+/// <summary>The cluster that a backup reads. <c>ClusterSource</c> is the real one, and tests have their own. If a topic
+/// is deleted during the run, the results leave out its partitions.</summary>
 internal interface IBackupSource
 {
     Task<SourceIdentity> IdentifyAsync(CancellationToken cancellation);
@@ -17,7 +18,8 @@ internal interface IBackupSource
     /// <param name="known">The groups of an earlier state, which the cluster may no longer list.</param>
     Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation);
 
-    /// <summary>Returns those of the topics that the cluster does not know. One that it hides may exist.</summary>
+    /// <summary>Returns those of the topics that the cluster reports as unknown. A topic that the user may not describe
+    /// is not among them, because it may still exist.</summary>
     Task<HashSet<string>> FindDeletedAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation);
 
     Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
@@ -40,6 +42,7 @@ internal interface IBackupSource
     Task<FetchedBatches> FetchAsync(SourceTopic topic, int partition, long offset, CancellationToken cancellation);
 }
 
+/// <summary>The offset of a log to ask for: its start, the last stable offset, or the high watermark.</summary>
 internal enum LogOffset
 {
     Start,
@@ -93,7 +96,8 @@ internal sealed record SourceTopic(
 internal sealed record FetchedBatches(ErrorCode Error, ForeignResponse Response = default, IDisposable? Buffer = null)
     : IDisposable
 {
-    /// <summary>True if an attempt has failed first, so that the log may be another by now.</summary>
+    /// <summary>True if an earlier attempt of this fetch has failed. The log may have been replaced meanwhile, so the
+    /// reader must compare its last batch again.</summary>
     public bool WasInterrupted { get; init; }
 
     public void Dispose() => Buffer?.Dispose();

@@ -6,7 +6,11 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>Gives the mirrors of a cluster a moment to catch up with a point, and notes those that do not.</summary>
+/// <summary>Lets a backup wait for the mirrors that write into its cluster.</summary>
+/// <remarks>A mirror's topic lags behind its original. A restore point of 10:00:00 may have that topic only up to
+/// 09:59:58, and with half of a transaction, because a mirror copies each partition on its own. So the run waits up to
+/// five seconds before it reads the partitions' ends, and up to five more afterwards. If a mirror stays behind, the
+/// point notes that in the topic's <see cref="SavedOrigin"/>, and a restore names it.</remarks>
 internal sealed class MirrorWait(IBackupSource source, BackupServices services)
 {
     private const int MaxWaitMs = 5000;
@@ -17,7 +21,7 @@ internal sealed class MirrorWait(IBackupSource source, BackupServices services)
 
     private Dictionary<string, SavedOrigin> _origins = [];
 
-    /// <summary>Waits for the records from before the point.</summary>
+    /// <summary>Waits until the mirrors have copied all that their sources had at the time of this call.</summary>
     public async Task BeforeEndsAsync(IEnumerable<SourceTopic> topics, CancellationToken cancellation) =>
         _origins = await WaitAsync([.. topics.Select(topic => topic.Name)], cancellation);
 

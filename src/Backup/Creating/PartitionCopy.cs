@@ -10,7 +10,7 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>The reason why a copy has ended.</summary>
+/// <summary>The reason why a <see cref="PartitionCopy"/> has ended.</summary>
 internal enum CopyEnd
 {
     Complete,
@@ -26,7 +26,15 @@ internal enum CopyEnd
     MissedTombstones,
 }
 
-/// <summary>One attempt to copy a partition by its plan.</summary>
+/// <summary>One attempt to copy the new batches of a partition into a backup.</summary>
+/// <remarks>
+/// <para>Say the <see cref="PartitionPlan"/> has the offsets 1000 to 1499, and a tail up to 1520. The copy fetches from
+/// the batch that ends at 999, and compares its timestamp with the previous restore point, to see that this is still
+/// the same log. It passes the batches up to 1499 to its <see cref="PieceWriter"/>. It reads the tail only to learn how
+/// the open transactions continue.</para>
+/// <para>If the log turns out to be another one, or has lost records that the copy needs, the attempt ends with the
+/// reason, and <see cref="PointPlanner"/> makes a new plan. See docs/internals/backup-format.md.</para>
+/// </remarks>
 internal sealed class PartitionCopy
 {
     private readonly IBackupSource _source;
@@ -36,9 +44,12 @@ internal sealed class PartitionCopy
     private readonly Dictionary<long, TransactionPart> _lastCommits = [];
     private readonly long _startMs;
 
-    // It follows the last batch that was read, also in the tail.
+    // The position after the last batch that was read, which can be a batch of the tail.
     private ReadPosition _read;
     private long _readAtMs;
+
+    // The position at the last pause that was so long that the cleaner can have removed a marker. A transaction that
+    // began before it may never show its marker.
     private long _staleEnd;
 
     public PartitionCopy(PartitionPlan plan, IBackupSource source, PieceWriter pieces, BackupServices services)
@@ -104,7 +115,8 @@ internal sealed class PartitionCopy
         return end ?? CopyEnd.Complete;
     }
 
-    /// <summary>Takes responses until one adds to the copy. The check of a gap is thus one call, and its retries end.
+    /// <summary>Fetches until a response moves the position. The check of a gap takes several fetches, and they must
+    /// count as one call of the retries: otherwise each would start the time limit again, and it would never end.
     /// </summary>
     private async Task<CopyEnd?> AdvanceAsync(CancellationToken cancellation)
     {
@@ -144,7 +156,8 @@ internal sealed class PartitionCopy
             case { Error: not ErrorCode.None }:
                 return fetched.Error == ErrorCode.OffsetOutOfRange ? CopyEnd.OutOfRange : CopyEnd.TopicDeleted;
             case { Response.Records.IsEmpty: true } when _read.Gap.AskedOffset is null:
-                // Nothing is skipped on a guess: the next point asks for this offset again.
+                // Compaction has removed all batches from here on. The point ends here rather than skip offsets on a
+                // guess, so the next point asks for this offset again.
                 (HasGap, End) = (HasGap || Position < End, Math.Min(End, Position));
                 return CopyEnd.Complete;
             case { WasInterrupted: true } when _read is { IsStart: false, RepeatsLastBatch: false }:
@@ -172,7 +185,7 @@ internal sealed class PartitionCopy
             return interrupted;
         }
 
-        // A point of an older release has no mark.
+        // A point of an older release has no timestamp of its last batch. The batch that was just read again gives it.
         LastMark ??= Position == End ? read.RepeatedMark : null;
         _read = _read with { RepeatsLastBatch = false };
         CopyEnd? end = await TakeAsync(read.Batches);
@@ -180,7 +193,8 @@ internal sealed class PartitionCopy
         return end;
     }
 
-    /// <summary>Checks a response that can be from another leader.</summary>
+    /// <summary>If a response has batches of a newer leader epoch, asks where the previous epoch ends. An end before
+    /// the position means that the new leader lacks records which were already copied.</summary>
     private async Task<CopyEnd?> CheckEpochAsync(ForeignRead read, CancellationToken cancellation)
     {
         if (_read.MinEpoch < 0 || read.Epoch <= _read.MinEpoch)
@@ -199,7 +213,8 @@ internal sealed class PartitionCopy
             : null;
     }
 
-    /// <summary>Looks for what the cleaner can have removed during this attempt.</summary>
+    /// <summary>Checks whether this attempt was so slow that the cleaner can have removed a tombstone or a marker
+    /// before it was read. The cleaner keeps both only for <c>delete.retention.ms</c>.</summary>
     private CopyEnd? CheckExpiry(ForeignRead read)
     {
         (long nowMs, long retentionMs) = (_services.Time.MonotonicMs(), Plan.Topic.DeleteRetentionMs);

@@ -3,12 +3,15 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>The offsets that a run reads of one partition.</summary>
-/// <param name="End">The end of the point.</param>
-/// <param name="TailEnd">The end up to which the run reads on, to learn the rest of each transaction.</param>
+/// <summary>The offsets that a run of <c>backup create</c> reads of one partition. <see cref="PointPlanner"/> decides
+/// them, and <see cref="PartitionCopy"/> reads them.</summary>
+/// <param name="End">The offset after the last one that the new restore point saves.</param>
+/// <param name="TailEnd">A later end of the log. The records between the two ends, the tail, are read but not saved.
+/// They show which transactions continue after the point.</param>
 internal sealed record PartitionPlan(SourceTopic Topic, TopicPartition Partition, long Start, long End, long TailEnd)
 {
-    /// <summary>The same log in the previous point. Null begins a new series.</summary>
+    /// <summary>The same log in the previous point. Null if there is none, or if the log is another one now. It is then
+    /// copied from its start, as a new series.</summary>
     public SavedPartition? Previous { get; init; }
 
     /// <summary>True to copy the log from its start, although the backup has it.</summary>
@@ -28,5 +31,6 @@ internal sealed record PartitionPlan(SourceTopic Topic, TopicPartition Partition
     /// <summary>True if the backup has the records from the log start to the previous end.</summary>
     public bool Continues => !CopiesAll && Start < Previous?.End;
 
+    /// <summary>The first offset to save.</summary>
     public long From => Continues ? Previous!.End : Start;
 }

@@ -3,7 +3,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>Gathers the consecutive batches of one partition into pieces.</summary>
+/// <summary>Gathers the consecutive batches of one partition in a buffer. Each full buffer goes to the
+/// <see cref="DataFileWriter"/> as one <see cref="Piece"/>, with its range of offsets and timestamps.</summary>
 /// <param name="id">The number by which the pieces name their partition.</param>
 /// <param name="from">The offset at which the first piece begins.</param>
 internal sealed class PieceWriter(DataFileWriter files, int id, long from)

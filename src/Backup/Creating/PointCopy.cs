@@ -9,8 +9,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>Copies the partitions of one point in one or more rounds, and writes their data files and the index.
+/// <summary>Copies the partitions of one restore point, four at a time, and writes their data files and the index.
 /// </summary>
+/// <remarks><see cref="PointRounds"/> can call <see cref="RunAsync"/> several times, each time with later ends. All
+/// these rounds share one index. If a partition's log changes during its copy, the attempt is dropped and the partition
+/// is planned again.</remarks>
 internal sealed class PointCopy(BackupArchive archive, IBackupSource source, PointPlanner planner, string run)
 {
     private const int Readers = 4;
@@ -19,7 +22,7 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
     private readonly List<DataFile> _files = [];
     private readonly ConcurrentQueue<MissedRange> _missed = [];
 
-    // For each partition, the copies that continue each other.
+    // For each partition, its finished copies in the order of the rounds. Each continues the one before.
     private OrderedDictionary<TopicPartition, PartitionCopy[]> _chains = [];
     private int _attempts;
 
@@ -165,7 +168,8 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
     private async Task<PartitionCopy?> CopyAsync(
         PartitionPlan first, DataFileWriter writer, CancellationToken cancellation)
     {
-        // The end of what the backup has, or has had, of this log.
+        // The offset up to which the backup has ever had this log. If the log starts later, the offsets between were
+        // missed.
         long? reached = first.Previous?.End;
         PartitionPlan? plan = first;
         for (int attempt = 1; plan is not null; attempt++)

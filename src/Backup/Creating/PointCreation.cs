@@ -10,7 +10,14 @@ namespace KRaftSharp.Backup.Creating;
 internal sealed class OvertakenException(string message) : BackupException(
     message, "the backup is not corrupt; let only one 'backup create' use it at a time");
 
-/// <summary>Adds a point to a backup. The point's file is written last, and only if it is absent.</summary>
+/// <summary>One run of <c>backup create</c>, which adds a restore point to a backup.</summary>
+/// <remarks>
+/// <para>A run must survive a kill at any moment, and work in a store that forbids changes. So it only adds files, in a
+/// folder of its own, and writes the point's file last, and only if that is absent. A killed run leaves files that no
+/// point names, which a prune removes. Of two runs that both want to write point 8, one fails.</para>
+/// <para>This class checks that the cluster is the backup's own, and writes the point. <see cref="PointRounds"/> copies
+/// the records. See docs/internals/backup-format.md.</para>
+/// </remarks>
 internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
 {
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(5);
@@ -37,7 +44,8 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
             point = await new PointRounds(archive, source, run, cluster) { TakesOver = TakesOver }
                 .RunAsync(topics, previous, cancellation);
 
-            // A run waits for brokers that are down, and those can return as a new cluster.
+            // The cluster is checked again, because a run waits for brokers that are down, and those can return as a
+            // new cluster.
             continuity?.Check(await source.IdentifyAsync(cancellation));
             if (!await RunClaim.TryKeepAsync(archive, run, cancellation))
             {
@@ -46,7 +54,8 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
 
             await RunClaim.WaitForTurnAsync(archive, run, cancellation);
 
-            // A prune can have removed the point with this number already.
+            // The condition "only if absent" is not enough: another run can have written this point, and a prune can
+            // have removed it again.
             if ((await archive.ListPointsAsync(cancellation)).Next > point.Number)
             {
                 throw Overtaken();

@@ -7,13 +7,18 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>Reads the offsets of a new point, and decides how each partition continues the previous point.</summary>
+/// <summary>Reads the offsets of a new restore point, and decides for each partition from where it is copied.</summary>
+/// <remarks>Usually a partition continues the previous point: if that ended at 1000 and the log now ends at 1500, 500
+/// offsets are copied. But the topic can have been created again, or an unclean election can have replaced its last
+/// records. Topic ids and leader epochs show that, and the log is then copied from its start as a new series. A
+/// compacted log is also copied again from time to time. See docs/internals/backup-format.md.</remarks>
 internal sealed class PointPlanner(IBackupSource source, BackupServices services)
 {
     private const int MaxSettleMs = 500;
 
-    /// <summary>Returns the ends at a moment when the markers that were in flight at the call have arrived. It gives
-    /// up after a moment, because a transaction can stay open for long.</summary>
+    /// <summary>Returns the ends of the partitions, after the transactions that were open at the call have ended. A
+    /// commit writes its markers one partition at a time, and the wait keeps the ends from falling between them. It
+    /// gives up after about half a second, because a transaction can stay open for long.</summary>
     public async Task<Dictionary<TopicPartition, long>> ReadSettledEndsAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
@@ -40,7 +45,8 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
     {
         var starts = await source.ReadOffsetsAsync(ends.Keys, LogOffset.Start, cancellation);
 
-        // A transaction that has a marker before the ends has all its records before the tails' ends.
+        // All records of a transaction precede its markers. So if one marker lies before the ends, all its records lie
+        // before these later ends.
         var tails = await ReadSettledEndsAsync(ends.Keys, cancellation);
         Dictionary<string, SavedTopic> saved = (previous?.Topics ?? []).ToDictionary(topic => topic.Name);
         List<PartitionPlan> plans = [];
@@ -60,7 +66,8 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
                 same = null;
             }
 
-            // Half of the time, because the ends are read before the point's time, and the cleaner has another clock.
+            // The cleaner keeps a tombstone for delete.retention.ms. Only half of that counts as safe, because the ends
+            // are read before the point's time, and the cleaner has another clock.
             long safeUntil = (previous?.Time ?? 0) + (topic.DeleteRetentionMs / 2);
             plans.AddRange(topic.All.Select(one => new PartitionPlan(topic, one, starts[one], ends[one], tails[one])
             {
@@ -119,7 +126,8 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
                 ? ForeignLog.CompareEpochs(previous.Epoch, previous.End, end.LeaderEpoch, end.Offset)
                 : EpochVerdict.Kept;
 
-            // A new leader's log can start a little earlier. So does a new topic, and an empty log has no last batch.
+            // A log that starts earlier than before can be that of a new leader, or of a new topic. Without topic ids
+            // only the last saved batch could tell, and a log that was empty has none. So it counts as new.
             bool mayBeNew = plan.IsInDoubt && plan.Start < previous.Start && previous.Start == previous.End;
             return plan.End < previous.End || verdict == EpochVerdict.Lost || mayBeNew ? Truncated(plan) : plan with
             {
@@ -129,7 +137,8 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
         });
     }
 
-    /// <summary>Copies a compacted log again when its files are twice its size, so that a prune can free them.
+    /// <summary>Plans a whole copy of each compacted log whose pieces in the backup have grown to twice its size. The
+    /// backup keeps every replaced record until then, and a prune can free the old files only after a new copy.
     /// </summary>
     private async Task<List<PartitionPlan>> ChooseCopiesAsync(List<PartitionPlan> plans, CancellationToken cancellation)
     {
@@ -142,8 +151,9 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
                 : plan);
     }
 
-    /// <summary>Begins a new series if the cleaner can have removed the marker of a transaction that is open in the
-    /// previous point. The next marker of its producer would otherwise decide it.</summary>
+    /// <summary>Returns a plan that copies the log from its start. It begins a new series if the cleaner can have
+    /// removed the marker of a transaction that is open in the previous point. A restore would otherwise let the next
+    /// marker of that producer decide the transaction.</summary>
     public PartitionPlan CopiedAgain(PartitionPlan plan)
     {
         if (plan is not { Previous: { } previous, IsLaterRound: false })

@@ -5,9 +5,15 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>Reads the contents of a point. The front of a compacted log is no state once the cleaner has passed its
-/// end, so a further round then reads up to new ends. It moves all partitions and groups, to keep transactions whole.
-/// </summary>
+/// <summary>Reads the contents of a restore point from the cluster: group offsets, the partitions' ends, and the
+/// records up to these ends.</summary>
+/// <remarks>
+/// <para>One round is enough unless a topic is compacted. Say the point ends at offset 100, and a key has its value at
+/// 90. While the run copies, a new value arrives at 110, and the cleaner removes offset 90. The point would have
+/// neither value. So if a compacted log had gaps and has grown, a further round continues up to new ends.</para>
+/// <para>Each round moves all partitions and groups forward, to keep transactions whole. After eight rounds, the point
+/// names the topic as incomplete. See docs/internals/backup-format.md.</para>
+/// </remarks>
 internal sealed class PointRounds(BackupArchive archive, IBackupSource source, string run, SourceIdentity cluster)
 {
     private const int MaxRounds = 8;
@@ -92,7 +98,8 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
         List<MissedRange> lost = [.. copy.Missed.Where(range => !range.IsPurged(state.Groups))];
         if (lost.Exists(range => range.Owners.Any()))
         {
-            // An application commits and purges during the run too.
+            // A Kafka Streams application also commits and deletes records during the run, so its offsets are read
+            // again.
             SourceState later = await source.ReadStateAsync(pattern, state.Groups, cancellation);
             lost.RemoveAll(range => range.IsPurged(later.Groups));
         }
@@ -105,7 +112,7 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
 
     private void WarnOfGroups(BackupPoint point, BackupPoint? previous)
     {
-        // A group that nobody uses any more is named once.
+        // Only new cases are named. Otherwise a group that nobody uses any more would warn in every run.
         if (GroupsBeforeStart(point).Except(GroupsBeforeStart(previous)).ToArray() is [_, ..] groups)
         {
             _warn("the cluster has deleted the next records of these groups, so they miss them after a restore: "

@@ -3,7 +3,8 @@ using static KRaftSharp.Backup.Format.DamagedFileException;
 
 namespace KRaftSharp.Backup.Format;
 
-/// <summary>Reads the files of a backup, and checks all that their users rely on.</summary>
+/// <summary>Parses the files of a backup, and checks each rule that the rest of the code relies on, such as that a
+/// partition's pieces follow each other without a gap.</summary>
 /// <remarks>Each method throws <see cref="DamagedFileException"/> for a file that breaks a rule.</remarks>
 internal static class BackupFiles
 {

@@ -2,7 +2,9 @@ using System.Text.Json.Serialization;
 
 namespace KRaftSharp.Backup.Format;
 
-/// <summary>The contents of the data files of one run.</summary>
+/// <summary>The table of contents of the data files that one run of <c>backup create</c> has written. It says which
+/// file has which offsets of each partition, and names the earlier index with the offsets before them. See
+/// <see cref="BackupPoint"/>.</summary>
 /// <param name="Files">The files, in an order that has the pieces of each partition in the order of their offsets.
 /// </param>
 internal sealed record BackupIndex(IndexedPartition[] Partitions, DataFile[] Files);
@@ -12,6 +14,7 @@ internal sealed record BackupIndex(IndexedPartition[] Partitions, DataFile[] Fil
 /// <param name="Previous">The key of the index with the offsets before them. Null if the log started here.</param>
 internal sealed record IndexedPartition(string Topic, int Partition, long From, long To, string? Previous);
 
+/// <summary>A file with the record batches of one or more pieces.</summary>
 /// <param name="Checksum">The CRC-32C of the file.</param>
 internal sealed record DataFile(int Number, int Size, long Checksum, Piece[] Pieces);
 
@@ -25,6 +28,7 @@ internal sealed record Piece(int Partition, int Position, int Size, long Checksu
     public int EndPosition => Position + Size;
 }
 
+/// <summary>The offsets and timestamps of a piece, by which a restore decides whether it must read the piece.</summary>
 /// <param name="From">The offset after the previous piece, or the log start.</param>
 /// <param name="To">The offset after the last batch.</param>
 /// <param name="MinTimestamp">The oldest timestamp in a header of a batch with records, or -1.</param>

@@ -8,6 +8,9 @@ namespace KRaftSharp.Backup.Format;
     NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
+
+/// <summary>The generated JSON serializer for restore points and indexes. Its naming rules are part of the stored
+/// format.</summary>
 [JsonSerializable(typeof(BackupPoint))]
 [JsonSerializable(typeof(BackupIndex))]
 internal sealed partial class BackupJson : JsonSerializerContext;

@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace KRaftSharp.Backup.Format;
 
-/// <summary>The names of a backup's files. They consist of numbers, so that no name leads out of the backup.</summary>
+/// <summary>The names of a backup's files in its store.</summary>
+/// <remarks>Restore point 8 is <c>points/0000000008.point</c>. The run that wrote it has the name <c>0000000008-</c>
+/// with 16 random digits, and keeps its files in a folder of that name under <c>data/</c>. No name contains a topic or
+/// other text from the cluster, so none can lead out of the backup. See docs/internals/backup-format.md.</remarks>
 internal static partial class BackupKeys
 {
     public const string Points = "points/";

@@ -6,7 +6,12 @@ namespace KRaftSharp.Backup.Format;
 
 // The records of this room are stored data: docs/internals/backup-format.md describes them. Add only optional members.
 
-/// <summary>The state of a cluster at one time, with the way to its records.</summary>
+/// <summary>A restore point, or point for short: the topics, group offsets, ACLs and quotas of a cluster at one time.
+/// Each run of <c>backup create</c> adds one.</summary>
+/// <remarks>A point has no records itself. Say point 1 has saved a partition up to offset 999, and the log now ends
+/// after 1499. The next run writes only the offsets 1000 to 1499, as pieces in data files, and lists them in a
+/// <see cref="BackupIndex"/> that names the index of point 1. Point 2 names the new index, so a restore can follow the
+/// chain back to the log start. No file is ever changed.</remarks>
 /// <param name="Run">The name of the folder with the files that this point has added.</param>
 /// <param name="Acls">Null if the login could not read them.</param>
 /// <param name="Quotas">Null if the login could not read them.</param>
@@ -19,8 +24,8 @@ internal sealed record BackupPoint(
     [JsonIgnore]
     public long Time => Summary.Time;
 
-    /// <summary>A checksum of the list of all earlier runs' files, at a time when it had those that this point needs.
-    /// </summary>
+    /// <summary>A checksum of the listing of all earlier runs' files, taken when the store had each file that this
+    /// point needs. While the listing still has this checksum, the next run need not check these files again.</summary>
     public string? Listing { get; init; }
 
     /// <summary>The groups, schemas, ACLs and quotas that the point lacks, as sentences with the cause.</summary>
@@ -42,11 +47,15 @@ internal sealed record BackupPoint(
     public BrokerChange? Change { get; init; }
 }
 
+/// <summary>A change of the brokers' addresses between two points. It can be the sign of a clone that uses this backup.
+/// </summary>
 /// <param name="Time">The time of the last point before the change.</param>
 /// <param name="Brokers">The addresses in that point.</param>
 /// <param name="IsFinal">True if those brokers are known not to own the backup, and so may not return to it.</param>
 internal sealed record BrokerChange(long Time, string[] Brokers, bool IsFinal);
 
+/// <summary>The figures of a restore point. They are also stored in a small file of their own, so that <c>backup
+/// list</c> need not read whole points.</summary>
 /// <param name="Time">Unix milliseconds. It rises with the number.</param>
 /// <param name="Bytes">The size of the batches that this point has added.</param>
 /// <param name="Lost">The number of offsets that the source had deleted before this point could save them.</param>
@@ -65,6 +74,7 @@ internal sealed record PointSummary(int Number, long Time, string ClusterId, int
     public int UnsavedParts { get; init; }
 }
 
+/// <summary>A topic as a restore point has saved it.</summary>
 /// <param name="Id">The topic id as text. A source without ids has the id zero.</param>
 internal sealed record SavedTopic(
     string Name, string Id, int Replicas, SavedConfig[] Configs, SavedPartition[] Partitions)
@@ -94,22 +104,26 @@ internal sealed record SavedOrigin(
 /// <param name="Source">The source as DescribeConfigs numbers it.</param>
 internal sealed record SavedConfig(string Name, string Value, int Source);
 
+/// <summary>A partition as a restore point has saved it: its range of offsets, and the way to its records.</summary>
 /// <param name="Series">The number of the point that first saw this log. A truncation or a new topic begins another
 /// series.</param>
 /// <param name="Epoch">The leader epoch of the last batch, or -1.</param>
 /// <param name="Bytes">The size of all pieces since the log was last copied from its start.</param>
 /// <param name="Index">The key of the index with the newest pieces. Null for an empty log.</param>
-/// <param name="Transactions">The parts that reach past the end, and those before it that they may belong to.</param>
+/// <param name="Transactions">The transactions that continue after the end, and the parts before the end that may
+/// belong to the same transactions.</param>
 internal sealed record SavedPartition(
     int Series, long Start, long End, int Epoch, long Bytes, string? Index, TransactionPart[] Transactions)
 {
-    /// <summary>The timestamp of the batch that ends at the end, if it is whole. It identifies the log.</summary>
+    /// <summary>The timestamp of the last saved batch, or null if compaction has changed that batch. The next run reads
+    /// the batch again and compares, to see that the cluster still has the same log.</summary>
     public long? LastMark { get; init; }
 
     /// <summary>True if a tombstone can have expired while one of its pieces was read.</summary>
     public bool MayLackTombstones { get; init; }
 }
 
+/// <summary>The offsets of a group in the saved topics.</summary>
 /// <param name="IsShare">True if the offsets are the start offsets of a share group.</param>
 /// <param name="Configs">Null if they were not read.</param>
 /// <param name="IsStopped">True if it is known that no client was reading for the group.</param>

@@ -4,7 +4,10 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Backup.Format;
 
-/// <summary>An entry in the record of what a saved topic lacks.</summary>
+/// <summary>A lack of a saved topic: a note that the topic is incomplete, and why.</summary>
+/// <remarks>Say a mirror once missed the offsets 40 to 49 of <c>orders</c>. A backup of that cluster cannot have them
+/// either. So the restore point keeps the note, a restore names it in its plan, and the restored topic inherits it. See
+/// docs/internals/backup-format.md.</remarks>
 internal sealed record PointLack(string Topic, Lack Lack)
 {
     /// <summary>True if records can be missing that the original had at the time, and nobody has accepted that.
@@ -30,7 +33,8 @@ internal sealed record PointLack(string Topic, Lack Lack)
         lacks = lacks.ConvertAll(lack => lack with { IsInherited = true });
         if (origin is not null)
         {
-            // The skipped offsets lie before the log start, so the point has all that the topic had.
+            // The offsets that the mirror has skipped lie before the log start. The point has all that the topic had,
+            // so they count as accepted.
             lacks.AddRange(CopyOrigins.HolesOf(origin.Mirror, origin.Lost, origin.MayLackTombstones, origin.IsAccepted)
                 .Select(hole => hole with { IsAccepted = hole.IsAccepted || hole.Kind == LackKind.Skipped }));
             AddIf(

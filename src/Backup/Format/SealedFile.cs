@@ -22,7 +22,8 @@ internal static class SealedFile
     private const int ChecksumLength = 2 * SHA256.HashSizeInBytes;
     private const int MaxHeaderBytes = 100;
 
-    // Deflate cannot do better, so a greater length is refused before memory is taken for it.
+    // Deflate cannot compress by more than this factor. A header that claims a greater length is rejected before memory
+    // is taken for it.
     private const int MaxCompression = 1040;
 
     public static byte[] Write<T>(T value, JsonTypeInfo<T> type) =>

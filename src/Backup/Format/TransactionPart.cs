@@ -2,14 +2,17 @@ using System.Text.Json.Serialization;
 
 namespace KRaftSharp.Backup.Format;
 
-/// <summary>The records of one transaction in one partition.</summary>
+/// <summary>The records of one transaction in one partition. A transaction that writes to three partitions has three
+/// parts, and each ends with its own commit or abort marker. A restore must not commit only some of them; see
+/// <c>AbortRule</c>.</summary>
 /// <param name="Epoch">The producer epoch of the records.</param>
 /// <param name="LastTimestamp">The timestamp of the last batch of records.</param>
 /// <param name="Marker">Null while the part is open.</param>
 internal sealed record TransactionPart(
     long Producer, int Epoch, long FirstOffset, long LastTimestamp, TransactionMarker? Marker)
 {
-    /// <summary>True if the marker has a new epoch, so that the epoch names the transaction (KIP-890).</summary>
+    /// <summary>True if the marker has a higher producer epoch than the records. Such a producer gets a new epoch for
+    /// each transaction (KIP-890), so all parts with one epoch belong together.</summary>
     [JsonIgnore]
     public bool IsBumped => Marker?.Epoch > Epoch;
 

@@ -5,19 +5,30 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>The line through all partitions of a backup at which a restore ends.</summary>
-/// <remarks>It does not depend on the choice of topics, so that separate restores of one time fit together.</remarks>
+/// <summary>The offset in each partition at which a restore ends, and the transactions that it must abort because they
+/// cross these ends.</summary>
+/// <remarks>
+/// <para>Say a backup has restore points of 10:00 and 11:00, and a user restores the time 10:30. Topics and groups come
+/// from the point of 10:00. The records of the next half hour are in the files of the point of 11:00, and a
+/// <see cref="CutSearch"/> for each partition finds the last batch to take. For a restore of a point alone, the cut is
+/// that point's own ends.</para>
+/// <para>The cut does not depend on the choice of topics, so that separate restores of one time fit together. See
+/// docs/internals/backup-format.md.</para>
+/// </remarks>
 /// <param name="Ends">The end of each partition that continues with the next point's batches.</param>
 /// <param name="Next">The index with these batches.</param>
+/// <param name="Rule">Decides which commit markers the restore writes as abort markers.</param>
 internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule, IndexView? Next)
 {
-    /// <summary>The restored topics with a log that the next point does not continue.</summary>
+    /// <summary>The restored topics with a log that the next point does not continue, for example because it was
+    /// truncated. Their records end at the earlier point.</summary>
     public string[] Broken { get; private init; } = [];
 
     /// <summary>The restored topics from which compaction removed records between the point and the cut.</summary>
     public string[] Compacted { get; private init; } = [];
 
-    /// <summary>The chosen topics with records before the time, in a partition that the point lacks.</summary>
+    /// <summary>The restored topics with a partition that was created after the earlier point, and had records before
+    /// the restored time. Such a partition is not restored.</summary>
     public string[] Newer { get; private init; } = [];
 
     /// <summary>The groups of the next point, if the cut is after the time of the point.</summary>
@@ -50,7 +61,9 @@ internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule
             && (isRestored(source.Topic) || transactional.Contains(source)) && search.Needs(piece));
         List<PlacedPart> parts = [.. searches.Values.SelectMany(search => search.Parts)];
 
-        // The parts near a partition's cut can be far from the time of a marker that needs matching.
+        // A producer that keeps its epoch leaves only the times of its markers to match them by. The first scan has
+        // kept the parts near each partition's end, which can be far from such a time. So a second scan keeps those
+        // around it.
         Dictionary<long, long> times = parts.GroupBy(one => one.Part.Producer).Select(AbortRule.FirstOutside)
             .Where(first => first is { NeedsMatching: true })
             .ToDictionary(first => first!.Part.Producer, first => first!.Part.Marker!.Time);

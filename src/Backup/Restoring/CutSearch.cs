@@ -6,7 +6,12 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Finds the end of one partition at a time between two points, and the transactions around it.</summary>
+/// <summary>Finds the offset at which one partition ends in a restore of a time between two restore points, and the
+/// transactions around that offset. See <see cref="Cut"/>.</summary>
+/// <remarks>The partition ends before its first batch with a timestamp after the time. The index has the timestamps of
+/// each piece, so the search reads only the first piece that has such a batch, and those that can have transactions or
+/// gaps from compaction. The caller asks <see cref="Needs"/> for each piece of the later point in order, and passes the
+/// needed ones to <see cref="Add"/>.</remarks>
 internal sealed class CutSearch
 {
     private readonly TopicPartition _partition;
@@ -29,7 +34,7 @@ internal sealed class CutSearch
         Continues = saved is not null && next?.Series == saved.Series && (from ?? next.End) <= saved.End
             && saved.End <= next.End;
 
-        // Nothing is restored of another log than the point's.
+        // If the later point has another log, none of its records is restored.
         End = Continues ? next!.End : long.MinValue;
         _window = Restart(part => part.ReachesPast(End));
     }

@@ -7,7 +7,9 @@ using Lack = KRaftSharp.Quorum.Metadata.Lack;
 namespace KRaftSharp.Backup.Restoring;
 
 /// <summary>The cluster that a restore writes. Each call is safe to repeat after a kill.</summary>
-/// <remarks>An id names a restore, and is the same in each run of it.</remarks>
+/// <remarks><c>SameOffsetsTarget</c> writes to KRaftSharp and keeps the offsets. <c>NewOffsetsTarget</c> writes to any
+/// Kafka as a producer. A parameter <c>id</c> names the restore. It is the same in each run of one command, so a second
+/// run finds the unfinished topics of the first.</remarks>
 internal interface IRestoreTarget
 {
     /// <summary>True if it takes batches with their offsets; false if it numbers the records itself.</summary>
@@ -21,8 +23,8 @@ internal interface IRestoreTarget
     /// <param name="others">The topics of the cluster that do not belong to the restore.</param>
     Task<Destination> DescribeAsync(Original original, IReadOnlySet<string> others, CancellationToken cancellation);
 
-    /// <summary>Returns the topics as the cluster would create them. Throws if it would not, or not take ACLs.
-    /// </summary>
+    /// <summary>Asks the cluster whether it would create the topics, and returns them with the configs that it accepts.
+    /// Throws if it would not create one, or if there are ACLs and it cannot take them.</summary>
     Task<AcceptedTopics> CheckAsync(
         string id, IReadOnlyList<NewTopic> topics, bool hasAcls, CancellationToken cancellation);
 
@@ -33,24 +35,27 @@ internal interface IRestoreTarget
     /// <param name="start">The log start to set, if the target keeps offsets.</param>
     Task<long?> ReadEndAsync(TopicPartition partition, long start, CancellationToken cancellation);
 
-    /// <summary>Appends batches, which it may change, and returns the new end. Without offsets it takes one batch.
-    /// </summary>
+    /// <summary>Appends batches, which it may change, and returns the new end. A target that does not keep offsets
+    /// takes only one batch in each call.</summary>
     /// <param name="end">The end that the caller knows.</param>
     /// <exception cref="KafkaException">With OffsetOutOfRange: the log has lost records that it had.</exception>
     Task<long> AppendAsync(
         TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation);
 
-    /// <summary>Returns false if the group is in use.</summary>
+    /// <summary>Commits the offsets of a group. Returns false if the group has members, or is of another type here.
+    /// </summary>
     Task<bool> TryCommitAsync(
         SavedGroup group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation);
 
-    /// <summary>Returns the cluster's reason if it refuses the configs.</summary>
+    /// <summary>Sets the configs of a group. Returns the cluster's reason if it rejects them, and otherwise null.
+    /// </summary>
     Task<string?> TrySetAsync(string group, Dictionary<string, string> configs, CancellationToken cancellation);
 
     Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation);
 
     /// <summary>Aborts the open transactions, and then makes all topics ordinary ones in one step.</summary>
-    /// <param name="lacks">The entries that the topics inherit, if the cluster keeps such a record.</param>
+    /// <param name="lacks">The notes on missing records that the topics inherit from the backup, if the cluster can
+    /// store them.</param>
     Task FinishAsync(
         string id, IReadOnlyList<NewTopic> topics, ILookup<string, Lack> lacks, CancellationToken cancellation);
 }

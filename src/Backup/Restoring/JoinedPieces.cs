@@ -2,13 +2,15 @@ using KRaftSharp.Backup.Running;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Joins the small pieces of each partition, so that the requests of a restore follow its bytes and not the
-/// number of points. Different partitions can add at the same time.</summary>
+/// <summary>Joins the small pieces of each partition before a restore writes them. Different partitions can add at the
+/// same time.</summary>
+/// <remarks>A quiet partition in a backup with 1,000 restore points has up to 1,000 tiny pieces, and one request for
+/// each would make the restore slow. With this buffer, the number of requests follows the bytes.</remarks>
 internal sealed class JoinedPieces(RestoredPartition[] partitions, BatchHandler handle, BackupServices services)
 {
     private const int Width = 16;
 
-    // All partitions together hold as much as two data files.
+    // The buffer of one partition. All buffers together are at most as large as two data files.
     private readonly int _share =
         Math.Min(services.PackedBytes, 2 * services.FileBytes / Math.Max(partitions.Length, 1));
 

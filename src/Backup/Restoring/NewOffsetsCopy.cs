@@ -5,12 +5,16 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Produces the committed records of a restore, which get the offsets from 0 on.</summary>
+/// <summary>Writes the records of a restore as a producer, for a cluster that cannot keep their offsets.</summary>
+/// <remarks>Only the committed records are written, and they get the offsets from 0 on. If the backup has committed
+/// records at 100, 101 and 105, they become 0, 1 and 2, and a group that was at 105 continues at 2. The numbering
+/// depends only on the backup, so a second run after a kill skips as many records as the log already has.</remarks>
 internal sealed class NewOffsetsCopy(RestorePlan plan, IRestoreTarget target)
 {
     private const int Width = 16;
 
-    /// <summary>Returns the translation of the plan's group offsets.</summary>
+    /// <summary>Writes the records, and returns the function that translates a group's saved offset into the new one.
+    /// </summary>
     public async Task<Func<RestoredPartition, OffsetAndMetadata, OffsetAndMetadata>> RunAsync(
         CancellationToken cancellation)
     {
@@ -54,7 +58,7 @@ internal sealed class NewOffsetsCopy(RestorePlan plan, IRestoreTarget target)
     /// <exception cref="BackupException">There is such a record.</exception>
     public static Task CheckSizesAsync(RestoredRecords records, int limit, CancellationToken cancellation)
     {
-        // A record can grow when it is compressed again.
+        // A record can grow when it is compressed again, so each piece above half of the limit is checked.
         int safe = limit / 2;
         return Array.Exists(records.Partitions, one => one.LargestPiece > safe)
             ? records.ReadAsync((_, piece) => piece.Size > safe, CheckAsync, null, cancellation)

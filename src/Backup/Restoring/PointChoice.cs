@@ -5,11 +5,16 @@ using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>The points of a restore. A run that continues another uses the same ones, also if the backup has newer
-/// points by now.</summary>
+/// <summary>The restore point from which a restore takes its topics, chosen by the time that the user has given.
+/// </summary>
+/// <remarks>A restore that was killed must continue from the same point, even if the backup has newer points by now.
+/// Its id contains the point. So if the cluster already has some of the topics, the search asks for unfinished topics
+/// under the id of each earlier point.</remarks>
 /// <param name="Point">The last point at or before the time.</param>
 /// <param name="Between">The cut between it and the next point, or null for a restore of the point alone.</param>
 /// <param name="Foreign">The topics of the cluster that do not belong to this restore.</param>
+/// <param name="Id">The name of the restore, under which the cluster knows its unfinished topics.</param>
+/// <param name="IsResumed">True if an earlier run has created some of them.</param>
 internal sealed record PointChoice(
     string Id, BackupPoint Point, Cut? Between, bool IsResumed, IReadOnlySet<string> Foreign)
 {
@@ -67,7 +72,8 @@ internal sealed record PointChoice(
                 ? await archive.ReadPointAsync(at.Number + 1, cancellation)
                 : null;
 
-            // A prune can have removed the points that these speak of.
+            // The point's notes on absent topics and on changed addresses refer to earlier points. They no longer
+            // matter if a prune has removed those.
             long oldest = at.Absent is [_, ..] || at.Change is not null
                 ? (await points.FindAsync(archive, long.MinValue, cancellation))?.Time ?? 0
                 : 0;
@@ -93,7 +99,8 @@ internal sealed record PointChoice(
         }
         catch (DamagedFileException error) when (options.Until == point.Time)
         {
-            // The exact time of a point is the way around a damaged later one.
+            // A user who gives the exact time of a point does not need the next one. That is the way to restore when
+            // the next point is damaged.
             archive.Services.Warn($"{error.Message}; the restore ends at the restore point before it");
             return null;
         }

@@ -5,8 +5,9 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Turns the batches of one partition into batches for a producer: only the committed records, each with its
-/// timestamp, key, value and headers, and with the codec that it had.</summary>
+/// <summary>Turns the saved batches of one partition into batches for a producer, for <see cref="NewOffsetsCopy"/>. It
+/// keeps only the committed records, each with its timestamp, key, value and headers, and with the codec that it had.
+/// </summary>
 /// <param name="groupOffsets">The old offsets for which <see cref="NewOffsetOf"/> is called.</param>
 internal sealed class Renumbering(
     RestoredPartition partition, IEnumerable<FetchResponse.AbortedTransaction> aborted, IEnumerable<long> groupOffsets,
@@ -17,7 +18,8 @@ internal sealed class Renumbering(
     private readonly Queue<long> _waiting = new(groupOffsets.Distinct().Order());
     private readonly Dictionary<long, long> _translated = [];
 
-    /// <summary>The end of the new log. The records before it are counted and not written again.</summary>
+    /// <summary>The end of the new log. An earlier run has written the records before it, so they are only counted.
+    /// </summary>
     public long End { get; set; }
 
     /// <summary>The number of committed records so far.</summary>

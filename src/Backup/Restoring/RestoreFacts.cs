@@ -8,7 +8,9 @@ using KRaftSharp.Registry;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Describes a point of a backup as the original of a copy.</summary>
+/// <summary>Describes a restore point in the terms of <see cref="CopyPlan"/>, which plans mirrors and restores alike.
+/// The result is an <see cref="Original"/>: the chosen topics with their groups, ACLs and schemas, and the gaps, which
+/// are all that the backup cannot supply.</summary>
 internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, RestoreOptions options)
 {
     public async Task<Original> ReadAsync(
@@ -47,7 +49,8 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
             Sizes = Array.ConvertAll(partitions, partition => partition.Bytes),
         };
 
-    /// <summary>Returns what the backup lacks, with the saved names of the topics.</summary>
+    /// <summary>Returns an item of the plan for each thing that the backup lacks. The items have the topics' saved
+    /// names, and not their new ones.</summary>
     private List<PlanItem> GapsOf()
     {
         BackupPoint point = choice.Point;
@@ -99,7 +102,8 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
         return gaps;
     }
 
-    // Its application continues at the offsets of the point, and so writes the later records again.
+    // True for an internal topic of a Kafka Streams application that is restored too. The application continues at the
+    // offsets of the point, and so writes the later records again.
     private bool IsRefilled(string topic) => choice.Point.Groups.IntersectBy(StreamsTopics.OwnersOf(topic), g => g.Id)
         .Any(group => Array.Exists(group.Offsets, offset => offset.Topic == topic));
 

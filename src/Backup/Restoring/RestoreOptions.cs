@@ -6,6 +6,7 @@ using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Backup.Restoring;
 
+/// <summary>The choices of a user for one restore.</summary>
 /// <param name="Topics">The choice of topics, by their names in the backup.</param>
 internal sealed record RestoreOptions(TopicPattern Topics)
 {
@@ -23,8 +24,8 @@ internal sealed record RestoreOptions(TopicPattern Topics)
     /// <summary>The known gaps of the archive, with the saved names of the topics.</summary>
     public IReadOnlyList<PlanItem> Gaps { get; init; } = [];
 
-    /// <summary>True for tiered storage. It has no earlier points and no groups, and its records have all been read.
-    /// </summary>
+    /// <summary>True if the records come from the store of tiered storage, and not from a backup. That store has no
+    /// earlier points and no groups, and all its records were checked when it was opened.</summary>
     public bool IsFromTier { get; init; }
 
     public string NameOf(string topic) => Renames.GetValueOrDefault(topic, topic);

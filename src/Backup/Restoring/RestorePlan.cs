@@ -6,15 +6,18 @@ using Lack = KRaftSharp.Quorum.Metadata.Lack;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>All that a restore writes.</summary>
+/// <summary>Everything that a restore will write. <see cref="RestorePlanner"/> makes it without changing the cluster,
+/// and <see cref="RestoreRun"/> carries it out.</summary>
 /// <param name="Point">The last point at or before the time of the restore.</param>
 /// <param name="IsResumed">True if an earlier run has created topics.</param>
 internal sealed record RestorePlan(
     string Id, BackupPoint Point, RestoredTopic[] Topics, RestoredRecords Records, bool IsResumed)
 {
+    /// <summary>The part that the user sees: what is copied, changed, left out or lost, with the configs and ACLs to
+    /// set.</summary>
     public required CopyPlan Copy { get; init; }
 
-    /// <summary>The entries that the topics inherit, by their new names.</summary>
+    /// <summary>The notes on missing records that the restored topics inherit, by the topics' new names.</summary>
     public required ILookup<string, Lack> Lacks { get; init; }
 
     /// <inheritdoc cref="RestoreOptions.AcceptsLoss"/>
@@ -48,7 +51,9 @@ internal sealed record RestorePlan(
     }
 }
 
-/// <param name="LiftedRetentionMs">The saved <c>retention.ms</c>, if the topic gets -1 in its place.</param>
+/// <summary>A topic that a restore creates.</summary>
+/// <param name="LiftedRetentionMs">The saved <c>retention.ms</c>, if the topic gets -1 in its place. That happens when
+/// retention would delete the restored records at once.</param>
 internal sealed record RestoredTopic(
     string SavedName, NewTopic Creation, RestoredPartition[] Partitions, long? LiftedRetentionMs);
 
@@ -70,7 +75,8 @@ internal sealed class RestoredPartition(TopicPartition source, TopicPartition ta
     /// <summary>The oldest timestamp in these pieces.</summary>
     public long MinTimestamp { get; private set; } = long.MaxValue;
 
-    /// <summary>The key of the oldest index with pieces of this log. Older ones can have those of another.</summary>
+    /// <summary>The key of the oldest index with pieces of this log. An older index can have pieces of the same
+    /// partition that belong to an earlier log, or to an earlier copy of this one.</summary>
     public string? OldestIndex { get; set; }
 
     public int LargestPiece { get; private set; }

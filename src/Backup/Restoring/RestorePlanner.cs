@@ -12,6 +12,10 @@ using LackKind = KRaftSharp.Quorum.Metadata.LackKind;
 namespace KRaftSharp.Backup.Restoring;
 
 /// <summary>Makes the plan of a restore, and finds the reasons to refuse it before anything is written.</summary>
+/// <remarks>It chooses the restore point (<see cref="PointChoice"/>), checks that the topics' names are free, finds the
+/// pieces up to the <see cref="Cut"/>, and checks that their files exist. Then it describes the backup and the cluster
+/// to <see cref="CopyPlan"/>, and asks the cluster whether it would create the topics. A dry run prints the plan and
+/// ends there. docs/internals/backup-format.md follows one restore through these steps.</remarks>
 internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget target, RestoreOptions options)
 {
     private const string RetentionKey = "retention.ms";
@@ -66,7 +70,8 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
         CopyPlan copy = CopyPlan.Of(original, here);
         if (copy.With(PlanResults.NoRoom).Any())
         {
-            // The records matter more than the original's number of replicas.
+            // The topics do not fit with the original's number of replicas. The records matter more, so the plan is
+            // made again with the cluster's default number.
             here = here with { MaxReplicas = 0 };
             copy = CopyPlan.Of(original, here);
         }
@@ -186,7 +191,8 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
     }
 
     /// <summary>Returns the topic's <c>retention.ms</c> if it could delete restored records.</summary>
-    /// <remarks>The times of a piece include its deleted records, so this errs towards keeping.</remarks>
+    /// <remarks>The oldest timestamp of a piece can be that of a record before the log start. So in doubt, retention is
+    /// turned off and the records are kept.</remarks>
     private long? RetentionToLift(OriginalTopic topic, RestoredPartition[] partitions)
     {
         SortedDictionary<string, string> configs = CopiedConfigs.Of(topic.Configs, ClusterDefaults.BuiltIn).Values;

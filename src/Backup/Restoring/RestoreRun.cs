@@ -6,8 +6,9 @@ using KRaftSharp.Operations;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Carries out a plan. The topics are finished last, so that a kill at any step leaves a restore that the
-/// same command continues.</summary>
+/// <summary>Carries out a <see cref="RestorePlan"/>: it creates the topics as unfinished, writes the records, commits
+/// the group offsets, and adds ACLs and quotas. The topics are finished last, so that a kill at any step leaves a
+/// restore that the same command continues.</summary>
 internal static class RestoreRun
 {
     private const int GroupWidth = 8;

@@ -4,7 +4,12 @@ using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Finds where a restore ends exactly-once: its offsets are read before its records.</summary>
+/// <summary>Finds the consumer groups that can process records twice after a restore, even if they use exactly-once.
+/// </summary>
+/// <remarks>A backup reads the group offsets first, and the records later. Say it saves an application's offset 100,
+/// and the application then processes the input up to 110 before the backup reads the ends. The backup has the output
+/// of these ten records, but the restored group starts at 100 and writes it again. So the plan names each group that
+/// was running and is behind the restored ends.</remarks>
 internal static class RestoredApplications
 {
     /// <param name="groups">The groups of the point.</param>

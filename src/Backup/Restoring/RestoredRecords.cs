@@ -8,21 +8,25 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Receives the next batches of a partition. They are valid until it ends.</summary>
+/// <summary>Receives the next batches of a partition. The memory is valid until the returned task ends.</summary>
 internal delegate Task BatchHandler(RestoredPartition partition, Memory<byte> batches, CancellationToken cancellation);
 
-/// <summary>The batches of a restore: those of the backup up to the cut, with the markers that the cut allows.
-/// </summary>
+/// <summary>Reads the batches of a restore from the backup, from the log start of each partition up to the
+/// <see cref="Cut"/>.</summary>
+/// <remarks>The batches are passed on as they were saved, with one exception. If a transaction has a part beyond the
+/// cut, its commit markers are turned into abort markers, so that no consumer sees half of it
+/// (<see cref="AbortRule"/>).</remarks>
 internal sealed class RestoredRecords
 {
     private readonly BackupArchive _archive;
     private readonly Dictionary<TopicPartition, RestoredPartition> _partitions;
     private readonly Cut _cut;
 
-    // The commit markers that were turned into aborts. A restore can read one several times.
+    // The commit markers that were turned into aborts. It is a set, because a restore can read a marker several times
+    // and must count it once.
     private readonly ConcurrentDictionary<(TopicPartition Target, long Offset), bool> _turned = new();
 
-    // Newest first.
+    // The keys of the indexes that have pieces of the partitions, the newest first.
     private readonly List<string> _indexes = [];
 
     private RestoredRecords(BackupArchive archive, RestoredPartition[] partitions, Cut cut)

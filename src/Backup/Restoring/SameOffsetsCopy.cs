@@ -6,7 +6,9 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Writes the batches of a restore as they are, from the end of each log on.</summary>
+/// <summary>Writes the batches of a restore with their original offsets.</summary>
+/// <remarks>The target's logs are the only record of the progress. If a log already ends at 700, because an earlier run
+/// was killed, the copy skips the pieces before that offset.</remarks>
 internal sealed class SameOffsetsCopy(RestoredRecords records, IRestoreTarget target)
 {
     private const int MaxRequestBytes = 1 << 20;
@@ -79,7 +81,8 @@ internal sealed class SameOffsetsCopy(RestoredRecords records, IRestoreTarget ta
         return (size, next);
     }
 
-    /// <summary>Gives a log whose last records were compacted away its end, with an empty batch.</summary>
+    /// <summary>Appends an empty batch to a log whose last records were removed by compaction, so that it ends at the
+    /// saved offset.</summary>
     private async Task FillGapAsync(RestoredPartition partition, CancellationToken cancellation)
     {
         if (_positions[partition].End < partition.End)

@@ -3,8 +3,10 @@ using KRaftSharp.Backup.Running;
 
 namespace KRaftSharp.Backup.Restoring;
 
-/// <summary>Lets the restore of a tiered topic wait for the uploads, because its history can be larger than the disks.
-/// It pauses while a disk has less than a quarter of the room that it had at first. Thread-safe.</summary>
+/// <summary>Slows the restore of a tiered topic down to the pace of the brokers' uploads. Thread-safe.</summary>
+/// <remarks>A tiered topic of 10 TB can be restored to disks of 1 TB, but only if the brokers upload and delete its
+/// segments as fast as they arrive. So the restore pauses while a disk has less than a quarter of the free space that
+/// it had at first. It fails if such a pause lasts 15 minutes.</remarks>
 /// <param name="readRoom">Returns the room of each disk that tells it, by a name for the user.</param>
 internal sealed class UploadPace(
     Func<CancellationToken, Task<Dictionary<string, long>>> readRoom, BackupServices services)

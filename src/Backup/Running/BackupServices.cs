@@ -2,7 +2,8 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Backup.Running;
 
-/// <summary>The surroundings of a backup command.</summary>
+/// <summary>The clock, the random numbers, the output and the limits with which a backup command works. Tests replace
+/// them.</summary>
 /// <param name="Warn">Receives a line for the user, from any thread.</param>
 internal sealed record BackupServices(TimeProvider Time, Prng Random, Action<string> Warn)
 {

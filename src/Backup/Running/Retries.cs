@@ -5,8 +5,11 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Backup.Running;
 
-/// <summary>Repeats the calls to one store or cluster while their errors can pass. Thread-safe.</summary>
-/// <param name="firstRetryMs">The limit until a call has succeeded, because the address may be wrong.</param>
+/// <summary>Repeats the calls to one store or cluster while they fail with an error that can pass, such as a timeout or
+/// a missing leader. After five seconds it warns once, and after <see cref="BackupServices.RetryMs"/> it gives up.
+/// Thread-safe.</summary>
+/// <param name="firstRetryMs">The limit that applies until one call has succeeded. It can be shorter, because a failure
+/// of the first call often means a wrong address.</param>
 internal sealed class Retries(BackupServices services, long firstRetryMs)
 {
     private const int WarnMs = 5000;
@@ -16,7 +19,8 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
     private volatile bool _hasSucceeded;
     private int _hasWarned;
 
-    /// <param name="isWrite">True for a write to a partition, which waits for room without a limit.</param>
+    /// <param name="isWrite">True for a write to a partition. If disks are full, it waits for free space without a
+    /// limit.</param>
     public async Task<T> RunAsync<T>(Func<Task<T>> call, CancellationToken cancellation, bool isWrite = false)
     {
         long startMs = services.Time.MonotonicMs();
@@ -57,8 +61,9 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
         },
         cancellation);
 
-    // Full followers leave the ISR. A failed disk has the code of a full one, but its replica then stops leading
-    // (KIP-858), so the write moves on or gets an error that counts.
+    // True for the errors that full disks cause. A full leader gives a storage error, and full followers leave the ISR.
+    // A failed disk gives a storage error too, but its replica then stops leading (KIP-858), so the write goes to a new
+    // leader, or gets an error that counts towards the limit.
     private static bool IsHeldBack(Exception error) => error is KafkaException
     {
         Code: ErrorCode.KafkaStorageError or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend,

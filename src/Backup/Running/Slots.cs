@@ -1,6 +1,6 @@
 namespace KRaftSharp.Backup.Running;
 
-/// <summary>A limit on the tasks that hold something at once. Thread-safe.</summary>
+/// <summary>A semaphore: it limits the number of tasks that hold something at once. Thread-safe.</summary>
 /// <remarks>A <see cref="SemaphoreSlim"/> resumes its waiters through the thread pool, which a simulation on one thread
 /// cannot follow. Here a waiter continues on the thread that releases.</remarks>
 internal sealed class Slots(int count)

@@ -3,12 +3,17 @@ using KRaftSharp.Log.Remote.Layout;
 
 namespace KRaftSharp.Backup.Tier;
 
-/// <summary>Finds the segments that a store's former owner has uploaded after the snapshot from which its successor
-/// started. Both have used the same offsets in the same leader epochs, so only the times of the objects tell.</summary>
+/// <summary>Finds the remote segments that a restore must leave out, because they belong to the store's former owner.
+/// </summary>
+/// <remarks>Say a cluster is recovered from disk snapshots in which a log ends at offset 1000, and takes over the
+/// store. The lost cluster had already uploaded the offsets 1000 to 1999. The recovered one writes other records at
+/// these offsets, in the same leader epoch. Neither offsets nor epochs tell the two histories apart, so the times at
+/// which the objects were written decide. See docs/internals/tiering.md.</remarks>
 internal static class FormerHistory
 {
-    /// <summary>Returns the segments whose end was uploaded again later, or lies beyond the end of a later
-    /// description. Each stays if no other segment has its first records.</summary>
+    /// <summary>Returns each segment whose last offset was uploaded again later, or which the log's newer description
+    /// does not count as tiered. Such a segment is not returned if it has the only copy of records that the log still
+    /// needs.</summary>
     public static HashSet<RemoteSegment> Find(
         IEnumerable<(RemoteSegment Segment, DateTimeOffset WrittenAt)> stored, LogDescription description,
         DateTimeOffset describedAt)

@@ -8,7 +8,7 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Tier;
 
-/// <summary>A piece, and its place in a remote segment.</summary>
+/// <summary>A range of batches that a restore takes, and its position in a remote segment.</summary>
 internal sealed record SegmentPiece(StoredSegment Segment, int Position, Piece Piece);
 
 /// <summary>Offsets that were tiered, and that the store cannot give.</summary>
@@ -16,7 +16,11 @@ internal sealed record SegmentPiece(StoredSegment Segment, int Position, Piece P
 /// <param name="Open">The transactions that were open before them.</param>
 internal sealed record TierHole(long From, long? To, string Cause, TransactionPart[] Open);
 
-/// <summary>Reads a stored log along its lineage, checks each batch, and cuts the sound ones into pieces.</summary>
+/// <summary>Reads all remote segments of one partition for <see cref="TierBackup"/>, and checks each batch. The result
+/// is the ranges of sound batches (pieces), and the ranges of offsets that are lost (holes).</summary>
+/// <remarks>It follows the lineage, which is the leader epochs of the last leader, and so skips records that an unclean
+/// election has replaced. If a segment is damaged, it looks for the same offsets in a segment of another leader, and
+/// otherwise continues after the damage.</remarks>
 internal sealed class LogPieces
 {
     private readonly BackupServices _services;
@@ -53,7 +57,8 @@ internal sealed class LogPieces
         await found.ReadAsync(buffer, cancellation);
         if (found.Holes.Exists(hole => hole.Open.Length > 0))
         {
-            // A hole can hide an abort. The producer's next commit would show those records, so they are left out.
+            // A hole can hide the abort marker of a transaction that was open before it. The producer's next commit
+            // marker would then commit those records. So a second pass leaves them out.
             found = new LogPieces(survey, services, retries, found.Holes);
             await found.ReadAsync(buffer, cancellation);
         }

@@ -6,7 +6,11 @@ using KRaftSharp.Log.Remote.Layout;
 
 namespace KRaftSharp.Backup.Tier;
 
-/// <summary>The segments, the lineage and the start of a stored log, without the catalog of its cluster.</summary>
+/// <summary>Reconstructs one partition of tiered storage from the store alone: its segments, its leader epochs and its
+/// log start.</summary>
+/// <remarks>A running cluster has these facts in its catalog, the topic <c>__remote_log_metadata</c>. After the loss of
+/// the cluster, only the objects are left: a manifest and an epoch file for each segment, and usually a description of
+/// the log that its leader has written. See <see cref="TierBackup"/>.</remarks>
 internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retries)
 {
     private const int Width = 8;
@@ -19,7 +23,7 @@ internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retri
     /// <summary>The segments of all leaders whose manifest is sound.</summary>
     public StoredSegment[] Segments { get; private set; } = [];
 
-    /// <summary>The first offset of each other segment, with the error.</summary>
+    /// <summary>The first offset of each segment that has an unreadable object, with the error.</summary>
     public SortedDictionary<long, string> Unreadable { get; } = [];
 
     /// <summary>The leader epochs of the last leader that the store knows.</summary>
@@ -58,7 +62,8 @@ internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retri
         Epochs = newer ?? Description?.Epochs ?? [];
         if (log.IsHeld && newer is [var first, ..])
         {
-            // The log had forgotten the held segments when it wrote the newer ones.
+            // The partition has a hold, so the store keeps older segments that the log itself no longer knew when it
+            // wrote the newer ones. Their epochs must be taken from the older segments.
             IReadOnlyList<EpochEntry> older =
                 await NewestEpochsAsync(one => one.EndOffset < first.StartOffset, cancellation) ?? [];
             Epochs = [.. older.Where(entry => entry.Epoch <= first.Epoch).UnionBy(newer, entry => entry.Epoch)];

@@ -3,7 +3,8 @@ using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.Backup.Tier;
 
-/// <summary>The files of a backup with one point, whose data files are pieces of remote segments. Read-only.</summary>
+/// <summary>A read-only object store that looks like a backup with one restore point; see <see cref="TierBackup"/>. The
+/// point and its index are built in memory. A read of a data file is a read of a range of a remote segment.</summary>
 internal sealed class PointView : IObjectStore
 {
     private const int Number = 1;

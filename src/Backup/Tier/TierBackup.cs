@@ -8,7 +8,13 @@ using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Backup.Tier;
 
-/// <summary>The store of tiered storage as a backup with one point, which the ordinary restore reads.</summary>
+/// <summary>Presents the store of tiered storage as a backup with one restore point, so that the ordinary restore can
+/// read it.</summary>
+/// <remarks>If a cluster is lost and has no backup, its store still has the uploaded segments of the tiered topics.
+/// <see cref="TierContents"/> lists them, a <see cref="LogSurvey"/> puts those of each partition in order,
+/// <see cref="LogPieces"/> checks their batches, and <see cref="PointView"/> shows the result as the files of a backup.
+/// <see cref="TierGaps"/> tells the user what is missing, such as the records that were not uploaded yet. See
+/// docs/recover/object-storage.md.</remarks>
 /// <param name="Gaps">All that the store lacks of the chosen topics.</param>
 internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
 {
@@ -51,7 +57,8 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
             },
             cancellation);
 
-        // The time names the restore, so it must be the same in a run that continues another.
+        // The point's time is that of the newest segment, and not the present. It is part of the restore's id, which
+        // must be the same in a run that continues another.
         long time = logs.SelectMany(one => one.Log.Manifests).DefaultIfEmpty(logs[0].Log.Objects[0])
             .Max(entry => entry.WrittenAt.ToUnixTimeMilliseconds());
         ILookup<string, LogPieces> read = logs.Zip(found).ToLookup(one => one.First.Topic, one => one.Second);
@@ -62,7 +69,8 @@ internal sealed record TierBackup(BackupArchive Archive, PlanItem[] Gaps)
             [.. TierGaps.Of(read, contents.Deleted.Where(options.Topics.Matches), ambiguous)]);
     }
 
-    /// <summary>Names the chosen topics that a place has in tiered storage, beside a backup.</summary>
+    /// <summary>For a URL that has both a backup and tiered storage, returns an item of the plan for each chosen topic
+    /// in tiered storage. The user must then say which of the two is meant.</summary>
     public static async Task<PlanItem[]> FindBesideAsync(
         BackupArchive store, LayoutOptions layout, RestoreOptions options, CancellationToken cancellation) =>
         !await BackupOwner.HasTierAsync(store, layout.KeyPrefix, cancellation) ? [] :

@@ -6,7 +6,8 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Backup.Tier;
 
 /// <summary>The objects of one partition in the store of tiered storage.</summary>
-/// <param name="IsDeleted">True if the store has the proof of its deletion.</param>
+/// <param name="IsDeleted">True if the store has a mark which says that the partition was deleted.</param>
+/// <param name="IsHeld">True if the partition has a hold, which pauses the deletion of its objects.</param>
 internal sealed record StoredLog(RemotePartition Partition, ObjectEntry[] Objects, bool IsHeld, bool IsDeleted)
 {
     public IEnumerable<ObjectEntry> Manifests =>

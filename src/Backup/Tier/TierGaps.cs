@@ -4,7 +4,9 @@ using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Backup.Tier;
 
-/// <summary>Names all that the store of tiered storage lacks.</summary>
+/// <summary>Lists what a restore from tiered storage cannot bring back, as items of its plan, each with a remedy. Some
+/// are always missing, such as groups and the records that were only on the brokers. Others are losses, such as a
+/// damaged segment. See <see cref="TierBackup"/>.</summary>
 internal static class TierGaps
 {
     private const string ProduceAgain = "Produce them again, if you have their source";

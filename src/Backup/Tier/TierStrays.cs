@@ -5,12 +5,22 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Backup.Tier;
 
-/// <summary>Partitions of a topic in the store whose objects the cluster keeps and does not serve.</summary>
-/// <param name="IsKnown">True if the cluster has the partitions, which then have a hold.</param>
+/// <summary>The partitions of one topic that have orphaned objects (strays) in the store: objects that the cluster
+/// keeps, but does not serve.</summary>
+/// <param name="IsKnown">True if the cluster has these partitions, and a hold pauses the deletion of their objects.
+/// False if the cluster does not have them.</param>
 internal sealed record StrayTopic(StoredTopic Topic, bool IsKnown);
 
-/// <summary>Finds the strays in a cluster's store, and gives its brokers the proof that they may delete them.</summary>
-/// <remarks>It deletes no segment itself: only a broker can prove that its metadata is current.</remarks>
+/// <summary>Lists the orphaned objects (strays) in a cluster's tiered storage, and lets an operator give them up.
+/// </summary>
+/// <remarks>
+/// <para>A broker never deletes objects only because their topic is missing from its metadata: the cluster may have
+/// been recovered from an older copy of that metadata, and the store then has the only records. Such objects stay and
+/// cost money, until an operator runs <c>tier strays delete</c>.</para>
+/// <para>This class deletes no segment itself, because only a broker can prove that its metadata is current. For a
+/// partition that the cluster lacks, it writes a mark of deletion into the store. For a partition with a hold, it
+/// removes the hold. The brokers do the rest. See docs/internals/tiering.md.</para>
+/// </remarks>
 internal sealed class TierStrays(BackupArchive store, TierContents contents, KafkaAdmin admin)
 {
     public async Task<StrayTopic[]> FindAsync(CancellationToken cancellation)
@@ -24,7 +34,8 @@ internal sealed class TierStrays(BackupArchive store, TierContents contents, Kaf
                 "give the brokers' kraftsharp.remote.storage.url, and --store-config if they have a key.prefix");
         }
 
-        // By name, because a list hides the topics that the login may not see.
+        // Each topic is asked for by its name. A list would hide the topics that the user may not see, and they would
+        // look like strays.
         var known = await admin.Topics.DescribeAsync(
             [.. contents.Topics.Select(topic => topic.Name).Distinct()], cancellation: cancellation);
         return
@@ -78,7 +89,8 @@ internal sealed class TierStrays(BackupArchive store, TierContents contents, Kaf
                 resource, [ConfigChange.Set("remote.log.delete.on.disable", "true")], false, cancellation);
         }
 
-        // First the description, because it can cause another hold. The leader writes a new one.
+        // The log's stored description goes first, because it has caused the hold and could cause another. The leader
+        // writes a new one.
         await store.DeleteAsync([.. topic.Logs.Select(log => contents.Own.DescriptionOf(log.Partition))], cancellation);
         await store.DeleteAsync([.. topic.Logs.Select(log => contents.Own.HoldOf(log.Partition))], cancellation);
     }

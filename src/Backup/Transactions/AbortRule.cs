@@ -3,16 +3,25 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Backup.Transactions;
 
-/// <summary>A part of a transaction, and its place in a restore.</summary>
-/// <param name="IsOutside">True if the restored partition lacks its marker.</param>
+/// <summary>The records of a transaction in one partition, with their place in a restore.</summary>
+/// <param name="IsOutside">True if the restore ends before the part's marker.</param>
 internal sealed record PlacedPart(TopicPartition Partition, TransactionPart Part, bool IsOutside)
 {
-    /// <summary>True for a commit whose other markers only their times can show.</summary>
+    /// <summary>True for a commit outside the restore whose producer keeps its epoch. The other parts of its
+    /// transaction can be found only by their times; see <see cref="MarkerMatching"/>.</summary>
     public bool NeedsMatching => IsOutside && Part is { Marker.IsCommit: true, IsBumped: false };
 }
 
-/// <summary>The choice of the commit markers that a restore writes as abort markers: those of a transaction that has
-/// a part outside the restore, and those of the same producer's later transactions.</summary>
+/// <summary>Decides which commit markers a restore writes as abort markers, so that it restores no half of a
+/// transaction.</summary>
+/// <remarks>
+/// <para>Say a transaction moves money from an account in partition A to one in partition B. Its marker in A lies
+/// before the end of the restore, and its marker in B after it. The restore aborts the open part in B, so it must abort
+/// the part in A too. It also aborts the later transactions of that producer, which may build on this one.</para>
+/// <para>A producer that gets a new epoch for each transaction (KIP-890) makes this easy, because the parts of one
+/// transaction have one epoch. For other producers, <see cref="MarkerMatching"/> finds them by time. See
+/// docs/internals/backup-format.md.</para>
+/// </remarks>
 internal sealed class AbortRule
 {
     private readonly Dictionary<long, ProducerRule> _producers = [];
@@ -47,7 +56,8 @@ internal sealed class AbortRule
             return false;
         }
 
-        // A part without a marker says nothing about later epochs: it can be a hanging transaction of an old client.
+        // An open part aborts the other parts of its own epoch. It says nothing about later epochs, because it can be a
+        // hanging transaction of an old client.
         if (part.IsBumped && Array.Exists(rule.Open, open => open.Epoch == part.Epoch))
         {
             return true;

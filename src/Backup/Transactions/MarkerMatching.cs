@@ -3,16 +3,20 @@ using KRaftSharp.Client;
 
 namespace KRaftSharp.Backup.Transactions;
 
-/// <summary>Finds the markers of one transaction of a producer that keeps its epoch (before KIP-890).</summary>
-/// <remarks>Nothing in the log links them. But all records of a transaction precede its markers, all its markers
-/// precede those of the next one, and it has one marker in a partition. Where that leaves a choice, this guesses.
-/// </remarks>
+/// <summary>Finds the markers that belong to one transaction, for a producer that keeps its epoch from one transaction
+/// to the next (before KIP-890). <see cref="AbortRule"/> needs them.</summary>
+/// <remarks>Nothing in the logs links the markers. But three rules narrow the choice: all records of a transaction
+/// precede its markers, all its markers precede those of the next transaction, and it has at most one marker in a
+/// partition. With markers in A at 100 ms, B at 101, A at 600 and B at 602, the last one can share its transaction only
+/// with the third. Where the rules leave a choice, this class guesses that a transaction begins after the longest
+/// pause.</remarks>
 internal static class MarkerMatching
 {
     /// <summary>The longest time between two markers of one transaction that is expected.</summary>
     public const int MaxSpreadMs = 30_000;
 
-    // All longer pauses count the same, so that the earliest wins. To abort one transaction more splits none.
+    // All longer pauses count the same, so that the earliest of them wins. Starting too early aborts a whole
+    // transaction more, while starting too late would split one.
     private const int LongPauseMs = 1000;
     private const int RoundsToCompare = 3;
 
@@ -38,8 +42,9 @@ internal static class MarkerMatching
         || parts[at - 1].Partition == parts[at].Partition
         || !parts[at - 1].Part.Marker!.IsCommit;
 
-    /// <summary>Chooses the start after the longest pause. A producer that writes the same partitions each time shows
-    /// it by several rounds together.</summary>
+    /// <summary>Chooses the marker after the longest pause as the first of the transaction. If the producer writes to
+    /// the same partitions each time, its markers come in rounds of equal length, and the pauses before three such
+    /// rounds are added up.</summary>
     private static int Guess(PlacedPart[] parts, int earliest, int latest)
     {
         int[] starts = [.. Enumerable.Range(earliest, latest - earliest + 1)];

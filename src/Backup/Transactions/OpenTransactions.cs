@@ -3,7 +3,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Transactions;
 
-/// <summary>Follows the transactions of one partition through its batches.</summary>
+/// <summary>Follows the transactions of one partition through its batches. A producer's first transactional batch opens
+/// a <see cref="TransactionPart"/>, and its next marker ends that part.</summary>
 internal sealed class OpenTransactions
 {
     private readonly Dictionary<long, TransactionPart> _open = [];

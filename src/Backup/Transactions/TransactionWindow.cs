@@ -2,8 +2,12 @@ using KRaftSharp.Backup.Format;
 
 namespace KRaftSharp.Backup.Transactions;
 
-/// <summary>The ended parts of one partition around a line, such as the end of a point: of each producer the last few
-/// before it and the first few after it. They are all that <see cref="AbortRule"/> needs.</summary>
+/// <summary>Keeps the few ended transactions of one partition that lie around a boundary, such as the end of a restore
+/// point.</summary>
+/// <remarks>A log can have millions of transactions, but <see cref="AbortRule"/> needs only those that may cross the
+/// boundary. So for each producer this class keeps the last four parts before it, the first four after it, and the
+/// first commit after it.</remarks>
+/// <param name="isAfter">True for a part whose marker lies after the boundary.</param>
 internal sealed class TransactionWindow(Func<TransactionPart, bool> isAfter)
 {
     private const int PartsOnEachSide = 4;
@@ -56,7 +60,8 @@ internal sealed class TransactionWindow(Func<TransactionPart, bool> isAfter)
     private static List<TransactionPart> PartsOf(Dictionary<long, List<TransactionPart>> side, long producer) =>
         side.TryGetValue(producer, out List<TransactionPart>? parts) ? parts : side[producer] = [];
 
-    // A long log can have any number of producers.
+    // A long log can have any number of producers. So those are forgotten whose last marker is too old to share a
+    // transaction with a marker after the boundary.
     private void SweepIfDue(long nowMs)
     {
         if (_before.Count < _sweepCount)

@@ -12,8 +12,15 @@ namespace KRaftSharp.Backup.Upkeep;
 /// <param name="IsReplaced">True if a point that stays has a newer topic of this name.</param>
 internal sealed record PrunedTopic(string Name, long LastTime, bool IsReplaced);
 
-/// <summary>The removal of old points, of the data that only they need, and of the files of dead runs.</summary>
-/// <remarks>A kill leaves a mark that hides the removed points, and the next prune finishes the work.</remarks>
+/// <summary>Removes the old restore points of a backup, the data that only they need, and the files of runs that have
+/// died.</summary>
+/// <remarks>
+/// <para>A file cannot be deleted by its age. If point 1 has saved the offsets 0 to 999 and the log still starts at 0,
+/// the newest point needs that file too. So a prune follows the indexes of all points that stay, and removes only the
+/// files that none of them reaches. The newest point that has a topic always stays.</para>
+/// <para>It first writes a mark that hides the removed points. So after a kill no point is visible that lacks its
+/// files, and the next prune finishes the work. See docs/internals/backup-format.md.</para>
+/// </remarks>
 internal sealed class Pruning
 {
     /// <summary>The time without a new file after which a run on another machine counts as dead.</summary>
@@ -84,7 +91,8 @@ internal sealed class Pruning
 
     public async Task ApplyAsync(CancellationToken cancellation)
     {
-        // The claim of a killed run excuses its missing summary, and is removed below.
+        // A run that was killed after it wrote its point can have left no summary. That is no damage while its claim
+        // exists, but the claim is removed below. So the summary is written first.
         foreach (PointSummary summary in _missingSummaries)
         {
             await _archive.WriteSummaryAsync(summary, cancellation);
@@ -142,8 +150,9 @@ internal sealed class Pruning
         string[] points = [.. files.Except(marks)];
         if (points.Length > 0 && !marks.Contains(mark))
         {
-            // A missing right or a lock must show before the mark hides any point. Where files are locked, the run of
-            // the last point has left a mark of its age. Elsewhere a name that no file has is enough.
+            // A trial deletion must reveal a missing right or a lock before the mark hides any point. In a store that
+            // locks young files, the last removed point's run could not delete its file "started", which is as old as
+            // that point. In any other store, it is enough to delete a name that no file has.
             string? started = _unneeded.Select(file => file.Key).FirstOrDefault(
                 key => BackupKeys.RunOf(key) is { } run && BackupKeys.NumberOf(run) == _lastRemoved
                     && key == BackupKeys.Started(run));
@@ -175,7 +184,8 @@ internal sealed class Pruning
     /// is only named, because it would otherwise stop all pruning until its points are too old.</summary>
     private async Task CheckKeptAsync(CancellationToken cancellation)
     {
-        // The oldest point that stays needs these files, and a removed one does not. So each file is read only once.
+        // The files that were added after the first removed point, up to the first that stays, are read whole for their
+        // checksums. The next prune starts where this one ends, so each file is read only once.
         bool IsAdded(int point) => point > Removed[0].Number && point <= _lastRemoved + 1;
         if (await _keptFiles.FindDamageAsync(_archive, IsAdded, cancellation) is not [var first, ..] damage)
         {
@@ -245,8 +255,9 @@ internal sealed class Pruning
         }
     }
 
-    /// <summary>A run without the file of its start has finished. Its point is missing, and can come back from a copy.
-    /// </summary>
+    /// <summary>True if the process of a run has ended, or the run has written nothing for a day.</summary>
+    /// <remarks>A run without the file <c>started</c> has finished, and is not dead. Its point is missing and can come
+    /// back from a copy, so its files stay.</remarks>
     private async Task<bool> IsDeadAsync(IGrouping<string, ObjectEntry> run, CancellationToken cancellation) =>
         await _archive.TryReadAllAsync(BackupKeys.Started(run.Key), cancellation) is { } process
         && (_archive.Services.HasEnded(Encoding.UTF8.GetString(process).TrimEnd())

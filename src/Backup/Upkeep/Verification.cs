@@ -4,12 +4,14 @@ using KRaftSharp.Backup.Running;
 
 namespace KRaftSharp.Backup.Upkeep;
 
+/// <summary>The result of a <see cref="Verification"/>.</summary>
 /// <param name="Files">The number of files that were read.</param>
 /// <param name="Damage">The files that are missing or damaged, by key.</param>
 internal sealed record VerificationResult(
     int Points, long Files, long Bytes, IReadOnlyList<DamagedFileException> Damage);
 
-/// <summary>Reads every file of every point, with the checks of a restore.</summary>
+/// <summary>The work of <c>backup verify</c>: it reads every file of every restore point, with the checks of a restore.
+/// It does not stop at a missing or damaged file, but collects them all.</summary>
 internal sealed class Verification
 {
     private const int MaxNamedGap = 1000;
@@ -29,7 +31,8 @@ internal sealed class Verification
         {
             VerificationResult result = await new Verification(archive, cancellation).CheckAsync(points);
 
-            // The files that a prune has removed meanwhile are no damage.
+            // If the oldest point is gone, a prune has run meanwhile. The files that it has removed are no damage, so
+            // the check starts again.
             int oldest = points.Numbers[0];
             if (result.Damage.Count == 0
                 || (points = await archive.ListPointsAsync(cancellation)).Numbers.Contains(oldest))
@@ -84,7 +87,7 @@ internal sealed class Verification
         await TryAsync(async () => walk.Add(point = await files.ReadPointAsync(number, _cancellation)));
         _files += 2;
 
-        // A run holds its claim until it has written the summary.
+        // A missing summary is damage, unless the point's run has yet to write it. That run holds its claim until then.
         if (point is null || points.Keys.Contains(BackupKeys.Summary(number))
             || await _archive.TryReadAllAsync(BackupKeys.Claim(point.Run), _cancellation) is null
             || await _archive.TryReadAllAsync(BackupKeys.Summary(number), _cancellation) is not null)

@@ -2,8 +2,9 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The ACLs that a user describes in the tool or the console: each combination of the values, with either
-/// operations or roles.</summary>
+/// <summary>The ACLs that a user asks for in the CLI or the console. It stands for each combination of its values: two
+/// principals, one topic and the operations Read and Describe give four ACLs. A role, such as producer, can replace the
+/// operations.</summary>
 public sealed record AclRequest(
     IReadOnlyList<string> Principals, IReadOnlyList<(AclResourceType Type, string Name)> Resources,
     IReadOnlyList<AclOperation> Operations, ClientRoles Roles)

@@ -6,7 +6,9 @@ using AclRule = KRaftSharp.Quorum.Acls.AclRule;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>Finds the ACLs that brokers store, as Kafka does, but that do not match what their author meant.</summary>
+/// <summary>Finds the ACLs that brokers store, as Kafka does, but that do not match what their author meant. For
+/// example, the literal topic name <c>orders*</c> matches no topic, and the principal <c>alice</c> without <c>User:</c>
+/// matches no client.</summary>
 public static partial class AclWarnings
 {
     private const string UserPrefix = "User:";

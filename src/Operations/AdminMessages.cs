@@ -3,7 +3,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>Builds the requests that both the routes and the balancer send.</summary>
+/// <summary>Builds the admin requests that both the HTTP routes and the balancer send: changes of configs, elections
+/// and reassignments.</summary>
 internal static class AdminMessages
 {
     /// <summary>Election type that elects the preferred replica.</summary>

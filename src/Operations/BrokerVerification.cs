@@ -5,8 +5,11 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>Lets one broker check its replicas of some partitions. Each replica that it does not check gets a finding.
+/// <summary>Asks one broker to check its replicas of some partitions for corruption, and collects its findings.
 /// </summary>
+/// <remarks>A check can take hours, so the broker does a part of it for each request. The first request names the
+/// partitions, and the later ones only the id of the run. If the broker cannot do the check, each replica gets a
+/// finding that says so, and none passes as intact.</remarks>
 internal sealed class BrokerVerification(int broker, IReadOnlyList<TopicPartition> partitions)
 {
     private volatile VerifyResultData _progress = new();

@@ -4,7 +4,8 @@ using ConfigsImage = KRaftSharp.Quorum.Metadata.ConfigsImage;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The values that topics and groups inherit in a cluster.</summary>
+/// <summary>The config values that a topic or a group gets in one cluster if it sets none itself.
+/// <see cref="CopiedConfigs"/> compares them with those of an original in another cluster.</summary>
 public sealed class ClusterDefaults
 {
     private readonly EffectiveConfigs _configs;

@@ -3,8 +3,8 @@ using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>Converts between the numbers of Kafka's configs and values with units. A key's name gives its unit.
-/// </summary>
+/// <summary>Converts between the numbers of Kafka's configs and values with units. A key's name gives its unit, so
+/// <c>retention.ms=7d</c> becomes 604800000, and that is shown as "7 days".</summary>
 public static class ConfigUnits
 {
     private const string NoLimit = "no limit";

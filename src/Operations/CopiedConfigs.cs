@@ -5,13 +5,18 @@ using ConfigEntry = KRaftSharp.Client.Admin.ConfigEntry;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The configs that the copy of a topic or a group takes from its original in another cluster.</summary>
+/// <summary>Chooses the configs that a mirror or a restore sets on the copy of a topic or a group.</summary>
+/// <remarks>It is not enough to copy the topic's own configs. Say the original inherits a retention of 30 days from its
+/// brokers, and the default here is 7 days. The copy would delete 23 days of records. So inherited values are copied
+/// too, if they decide which records are kept or accepted. Configs that depend on the brokers of a cluster, such as
+/// throttles, are not copied. See docs/recover/copy-plan.md.</remarks>
 public sealed class CopiedConfigs
 {
     private const string MinInSync = "min.insync.replicas";
     private const string OldTimestampLimit = "message.timestamp.difference.max.ms";
 
-    // Our defaults must not delete what the original keeps. These values stand in for one that it does not report.
+    // These keys are always set on a copy, so that this cluster's defaults cannot delete or change what the original
+    // keeps. The values here apply if the original does not report its own.
     private static readonly Dictionary<string, string> AlwaysSet = new(StringComparer.Ordinal)
     {
         ["retention.ms"] = "-1",
@@ -36,7 +41,8 @@ public sealed class CopiedConfigs
     /// <summary>The configs to set on the copy.</summary>
     public SortedDictionary<string, string> Values { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The values of the original in whose place the copy has those of its own cluster.</summary>
+    /// <summary>The values of the original that are not copied, although this cluster has other ones. The plan names
+    /// them.</summary>
     public SortedDictionary<string, string> Differing { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The keys of <see cref="Values"/> that the original inherits, and whose default here would keep other
@@ -93,7 +99,8 @@ public sealed class CopiedConfigs
         return copy;
     }
 
-    /// <summary>True for a key whose value a copy can need also if it is built in.</summary>
+    /// <summary>True for a key whose value a backup must save even if it is the built-in default, because the cluster
+    /// of a restore may have another default.</summary>
     public static bool Decides(string key) =>
         AlwaysSet.ContainsKey(key) || Limits.Contains(key) || Compaction.Contains(key) || key == OldTimestampLimit;
 

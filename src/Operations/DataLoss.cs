@@ -1,6 +1,7 @@
 namespace KRaftSharp.Operations;
 
-/// <summary>The records that a change of configs lets the brokers delete.</summary>
+/// <summary>The records that a change of configs lets the brokers delete, as <see cref="RetentionChange"/> estimates
+/// them.</summary>
 /// <param name="Sentences">The change and its effect, for each topic.</param>
 /// <param name="Records">An upper bound, because only whole segments are deleted; null if it is not known.</param>
 /// <param name="Bytes">Their size in one replica, from the average record; null if it is not known.</param>

@@ -6,8 +6,12 @@ using KRaftSharp.Protocol.Compression;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The replay of one dead letter (KIP-1191).</summary>
+/// <summary>The rules for replaying one dead letter, which the CLI and the HTTP routes share.</summary>
+/// <remarks>A dead letter is a record that a consumer could not process, and that was written to another topic with
+/// headers that name its origin (KIP-1191). A replay writes it back to its original partition, or to a topic of the
+/// user's choice.</remarks>
 /// <param name="IsReference">True if it has no key and no value, so that its record must be read at the origin.</param>
+/// <param name="Origin">The partition of the record that failed.</param>
 internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool IsReference)
 {
     /// <summary>Returns null if the headers name no topic, partition and offset.</summary>
@@ -36,8 +40,9 @@ internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool
     /// <param name="target">The topic to write to; null for the original partition.</param>
     public bool NeedsOrigin(string? target) => IsReference || target is null;
 
-    /// <summary>Keeps a copy in its original partition if it goes to its own topic, and that still has the partition.
-    /// A hash could part it from the other records of its key, because clients hash differently.</summary>
+    /// <summary>Chooses the partition of a record that is replayed into a named topic. If that is its original topic,
+    /// it returns to its original partition. A hash of the key could separate it from the other records of that key,
+    /// because clients hash differently.</summary>
     /// <param name="partitions">The number of partitions of the copy's topic.</param>
     public ProducerRecord Place(ProducerRecord copy, int partitions) =>
         copy.Topic == Origin.Topic && Origin.Partition < partitions ? copy with { Partition = Origin.Partition } : copy;

@@ -4,8 +4,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The way of a front end to read the facts for a <see cref="RetentionChange"/>, with its caller's rights.
-/// Items that fail or are not allowed are left out.</summary>
+/// <summary>The reads that a <see cref="RetentionChange"/> needs. The CLI and the HTTP routes each implement them, with
+/// the rights of their caller. A result leaves out the items that fail or are not allowed.</summary>
 public interface IRetentionCluster
 {
     /// <summary>Returns the brokers of each partition of a topic, or of all topics for null.</summary>

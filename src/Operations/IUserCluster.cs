@@ -3,8 +3,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The way of a front end to send the requests of a <see cref="UserRemoval"/>, with its caller's rights.
-/// </summary>
+/// <summary>The requests that a <see cref="UserRemoval"/> needs. The CLI and the HTTP routes each implement them, with
+/// the rights of their caller.</summary>
 public interface IUserCluster
 {
     /// <summary>Returns the registered brokers, also the fenced ones: they can still have connections.</summary>

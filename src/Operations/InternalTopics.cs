@@ -2,8 +2,10 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The topics in which the cluster keeps its own state.</summary>
-/// <remarks>On the wire the registry's topic is an ordinary one, as in Kafka, so that it can be copied.</remarks>
+/// <summary>The topics in which the cluster keeps its own state, with the warnings for a user who is about to delete,
+/// empty or grow one.</summary>
+/// <remarks>The schema registry's topic counts as internal here. For clients it is an ordinary topic, as in Kafka, so
+/// that it can be copied.</remarks>
 public static class InternalTopics
 {
     public static bool Contains(string topic) => LossOf(topic) is not null;

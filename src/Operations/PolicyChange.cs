@@ -7,7 +7,8 @@ using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The policy of a topic on one broker, before and after a change of configs.</summary>
+/// <summary>The <see cref="RetentionPolicy"/> of a topic on one broker, before and after a change of configs.
+/// <see cref="RetentionChange"/> uses it to decide whether the change needs a warning.</summary>
 /// <param name="IsAgeUnknown">True if the topic returns to a retention time that the caller cannot read.</param>
 internal sealed record PolicyChange(RetentionPolicy Before, RetentionPolicy After, bool IsAgeUnknown)
 {
@@ -69,7 +70,8 @@ internal sealed record PolicyChange(RetentionPolicy Before, RetentionPolicy Afte
 
     private static bool IsOverride(ConfigEntry entry) => (ConfigSource)entry.Source == ConfigSource.DynamicTopic;
 
-    // The synonyms lack log.retention.hours, which only the effective value shows.
+    // Returns the broker's values as the topic's description shows them, for a caller who may not read the broker's
+    // configs. The listed synonyms lack log.retention.hours, so the effective value is added in its place.
     private static IEnumerable<ConfigSynonym> Inherited(ConfigEntry entry)
     {
         if (TopicConfigs.All[entry.Name].Synonyms is not [{ Name: var key }, ..])

@@ -1,6 +1,8 @@
 namespace KRaftSharp.Operations;
 
 /// <summary>The configs that throttle reassignments (KIP-73, KIP-113). A null value deletes its key.</summary>
+/// <remarks>A throttle has two halves. Each broker gets a rate in bytes per second, and each topic gets lists of the
+/// replicas to which that rate applies: <c>0:1,0:2</c> means partition 0 on the brokers 1 and 2.</remarks>
 public static class ReassignmentThrottle
 {
     public const string LeaderRate = "leader.replication.throttled.rate";

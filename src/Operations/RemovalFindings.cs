@@ -3,8 +3,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>Collects the responses of a <see cref="UserRemoval"/>, and words them for the tool and the console.
-/// </summary>
+/// <summary>Collects the responses of the controller and the brokers during a <see cref="UserRemoval"/>, and turns them
+/// into the sentences that the CLI and the console show.</summary>
 internal sealed class RemovalFindings(string user)
 {
     private const string OtherSoftware = "is Apache Kafka or an older release";
@@ -45,7 +45,8 @@ internal sealed class RemovalFindings(string user)
             _brokers[id] = result;
         }
 
-        // The logins of SCRAM users at the console end with the credentials, so only the first round sees them.
+        // The highest count of any round is kept. A SCRAM user's console sessions end together with the credentials, so
+        // only the dry run before the removal sees them.
         foreach ((int id, UserLoginsData logins) in Responses)
         {
             (int connections, int sessions) = _counts.GetValueOrDefault(id);

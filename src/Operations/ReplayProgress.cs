@@ -1,6 +1,7 @@
 namespace KRaftSharp.Operations;
 
-/// <summary>The position of a replay in one partition of dead letters.</summary>
+/// <summary>The position of a replay in one partition of dead letters. It is committed as the offset of a consumer
+/// group, so that the next replay continues after the records that this one has written back.</summary>
 /// <param name="stored">The offset that the progress group has committed, or 0.</param>
 /// <param name="end">The end when the replay began. Records that fail again return after it, and must wait.</param>
 internal sealed class ReplayProgress(long start, long stored, long end, bool fromBeginning = false)

@@ -4,8 +4,12 @@ using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>Estimates the records that a shorter retention, another cleanup policy or the end of tiering deletes.
-/// </summary>
+/// <summary>Estimates how many records a change of configs would delete, so that the user can be warned before it is
+/// made.</summary>
+/// <remarks>A slip from <c>retention.ms=604800000</c> to <c>604800</c> is a valid change, and deletes a week of records
+/// within minutes. So for a shorter retention, another cleanup policy or the end of tiering, this class looks up the
+/// offsets and sizes of the affected partitions. The result is an upper bound, because brokers delete only whole
+/// segments.</remarks>
 public static class RetentionChange
 {
     private const int MaxListedTopics = 10;
@@ -43,7 +47,8 @@ public static class RetentionChange
 
         return new(sentences, Sum(losses, loss => loss.Records), Sum(losses, loss => loss.Bytes))
         {
-            // A broker's default reaches internal topics unasked. It counts only where it deletes records at once.
+            // A change of a broker's default also reaches the internal topics, although the user has not named them. It
+            // counts as harm only where it deletes their records at once.
             HarmsInternalTopic = losses.Any(loss => InternalTopics.Contains(loss.Topic) && loss.Stored != 0
                 && (resource.Type == ConfigResourceType.Topic ? loss.IsEndangered : loss.IsOverLimit)),
         };
@@ -143,8 +148,8 @@ public static class RetentionChange
         }
     }
 
-    /// <summary>The retention applies to the whole log, of which a tiered partition has only the end on its disk.
-    /// </summary>
+    /// <summary>Returns the sizes to which <c>retention.bytes</c> applies. For a tiered partition that is the whole
+    /// log, of which the broker's disk has only the end.</summary>
     private static async Task<Dictionary<TopicPartition, long>> ListWholeSizesAsync(
         IRetentionCluster cluster, Dictionary<TopicPartition, PolicyChange> affected)
     {

@@ -8,7 +8,9 @@ using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The configs that decide which records a replica keeps. A negative limit is none.</summary>
+/// <summary>The configs that decide which records a replica keeps.</summary>
+/// <param name="Ms">The value of <c>retention.ms</c>, or a negative number for no limit.</param>
+/// <param name="Bytes">The value of <c>retention.bytes</c>, or a negative number for no limit.</param>
 internal sealed record RetentionPolicy(long Ms, long Bytes, bool Deletes, bool Compacts, bool IsTiered)
 {
     public const string MsKey = "retention.ms";
@@ -38,7 +40,8 @@ internal sealed record RetentionPolicy(long Ms, long Bytes, bool Deletes, bool C
     /// <summary>Resolves the policy from the values that are set on the topic and on the broker.</summary>
     public static RetentionPolicy Of(IEnumerable<ConfigSynonym> values)
     {
-        // A topic's keys differ from a broker's, and a lower source overrides a higher one.
+        // The keys of a topic and a broker have different names, so one dictionary can hold both. Of two values for one
+        // key, the one whose source has the lower number wins.
         Dictionary<string, string> set = values
             .Where(one => one.Value is not null && (ConfigSource)one.Source != ConfigSource.Default)
             .OrderBy(one => one.Source).DistinctBy(one => one.Name).ToDictionary(one => one.Name, one => one.Value!);

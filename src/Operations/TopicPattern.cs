@@ -58,7 +58,8 @@ public sealed partial class TopicPattern
         return _parts.FindAll(part => part.Length > 0 && !topics.Any(new TopicPattern(part).Matches));
     }
 
-    // No topic's name has a comma or a space, so a pattern loses no match by this.
+    // Splits the text at each comma or bar outside of brackets. No topic's name has a comma or a space, so a pattern
+    // loses no match by this.
     private static List<string> Split(string text)
     {
         List<string> parts = [""];

@@ -6,8 +6,11 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Operations;
 
-/// <summary>The rule that cuts a user off: its SCRAM credentials and delegation tokens are removed, and then every
-/// broker ends its logins. It can be repeated until nothing is left.</summary>
+/// <summary>Locks a user out of the cluster. It can be repeated until nothing is left.</summary>
+/// <remarks>Deleting a password is not enough: the user's connections stay open, and its delegation tokens stay valid.
+/// So the controller first removes the SCRAM credentials and the tokens. Then every broker closes the user's
+/// connections and console sessions. Last, the controller is asked again, in case the user has made new credentials in
+/// between. A user as which the nodes themselves log in is not removed. See docs/internals/protocol.md.</remarks>
 public sealed class UserRemoval(IUserCluster cluster, string user)
 {
     private const int MaxRounds = 3;
@@ -65,7 +68,8 @@ public sealed class UserRemoval(IUserCluster cluster, string user)
         (AlterUserScramCredentialsResponse response) =>
             ResultOf(response, ErrorCode.UnsupportedSaslMechanism, OwnMessages.UserRemoval.Read(response.UnknownTags)));
 
-    // A front end does not see the brokers that lack its listener. The controller names them too.
+    // The caller's metadata lacks the brokers that do not have its listener. The controller's response names them too,
+    // so that they are reported as not reached.
     private async Task CallBrokersAsync(UserRemovalData? removal, bool isDryRun)
     {
         int[] brokers = [.. (await cluster.ListBrokersAsync()).Union(removal?.BrokerIds ?? [])];

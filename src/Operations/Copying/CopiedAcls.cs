@@ -2,15 +2,24 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Operations.Copying;
 
+/// <summary>The topics for which <see cref="CopiedAcls"/> chooses the ACLs.</summary>
 /// <param name="Topics">The new name of each copied topic, by its old name.</param>
 /// <param name="Others">The other topics of the cluster that gets the copy.</param>
 /// <param name="TakesCluster">True if a copy of all topics includes the ACLs of the cluster resource.</param>
 internal sealed record AclScope(
     TopicPattern Pattern, IReadOnlyDictionary<string, string> Topics, IReadOnlySet<string> Others, bool TakesCluster);
 
-/// <summary>The ACLs that give the copied topics the decisions of their originals, and change no decision about other
-/// topics. ACLs have a meaning only together, so a topic gets all that apply to it.</summary>
-/// <param name="Named">The ACLs that are narrowed or left out.</param>
+/// <summary>Chooses the ACLs that a mirror or a restore creates with its topics.</summary>
+/// <remarks>
+/// <para>A copied topic must allow and deny the same as its original, and no other topic of this cluster may be opened
+/// or closed by the copy. Say the source allows Alice to read all topics with the prefix <c>app</c>, and only
+/// <c>app-orders</c> is copied. That ACL would also open this cluster's own <c>app-billing</c>, so it is narrowed to
+/// the literal name <c>app-orders</c>.</para>
+/// <para>ACLs have a meaning only together, since a DENY limits an ALLOW. So a topic gets all that apply to it. See
+/// docs/recover/copy-plan.md.</para>
+/// </remarks>
+/// <param name="Named">The items of the plan for the ACLs that are narrowed or left out.</param>
+/// <param name="Wanted">The ACLs to create.</param>
 internal sealed record CopiedAcls(List<AclBinding> Wanted, List<PlanItem> Named)
 {
     private const string Everyone = "User:*";
@@ -22,7 +31,8 @@ internal sealed record CopiedAcls(List<AclBinding> Wanted, List<PlanItem> Named)
         bool isWhole = hasAll && scope.Topics.All(topic => topic.Key == topic.Value);
         HashSet<AclBinding> present = [.. here];
 
-        // All or none, because a wide ALLOW must not come without the wide DENY that limits it.
+        // Wide ACLs, those with a prefix or a wildcard, stay as they are only if none of them would reach another topic
+        // here. It is all or none, because a wide ALLOW must not come without the wide DENY that limits it.
         bool staysWide = isWhole && !source.Any(
             acl => IsWide(acl) && !present.Contains(acl) && scope.Others.Any(topic => Covers(acl, topic)));
         Dictionary<string, string> names = NamesOf(source, scope);

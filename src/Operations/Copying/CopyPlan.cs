@@ -3,8 +3,15 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>All that belongs to the chosen topics of a mirror or a restore. Each item is copied, or is named with its
-/// remedy. The plan depends only on its two arguments.</summary>
+/// <summary>The plan of a mirror or a restore: everything that belongs to the chosen topics, and what happens to each.
+/// </summary>
+/// <remarks>
+/// <para>An application needs more than its records. It also needs the topics' configs, its group's offsets, its
+/// schemas and its ACLs, and a copy that silently lacks one of them fails only after the switch. So each becomes a
+/// <see cref="PlanItem"/>, which is either copied, or named with a remedy.</para>
+/// <para>The plan is a pure function of an <see cref="Original"/> and a <see cref="Destination"/>, so mirrors and
+/// restores decide alike, and a dry run shows what the real run does. See docs/recover/copy-plan.md.</para>
+/// </remarks>
 internal sealed class CopyPlan
 {
     private readonly Destination _here;

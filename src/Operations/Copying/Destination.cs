@@ -3,7 +3,8 @@ using KRaftSharp.Registry;
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>The cluster that gets a copy.</summary>
+/// <summary>The facts that a <see cref="CopyPlan"/> needs about the cluster into which a mirror or a restore copies.
+/// "Here" means this cluster.</summary>
 internal sealed record Destination
 {
     public ClusterDefaults Defaults { get; init; } = ClusterDefaults.BuiltIn;
@@ -14,10 +15,11 @@ internal sealed record Destination
     /// <summary>The number of replicas that the running brokers can take of a new topic; 0 if it is unknown.</summary>
     public int MaxReplicas { get; init; }
 
-    /// <summary>The replication factors of the topics that have theirs already.</summary>
+    /// <summary>The replication factors of the topics that already exist here.</summary>
     public Dictionary<string, int> TopicReplicas { get; init; } = [];
 
-    /// <summary>The configs of copies and groups that were decided here. They stay.</summary>
+    /// <summary>The configs that somebody has set here on a copied topic or a group. The plan does not overwrite them.
+    /// </summary>
     public Dictionary<ConfigResource, Dictionary<string, string>> OwnConfigs { get; init; } = [];
 
     /// <summary>The topics that do not belong to the copy.</summary>
@@ -25,7 +27,8 @@ internal sealed record Destination
 
     public IReadOnlyList<GroupListing> Groups { get; init; } = [];
 
-    /// <summary>True if a group with members here has moved on purpose, as it can under a mirror.</summary>
+    /// <summary>True for a mirror, under which a group can move to this cluster before the topics do. That its offsets
+    /// are not copied is then no loss.</summary>
     public bool GroupsMayMoveFirst { get; init; }
 
     public IReadOnlyList<AclBinding> Acls { get; init; } = [];

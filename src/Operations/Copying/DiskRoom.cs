@@ -5,7 +5,9 @@ using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>Compares the least space that a copy needs with the room on the disks.</summary>
+/// <summary>Checks for a <see cref="CopyPlan"/> that a mirror or a restore fits on the disks of its cluster.</summary>
+/// <remarks>It compares the sum of all replicas with the sum of the free space, and the largest partition with the
+/// single disks. It counts the least that the copy needs, so it objects only to a copy that cannot fit.</remarks>
 internal static class DiskRoom
 {
     /// <summary>Returns the value for <see cref="Destination.Room"/>.</summary>
@@ -54,8 +56,8 @@ internal static class DiskRoom
         return [new(PlanKinds.Cluster, "", PlanResults.NoRoom, detail, "Add disk space, or choose fewer topics")];
     }
 
-    /// <summary>Returns the bytes that a partition needs however long it is: a tiered one must fill a segment.
-    /// </summary>
+    /// <summary>Returns the most bytes of a partition that count. A tiered partition needs only one segment and its
+    /// local retention in bytes, however long it is. Any other needs its whole size.</summary>
     private static double LocalLimit(Dictionary<string, string> configs, ClusterDefaults defaults)
     {
         return TieredTopics.IsEnabled(configs) && (Number("local.retention.ms") >= 0 || LocalBytes() >= 0)

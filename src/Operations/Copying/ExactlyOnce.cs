@@ -3,7 +3,10 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>The items of a plan that are harmless to a reader, and can spoil the state of an application.</summary>
+/// <summary>The warnings of a <see cref="CopyPlan"/> for applications that rely on exactly-once processing.</summary>
+/// <remarks>A copy can have all records and still break such an application. If its group's offsets are older than its
+/// output, it processes some input twice. And transactional ids are not copied at all. A plain consumer is harmed by
+/// neither.</remarks>
 internal static class ExactlyOnce
 {
     private const string Page = "\"Move your applications\" in the manual (docs/recover/migration-from-kafka.md)";

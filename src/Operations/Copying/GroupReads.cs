@@ -7,7 +7,8 @@ using GroupOffsets = System.Collections.Generic.Dictionary<
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>Reads what a group of any type takes along to a copy.</summary>
+/// <summary>Reads the offsets and configs of another cluster's groups, for a mirror or a backup. It covers consumer,
+/// streams and share groups.</summary>
 /// <remarks>The calls throw <see cref="KafkaException"/>.</remarks>
 internal static class GroupReads
 {
@@ -45,7 +46,8 @@ internal static class GroupReads
             var all = (await admin.Groups.OffsetsOfAsync(some, _ => null, false, cancellation))
                 .ToDictionary(one => one.Key, one => Choose(one.Value, selects));
 
-            // The open transactions of other topics must not delay this.
+            // Stable offsets are read in a second request, for the chosen partitions only. So an open transaction in
+            // another topic of the group cannot delay it.
             var stable = await admin.Groups.OffsetsOfAsync(
                 Array.FindAll(some, group => isStable && all[group.Id] is { IsOk: true, Value.Count: > 0 }),
                 id => all[id].Value.Keys, requireStable: true, cancellation);
@@ -84,8 +86,8 @@ internal static class GroupReads
         return found;
     }
 
-    /// <summary>Returns the groups that can have configs. A broker without them logs an error for each question.
-    /// </summary>
+    /// <summary>Returns the groups that can have configs. The others are not asked about, because a broker that does
+    /// not know group configs logs an error for each question.</summary>
     /// <remarks>Types came with Kafka 3.8, and configs with 4.0, as did version 1 of ConsumerGroupHeartbeat. A proxy
     /// can hide that version, so it decides only for classic groups, on which no config has an effect.</remarks>
     private static async Task<GroupListing[]> WithConfigsAsync(

@@ -2,7 +2,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>The words for a <see cref="Lack"/>, in the health, a status and a plan alike.</summary>
+/// <summary>Describes a <see cref="Lack"/>, the stored note that a topic misses records, and gives its remedy. The
+/// health check, a mirror's status and the plan of a copy all use these texts.</summary>
 internal static class LackText
 {
     private const string CopyAgain = "delete the topic in the mirror's cluster; it is copied again";

@@ -3,7 +3,8 @@ using KRaftSharp.Registry;
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>The chosen topics of a mirror's source or of a backup, and all that may belong to them.</summary>
+/// <summary>The facts that a <see cref="CopyPlan"/> needs about the thing to copy: the chosen topics of a mirror's
+/// source or of a backup, with the groups, ACLs and schemas that may belong to them.</summary>
 internal sealed record Original(TopicPattern Pattern, IReadOnlyList<OriginalTopic> Topics)
 {
     public IReadOnlyList<OriginalGroup> Groups { get; init; } = [];
@@ -13,7 +14,8 @@ internal sealed record Original(TopicPattern Pattern, IReadOnlyList<OriginalTopi
 
     public AclChoice AclChoice { get; init; }
 
-    /// <summary>The registry, if its topic does not come along.</summary>
+    /// <summary>The schema ids of the original's registry. Null if its topic is copied too, or if there is none.
+    /// </summary>
     public SchemaIds? Schemas { get; init; }
 
     /// <summary>The records that are known to be missing, and the parts that could not be read.</summary>
@@ -33,6 +35,7 @@ internal sealed record OriginalTopic(string Name, int Partitions, int Replicas, 
 /// <param name="Configs">The configs that are not built in, or null if they could not be read.</param>
 internal sealed record OriginalGroup(string Id, bool IsShare, IReadOnlyList<ConfigEntry>? Configs);
 
+/// <summary>The ACLs that a copy includes: none, all but those of the cluster resource, or all.</summary>
 internal enum AclChoice
 {
     None,

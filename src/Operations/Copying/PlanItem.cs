@@ -1,6 +1,7 @@
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>One thing that belongs to the chosen topics, and what a copy does with it.</summary>
+/// <summary>One line of a <see cref="CopyPlan"/>: a thing that belongs to the chosen topics, such as a group's offsets,
+/// and whether a mirror or a restore copies it.</summary>
 /// <param name="Kind">One of <see cref="PlanKinds"/>.</param>
 /// <param name="Result">One of <see cref="PlanResults"/>.</param>
 /// <param name="Remedy">Null only for an item that is copied.</param>
@@ -26,6 +27,7 @@ internal sealed record PlanItem(string Kind, string Name, string Result, string 
         PlanKinds.Cluster, "", $"{part} could not be read: {error}", "Remove the cause, or check them yourself");
 }
 
+/// <summary>The kinds of thing that a <see cref="PlanItem"/> can be about.</summary>
 internal static class PlanKinds
 {
     public const string Topic = "topic";
@@ -38,6 +40,7 @@ internal static class PlanKinds
     public const string Pattern = "pattern";
 }
 
+/// <summary>The outcomes of a <see cref="PlanItem"/>.</summary>
 internal static class PlanResults
 {
     public const string Copied = "copied";

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>Puts the items of a plan into lines for people.</summary>
+/// <summary>Formats the items of a <see cref="CopyPlan"/> as lines for a terminal or a message.</summary>
 internal static class PlanText
 {
     private const int MaxNames = 20;

@@ -4,12 +4,14 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>Tells a request that a cluster lacks or forbids, which costs only its part of a copy, from an outage.
-/// </summary>
+/// <summary>Tells a refusal from an outage, for a mirror or a backup that reads another cluster.</summary>
+/// <remarks>A refusal means that the cluster lacks or forbids a request, as a hosted service often does with
+/// DescribeAcls. Asking again would not help, so the copy continues without that part, and names it. An outage is
+/// retried, and must never be taken for a part that does not exist.</remarks>
 internal static class Refusals
 {
-    /// <summary>True for each final error of a cluster that responds. Each make has its own code: Apache Ranger's is
-    /// UNKNOWN_SERVER_ERROR.</summary>
+    /// <summary>True for each error that is final, from a cluster that responds. A list of codes would not do, because
+    /// each product has its own: Apache Ranger refuses with UNKNOWN_SERVER_ERROR.</summary>
     public static bool Has(ErrorCode error) => !ErrorCodes.IsRetriable(error)
         && error is not (ErrorCode.None or ErrorCode.BrokerNotAvailable or ErrorCode.SaslAuthenticationFailed);
 

@@ -11,7 +11,9 @@ using KRaftSharp.Registry.State;
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>Reads the schema ids from the topic <c>_schemas</c> of another cluster.</summary>
+/// <summary>Reads the schema ids from a cluster's topic <c>_schemas</c>. A record names its schema only by an id, so a
+/// <see cref="CopyPlan"/> checks that each id of the original means the same schema in the cluster of the copy.
+/// </summary>
 internal static class SchemaReads
 {
     private const int FetchBytes = 1 << 20;

@@ -4,7 +4,8 @@ using GroupOffsets = System.Collections.Generic.Dictionary<
 
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>The groups of a source.</summary>
+/// <summary>The groups of the cluster that a mirror or a backup reads, as <see cref="GroupReads"/> has found them.
+/// </summary>
 /// <param name="Offsets">The offsets in the chosen topics, or the error, for each group.</param>
 /// <param name="ListError">The cause if the source refuses to list its groups.</param>
 internal sealed record SourceGroups(Dictionary<GroupListing, Outcome<GroupOffsets>> Offsets, string? ListError)

@@ -1,7 +1,10 @@
 namespace KRaftSharp.Operations.Copying;
 
-/// <summary>The internal topics from which Kafka Streams deletes the records that it has processed (KIP-220). A copy
-/// that misses those records has lost nothing.</summary>
+/// <summary>Recognizes the internal topics of Kafka Streams from which an application deletes the records that it has
+/// processed (KIP-220).</summary>
+/// <remarks>A mirror or a backup normally reports a loss if the source deletes records before they are copied. In a
+/// topic such as <c>shop-totals-repartition</c> that happens all the time, and nothing is lost if the group <c>shop</c>
+/// has already read them.</remarks>
 internal static class StreamsTopics
 {
     // Many topics of users end with "-topic" too, so those of foreign-key joins are known by these parts.

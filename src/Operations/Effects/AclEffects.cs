@@ -3,8 +3,9 @@ using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Operations.Effects;
 
-/// <summary>The effects of a change of ACLs: those that exist or never match, filters without a match, the removal of
-/// all, and the rights of the caller and the nodes.</summary>
+/// <summary>Finds the <see cref="Effect"/>s of a change of ACLs, so that the user can be told before it is made. It
+/// names an ACL that exists already or can never match, a filter that matches nothing, the removal of all ACLs, and the
+/// rights that the caller or the nodes would lose.</summary>
 /// <param name="stored">All ACLs of the cluster.</param>
 internal sealed class AclEffects(IReadOnlyCollection<AclBinding> stored, NodeFacts node)
 {
@@ -88,7 +89,8 @@ internal sealed class AclEffects(IReadOnlyCollection<AclBinding> stored, NodeFac
 
     private string Nearest(AclFilter filter)
     {
-        // Another operation is a smaller slip than another name, of which a few letters may differ.
+        // In the search for the ACL that the user has meant, another operation or type counts like three mistyped
+        // letters.
         const int OtherChoice = 3;
         return stored.MinBy(acl => Distance(filter.Principal, acl.Principal, "User:")
             + Distance(filter.ResourceName, acl.ResourceName) + Distance(filter.Host, acl.Host)

@@ -6,7 +6,9 @@ using LossMark = KRaftSharp.Quorum.Metadata.LossMark;
 
 namespace KRaftSharp.Operations.Effects;
 
-/// <summary>The effects of a change of configs: unread keys, values that stay, and deleted records.</summary>
+/// <summary>Finds the <see cref="Effect"/>s of a change of configs, so that the user can be told before it is made. It
+/// names a key that no broker reads, a change that leaves the value as it is, and the records that the change deletes.
+/// For a mistyped key it suggests the right one.</summary>
 internal static class ConfigEffects
 {
     private const string OwnPrefix = "kraftsharp.";
@@ -148,8 +150,8 @@ internal static class ConfigEffects
             : SimilarNames.Question(key, SimilarNames.Of(key, set.Concat(known)).Take(1)));
     }
 
-    /// <summary>Offers the value too, because the same number under the right key could delete nearly all records.
-    /// </summary>
+    /// <summary>Suggests the right key for one with a wrong unit, together with the value: <c>retention.ms=24h</c> for
+    /// <c>retention.hours=24</c>. The same number under the right key would delete nearly all records.</summary>
     private static string? QuestionOfUnit(ConfigResourceType type, string key, string? value)
     {
         if (ConfigUnits.InBaseUnit(key) is not var (basic, unit))

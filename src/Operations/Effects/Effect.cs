@@ -1,7 +1,10 @@
 namespace KRaftSharp.Operations.Effects;
 
-/// <summary>Something that a change does, or fails to do, and that its caller may not expect. A front end reads the
-/// state, gets the effects from the rules of this folder, and treats each by its kind.</summary>
+/// <summary>Something that a change does, or fails to do, and that its caller may not expect.</summary>
+/// <remarks>A broker accepts many requests that are valid and still wrong, such as an ACL that locks its author out. So
+/// before a change, the CLI or an HTTP route reads the cluster's state, and passes it to the pure rules in this folder.
+/// It then treats each effect by its <see cref="EffectKind"/>: it prints a note, asks for consent, or rejects the
+/// change.</remarks>
 /// <param name="Text">Whole sentences that name no option, so that every front end can show them.</param>
 /// <param name="Item">For <see cref="EffectKind.Nothing"/>, the key or name that stays as it is.</param>
 internal sealed record Effect(EffectKind Kind, string Text, object? Item = null)
@@ -17,6 +20,7 @@ internal sealed record Effect(EffectKind Kind, string Text, object? Item = null)
     public static Effect Mistake(string text) => new(EffectKind.Mistake, text);
 }
 
+/// <summary>The severity of an <see cref="Effect"/>.</summary>
 internal enum EffectKind
 {
     /// <summary>A part of the request changes nothing. It succeeds, because scripts repeat their changes.</summary>

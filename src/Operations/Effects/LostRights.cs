@@ -15,7 +15,10 @@ internal sealed record AclRight(AclOperation Operation, AclResourceType Type, st
         + (Type == AclResourceType.Cluster ? "the cluster" : $"{Type} '{Name}'");
 }
 
-/// <summary>Decides as the authorizer does, before and after a change of ACLs, for the caller and the nodes.</summary>
+/// <summary>Finds the rights that the caller or the cluster's own nodes would lose by a change of ACLs.</summary>
+/// <remarks>One DENY on the cluster can take away the right to remove that same ACL, or stop replication. So this class
+/// decides as the authorizer does, once with the ACLs before the change and once with those after it, and compares the
+/// results.</remarks>
 internal sealed class LostRights(
     IReadOnlyCollection<AclBinding> before, IReadOnlyCollection<AclBinding> after, NodeFacts node)
 {
@@ -30,11 +33,11 @@ internal sealed class LostRights(
     public IEnumerable<Effect> Of(IReadOnlyCollection<AclBinding> changed, IEnumerable<AclRight> needed) =>
         changed.Count == 0 ? [] : [.. OfCaller(changed, needed), .. OfNodes(changed)];
 
-    // Without an address, an ACL for one host is taken to allow and not to deny.
+    // If the client's address is unknown, an ALLOW for one host is taken to apply, and a DENY for one host is ignored.
     private static IEnumerable<AclBinding> FromAnywhere(IEnumerable<AclBinding> acls) => acls
         .Where(acl => acl.Host == "*" || acl.Permission == AclPermission.Allow).Select(acl => acl with { Host = "*" });
 
-    // The controller has not validated the new ones yet.
+    // Invalid ACLs are left out, because the controller has not validated the new ones yet.
     private static Acls.AclIndex IndexOf(IEnumerable<AclBinding> acls) => acls
         .Where(acl => acl is { PatternType: AclPatternType.Literal or AclPatternType.Prefixed, ResourceName: not "" }
             && acl.Permission != AclPermission.Any)

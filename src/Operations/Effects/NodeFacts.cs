@@ -1,7 +1,7 @@
 namespace KRaftSharp.Operations.Effects;
 
-/// <summary>The facts for the rules that only a broker has. The defaults stand for a broker that does not tell them.
-/// </summary>
+/// <summary>The facts that only a broker knows, and that the rules for an <see cref="Effect"/> need, such as who the
+/// caller is. The defaults stand for a broker that does not tell them.</summary>
 /// <param name="Caller">The caller's principal; null if it is unknown, or if the caller has only a role.</param>
 /// <param name="Address">The caller's IP address, as the broker sees it.</param>
 /// <param name="SuperUsers">Told only to a caller who may change ACLs, like the next two.</param>

@@ -3,7 +3,9 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Operations.Effects;
 
-/// <summary>The effects of a change of quotas: names that match no client, and values that stay.</summary>
+/// <summary>Finds the <see cref="Effect"/>s of a change of quotas, so that the user can be told before it is made. It
+/// names an unknown key, a name that probably matches no client, such as <c>User:alice</c> or <c>*</c>, and a change
+/// that leaves the value as it is.</summary>
 /// <param name="defaultName">The words with which the front end names a default quota.</param>
 internal sealed class QuotaEffects(NodeFacts node, string defaultName)
 {

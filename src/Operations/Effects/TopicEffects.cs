@@ -4,7 +4,8 @@ using KRaftSharp.Client.Metadata;
 
 namespace KRaftSharp.Operations.Effects;
 
-/// <summary>The effects of creating, deleting, emptying and growing a topic.</summary>
+/// <summary>Finds the <see cref="Effect"/>s of creating, deleting, emptying and growing a topic, so that the user can
+/// be told before the change is made.</summary>
 /// <remarks>A number of records is null if the partitions could not be measured.</remarks>
 internal static class TopicEffects
 {
@@ -99,7 +100,7 @@ internal static class TopicEffects
         string[] reading = Use("group", groups, "reads it", "read it");
         string uses = string.Join("; ", reading.Concat(Use("client", writers, Wrote, Wrote)));
 
-        // A writer may have ended, and its records are counted anyway.
+        // A writer alone gives only a notice. It may have ended by now, and the loss of its records is named anyway.
         EffectKind weight = reading is [] ? EffectKind.Notice : EffectKind.Loss;
         return uses is "" ? [] : [new(weight, $"The topic '{topic}' is in use: {uses}.")];
 

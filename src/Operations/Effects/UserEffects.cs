@@ -1,9 +1,11 @@
 namespace KRaftSharp.Operations.Effects;
 
-/// <summary>The effects of a change of SCRAM credentials.</summary>
+/// <summary>Finds the <see cref="Effect"/>s of a change of SCRAM credentials, so that the user can be told before it is
+/// made.</summary>
 internal static class UserEffects
 {
-    /// <summary>Whoever replaces or deletes a password expects that the old one stops working.</summary>
+    /// <summary>Warns if the user also has a PLAIN password. Whoever replaces or deletes a password expects that the
+    /// old one stops working.</summary>
     public static IEnumerable<Effect> OfChange(string user, NodeFacts node)
     {
         if (node.PlainUsers?.Contains(user) == true)

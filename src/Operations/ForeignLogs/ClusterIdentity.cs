@@ -6,9 +6,10 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Operations.ForeignLogs;
 
-/// <summary>A cluster id alone does not identify a cluster. For example, containers with the image's default id have
-/// it at every site, and get it again after the loss of their volumes. The time of the bootstrap tells them apart.
-/// It survives upgrades, disk snapshots and a recovery of the quorum.</summary>
+/// <summary>The identity of a cluster: its id, and the time of its bootstrap.</summary>
+/// <remarks>The id alone is not enough. For example, containers with the image's default id have it at every site, and
+/// get it again after the loss of their volumes. The time of the bootstrap tells them apart. It survives upgrades, disk
+/// snapshots and a recovery of the quorum.</remarks>
 /// <param name="FoundedMs">The time of the first batch of the metadata log. Null for Apache Kafka, for releases before
 /// 0.6, and if retention deleted that batch before a node noted it.</param>
 internal readonly record struct ClusterIdentity(string Id, long? FoundedMs)

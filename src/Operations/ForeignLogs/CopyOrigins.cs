@@ -4,7 +4,10 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Operations.ForeignLogs;
 
-/// <summary>Finds out if a topic of another cluster is itself a copy, and what it lacks.</summary>
+/// <summary>Asks another cluster whether a topic there is itself a mirror's copy, and which records it lacks.</summary>
+/// <remarks>Say cluster B mirrors a topic from A and has missed 10 offsets. A backup or a further mirror of B must pass
+/// that fact on, and a mirror from B back to A must not copy the topic in a circle. The question and the answer are
+/// tagged fields of Metadata, which Apache Kafka ignores. See docs/internals/mirror.md.</remarks>
 internal static class CopyOrigins
 {
     /// <summary>Returns a request for metadata that also asks for the origins and the time of the bootstrap.
@@ -20,12 +23,14 @@ internal static class CopyOrigins
     public static CopyOriginData? Of(MetadataResponse.MetadataResponseTopic topic) =>
         OwnMessages.CopyOrigin.Response.Read(topic.UnknownTags);
 
-    /// <summary>Returns all entries of an origin. Older releases know only the first two kinds.</summary>
+    /// <summary>Returns all notes on missing records (lacks) of an origin. Older releases send only the two that
+    /// <see cref="HolesOf"/> returns.</summary>
     public static IEnumerable<Lack> LacksOf(CopyOriginData origin) =>
         HolesOf(origin.Mirror, origin.Lost, origin.MayLackTombstones, origin.IsAccepted)
             .Concat(LackList.Decode(origin.Lacks));
 
-    /// <summary>Returns the entries for the two facts that a mirror stores with its progress.</summary>
+    /// <summary>Returns the lacks for the two losses that a mirror stores with its progress: offsets that the source
+    /// deleted too early, and tombstones that compaction may have removed.</summary>
     public static IEnumerable<Lack> HolesOf(string mirror, long skipped, bool mayLackTombstones, bool isAccepted)
     {
         if (skipped > 0)

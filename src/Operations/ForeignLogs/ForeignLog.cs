@@ -3,7 +3,12 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Operations.ForeignLogs;
 
-/// <summary>The rules by which mirrors and backups judge another cluster's responses about a log.</summary>
+/// <summary>The rules by which mirrors and backups judge another cluster's responses about a log (a foreign log).
+/// </summary>
+/// <remarks>Both copy a log over a long time, and must notice when the source no longer has the log that they began
+/// with: the topic was created again, or an unclean election has replaced its end. But a broker with old metadata can
+/// make a log look different for a moment. So only proof ends a copy. docs/internals/mirror.md has the table of what
+/// counts as proof.</remarks>
 internal static class ForeignLog
 {
     /// <summary>The time for which a missing topic means nothing. A broker's metadata can be old, and with ZooKeeper

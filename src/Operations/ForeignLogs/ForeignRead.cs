@@ -2,8 +2,16 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Operations.ForeignLogs;
 
-/// <summary>The batches of one partition in a fetch response that continue a copy: whole, in order, and in format 2.
-/// Mirrors and backups take all their records through it.</summary>
+/// <summary>Checks one partition's part of a fetch response from another cluster, and picks the batches that continue a
+/// copy. Mirrors and backups take all their records through it.</summary>
+/// <remarks>
+/// <para>Say the copy ends at offset 110 (<see cref="ReadPosition"/>), and the response has the batches 100 to 109, 110
+/// to 119 and 130 to 139. The first is only compared with the copy's last batch, to see that this is the same log. The
+/// second is taken. The third follows a gap, which can come from compaction or from a damaged offset, so it is taken
+/// only if its neighbors agree (<see cref="GapCheck"/>).</para>
+/// <para>The constructor does all the work. <see cref="Batches"/> then has whole batches in order and in format 2, and
+/// <see cref="End"/> says why there are no more. See docs/internals/mirror.md.</para>
+/// </remarks>
 internal sealed class ForeignRead
 {
     private readonly ReadPosition _from;
@@ -46,7 +54,8 @@ internal sealed class ForeignRead
     /// <summary>True if the response had a batch to compare with the end of the copy.</summary>
     public bool HasCompared { get; private set; }
 
-    /// <summary>The mark of the copy's last batch, if the response has repeated it.</summary>
+    /// <summary>The timestamp by which the copy's last batch is recognized, if the response has repeated that batch.
+    /// </summary>
     public long? RepeatedMark { get; private set; }
 
     public ReadEnd End { get; }
@@ -124,8 +133,9 @@ internal sealed class ForeignRead
         return batches.Error == RecordErrorKind.None ? ReadEnd.Exhausted : ReadEnd.Damaged;
     }
 
-    /// <summary>Holds back even a sound batch that the next one overlaps. A fetch from its end would hide the damage,
-    /// because the source skips a batch whose offsets have shrunk.</summary>
+    /// <summary>Holds back a batch that the next one overlaps, even if it is sound itself. If it were copied, the next
+    /// fetch would begin at its end and hide the damage, because the source skips a batch whose offsets have shrunk.
+    /// </summary>
     private ReadEnd? CheckOverlap(RecordBatchView batch, long? next)
     {
         if (!BatchOrder.Overlaps(batch.LastOffset, next))
@@ -160,7 +170,8 @@ internal sealed class ForeignRead
         switch (BatchOrder.Judge(NextOffset, first, batch.LastOffset, end, next, isStart))
         {
             case OrderVerdict.Damaged:
-                // Kafka reads its high watermark before its records, so these can just be newer.
+                // Kafka reads its high watermark before its records, so a batch beyond it can just be newer. The next
+                // fetch shows whether the contradiction lasts.
                 return Batches.IsEmpty && NextOffset < end ? ReadEnd.Disputed : ReadEnd.Exhausted;
             case var _ when first > NextOffset && !isStart && !Gap.KnowsPrevious(first)
                 && _response.LogStart >= 0 && _response.LogStart < NextOffset:

@@ -2,11 +2,17 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Operations.ForeignLogs;
 
-/// <summary>The search for the neighbors of a batch after a gap, where the response did not have them. It takes
-/// further fetches, from which nothing is copied. The default value knows and asks nothing.</summary>
-/// <remarks>A source finds batches by their offsets. So it can skip one whose offset has shrunk, which only a response
-/// with the batch before shows. And a response ends with its segment, so the batch after can be out of reach. Then the
-/// source must find the same batch again by its last offset.</remarks>
+/// <summary>Finds out whether a gap in the offsets of another cluster's log is real, or the result of damage. The
+/// default value knows nothing and asks for nothing.</summary>
+/// <remarks>
+/// <para>A batch's checksum does not cover its base offset. If a flipped bit turns 110 into 1134, Apache Kafka serves
+/// the batch, and it looks like one that follows a gap from compaction. A damaged batch overlaps a neighbor, so
+/// <see cref="ForeignRead"/> needs to see both neighbors. If the response lacks one, this type chooses further fetches,
+/// from which nothing is copied.</para>
+/// <para>It first fetches from before the gap, because a source finds batches by their offsets, and can skip one whose
+/// offset has shrunk. The batch after can be out of reach, because a response ends with its segment. Then the source
+/// must find the same batch again when it is asked for that batch's last offset. See docs/internals/mirror.md.</para>
+/// </remarks>
 internal readonly record struct GapCheck
 {
     private const int LookBackFactor = 4;
@@ -26,6 +32,7 @@ internal readonly record struct GapCheck
 
     private Step Stage { get; init; }
 
+    // The base offset of the batch after the gap. The next three properties describe that batch too.
     private long First { get; init; }
 
     private long Last { get; init; }
@@ -87,7 +94,8 @@ internal readonly record struct GapCheck
             return this;
         }
 
-        // Compaction may have removed the copy's last batches. And Kafka can miss the batch before a damaged one.
+        // If the response has no batch from before the gap, the next fetch goes four times as far back. Compaction may
+        // have removed the copy's last batches, and Kafka can miss the batch before a damaged one.
         long further = Math.Max(response.LogStart, copyEnd - (LookBackFactor * (copyEnd - AskedOffset!.Value)));
         return start >= copyEnd && further < AskedOffset ? this with { AskedOffset = further } : Announced(First);
     }
@@ -105,7 +113,9 @@ internal readonly record struct GapCheck
             return found.Crc == Crc ? confirmed : null;
         }
 
-        // Some servers cut their batches for each fetch. They do so at the next offset too, and keep the timestamps.
+        // The source has returned another batch. That is no damage if it is one of the servers that build their batches
+        // anew for each fetch. Such a batch begins at the asked offset and has no later timestamp, and the fetch of the
+        // next offset must agree.
         if (found.BaseOffset != Last || (found.LastOffset == Last && found.MaxTimestamp > MaxTimestampMs))
         {
             return null;

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Operations.ForeignLogs;
 
-/// <summary>The cause for which a <see cref="ForeignRead"/> has taken no further batch.</summary>
+/// <summary>The reason why a <see cref="ForeignRead"/> has taken no further batch from a response.</summary>
 internal enum ReadEnd
 {
     /// <summary>The response has no more.</summary>
@@ -17,5 +17,6 @@ internal enum ReadEnd
     /// For a moment, an append or the cleaner can cause it.</summary>
     Disputed,
 
+    /// <summary>The next batch cannot be parsed, or has a wrong checksum or impossible offsets.</summary>
     Damaged,
 }

@@ -9,16 +9,23 @@ using KRaftSharp.Quorum.Placement;
 namespace KRaftSharp.Operations.Balancing.Execution;
 
 /// <summary>Balances a cluster: it plans, starts throttled moves step by step, elects the preferred leaders, and
-/// restores the throttles. It first adopts what an earlier owner has stored.</summary>
-/// <remarks>Each step starts from the cluster's state and stores before it changes, so it can be repeated after any
-/// failure, by this owner or the next.</remarks>
+/// restores the throttles.</summary>
+/// <remarks>
+/// <para>A run can take hours, and the CLI or the controller that owns it can die meanwhile. Its moves would continue,
+/// and its throttles would stay for ever. So a run stores each move and each earlier throttle in the cluster
+/// (<see cref="RunRecord"/>) before it changes anything, and a new run first adopts what an earlier owner has stored.
+/// </para>
+/// <para>Each step starts from the cluster's state, so it can be repeated after any failure, by this owner or the next.
+/// Begin with <see cref="StepAsync"/>. See docs/internals/balancing.md.</para>
+/// </remarks>
 internal sealed class BalanceRun
 {
     private const long MinPauseMs = 50;
     private const long MaxPauseMs = 1000;
     private const long PatienceMs = 60_000;
 
-    /// <summary>Sizes can change as fast as plans are executed, and a run must end.</summary>
+    /// <summary>The most plans that one run completes. Sizes can change as fast as plans are executed, and a run must
+    /// end.</summary>
     private const int MaxRounds = 3;
 
     private readonly RunServices _services;
@@ -29,8 +36,11 @@ internal sealed class BalanceRun
     private readonly HashSet<int> _drained = [];
     private readonly bool _isAutomatic;
 
-    /// <summary>The brokers and the number of dropped moves at the last plan. Null if a plan is needed.</summary>
+    /// <summary>The state for which the last plan was made: the brokers and the number of dropped moves. A change of it
+    /// causes a new plan. Null if a plan is needed anyway.</summary>
     private string? _plannedFor;
+
+    // The caller's plan, until it is used as the first one.
     private PlanReport? _given;
     private int _rounds;
 
@@ -209,12 +219,14 @@ internal sealed class BalanceRun
         string? plannedFor = _plannedFor;
         if (moves.Count > 0)
         {
-            // If this step fails, the moves are in neither the queue nor the cluster.
+            // If this step fails, the taken moves are in neither the queue nor the cluster. The next step must then
+            // plan again.
             _plannedFor = null;
             ClusterState now = await Cluster.DescribeAsync([.. moves.Select(move => move.Partition.Topic).Distinct()]);
             maySet = Rest.BesideOperator(now, Record) is null;
 
-            // A plan takes seconds, in which a broker can restart or the automatic mode be switched off.
+            // The state is read again, because a plan takes seconds. A broker can have restarted meanwhile, or the
+            // automatic mode can have been switched off.
             bool mayStart = maySet && _services.Permit(now).Rest is null;
             plannedFor = moves.RemoveAll(move => !mayStart || !IsCurrent(move, now)) > 0 ? null : plannedFor;
             moves.ForEach(move => Record.Moves[move.Partition] = move);
@@ -272,7 +284,8 @@ internal sealed class BalanceRun
         return false;
     }
 
-    /// <summary>Counts the actual leaders, which a restart leaves uneven with even preferred ones.</summary>
+    /// <summary>Counts the actual leaders, and not the preferred ones. After a broker's restart the preferred leaders
+    /// are still even, but that broker leads nothing.</summary>
     private static bool AreLeadersUneven(PlanReport report)
     {
         Dictionary<int, int> led = report.Survey.State.Partitions.Values.CountBy(one => one.Leader).ToDictionary();

@@ -8,10 +8,12 @@ using TopicPartition = KRaftSharp.Protocol.Topics.TopicPartition;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
-/// <summary>The changes that the balancer makes.</summary>
+/// <summary>The three kinds of request with which the balancer changes a cluster: configs, reassignments and preferred
+/// elections.</summary>
 internal static class ClusterChanges
 {
-    /// <summary>A controller rejects a request that needs more than 10,000 records.</summary>
+    /// <summary>The most partitions in one request. A controller rejects a request that needs more than 10,000 records.
+    /// </summary>
     public const int MaxPartitions = 1000;
 
     private const int TimeoutMs = 30_000;

@@ -7,7 +7,8 @@ namespace KRaftSharp.Operations.Balancing.Execution;
 /// <summary>The bytes that the new replicas of a running move have, and those that they still lack.</summary>
 internal readonly record struct MoveProgress(long CopiedBytes, long LagBytes)
 {
-    /// <summary>Asks the live brokers of some moves, and further ones. Leaves out those that do not respond.</summary>
+    /// <summary>Asks the live brokers of some moves, and the <paramref name="others"/>, for their sizes and free space.
+    /// A broker that does not respond is left out.</summary>
     public static async Task<Dictionary<int, BrokerDisks>> DisksAsync(
         IBalanceCluster cluster, ClusterState state, IReadOnlyCollection<PlannedMove> moves, IEnumerable<int> others)
     {

@@ -3,8 +3,10 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
-/// <summary>The pending moves of a plan. They start a few for each broker at a time, so that a stop is quick and old
-/// replicas leave a disk before many new ones arrive.</summary>
+/// <summary>The moves of a balancer's plan that have not started yet.</summary>
+/// <remarks>If all started at once, a disk could receive all its new replicas before any old one has left, and a stop
+/// would have much to cancel. So at most three moves run for each broker, and a move starts only while its target has
+/// room for it.</remarks>
 internal sealed class MoveQueue
 {
     public const int MaxMovesPerBroker = 3;
@@ -21,7 +23,8 @@ internal sealed class MoveQueue
     /// <summary>The brokers that get replicas.</summary>
     public IEnumerable<int> Targets => _pending.SelectMany(one => one.Move.Adding);
 
-    /// <summary>Replaces the moves. Partitions that lack replicas come first, by the number of those in sync.</summary>
+    /// <summary>Replaces the moves. Those of partitions with an offline replica come first, and among them those with
+    /// the fewest in-sync replicas. Moves that only change the leader come last.</summary>
     public void Fill(BalancePlan plan, ClusterState state)
     {
         _pending.Clear();

@@ -2,17 +2,20 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
-/// <summary>The owner and the progress of a run. A higher term takes the run over.</summary>
+/// <summary>The owner and the progress of a <see cref="BalanceRun"/>, as they are stored in the cluster.</summary>
+/// <remarks>Only one process may work on a run. A process that takes it over stores a head with the next term. The
+/// former owner sees the higher term at its next step, and stops.</remarks>
 /// <param name="Rate">The throttle in bytes per second.</param>
+/// <param name="Owner">One of the constants below, or a name that begins with <see cref="Tool"/>.</param>
 internal sealed record RunHead(long Term, string Owner, long Rate)
 {
-    /// <summary>The active controller, by its own decision.</summary>
+    /// <summary>The owner of a run that the active controller has started in the automatic mode.</summary>
     public const string Automatic = "automatic";
 
-    /// <summary>The active controller, for a caller of the admin endpoint.</summary>
+    /// <summary>The owner of a run that the active controller carries out for a caller of the admin endpoint.</summary>
     public const string Request = "request";
 
-    /// <summary>No process: the last one could not finish the work.</summary>
+    /// <summary>The owner of a run that no process works on, because the last one could not finish the work.</summary>
     public const string Released = "released";
 
     /// <summary>The start of the name of a command-line process.</summary>

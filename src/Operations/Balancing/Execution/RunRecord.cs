@@ -7,9 +7,11 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
-/// <summary>The work in progress that a successor needs, stored as cluster-wide broker configs.</summary>
-/// <remarks>The data is in the names of the keys, because Apache Kafka hides the value of a key that it does not know.
-/// Each fact has a key of its own, so two writers never overwrite each other.</remarks>
+/// <summary>The work in progress of a <see cref="BalanceRun"/>, which another process needs to finish it. It is stored
+/// as configs of all brokers.</summary>
+/// <remarks>Each fact is one key with an empty value, such as <c>kraftsharp.balance.run|cordon|4</c> for "broker 4 must
+/// still be cordoned". The data is in the name, because Apache Kafka hides the value of a key that it does not know.
+/// And with a key for each fact, two writers never overwrite each other. See docs/internals/balancing.md.</remarks>
 internal sealed class RunRecord
 {
     private const char Separator = '|';
@@ -92,8 +94,11 @@ internal sealed class RunRecord
         }
     }
 
-    /// <summary>True if the balancer has started the reassignment of a partition, and no other client has replaced
-    /// it. A move that gives a running one a new target is stored before it replaces that.</summary>
+    /// <summary>True if the balancer has started the reassignment of a partition, and no other client has replaced it.
+    /// </summary>
+    /// <remarks>The reassignment can also still have the move's old replicas as its target. That happens when the
+    /// balancer gives one of its running moves a new target, because it stores the new move before it sends it.
+    /// </remarks>
     public bool Owns(TopicPartition partition, ClusterState state) =>
         Moves.TryGetValue(partition, out PlannedMove? move)
         && state.Reassignments.TryGetValue(partition, out MoveState? now)
@@ -155,6 +160,8 @@ internal sealed class RunRecord
 /// <summary>One config of a broker or a topic.</summary>
 internal sealed record ConfigSlot(ConfigResource Resource, string Key);
 
+/// <summary>A throttle config that the balancer has changed.</summary>
 /// <param name="Earlier">The value to restore; null if the key was not set.</param>
-/// <param name="Values">The values of the balancer that the config can have now.</param>
+/// <param name="Values">The values that the balancer has written, and that the config can still have. Any other value
+/// is an operator's.</param>
 internal sealed record ConfigOverride(string? Earlier, IReadOnlyList<string> Values);

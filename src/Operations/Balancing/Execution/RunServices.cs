@@ -2,7 +2,8 @@ using KRaftSharp.Operations.Balancing.Planning;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
-/// <summary>The cluster, the rules and the audience of a <see cref="BalanceRun"/>.</summary>
+/// <summary>The cluster and the clock of a <see cref="BalanceRun"/>, and the callbacks through which its owner, the CLI
+/// or the controller, steers and watches it.</summary>
 /// <param name="Permit">Decides before each step what the run may do.</param>
 internal sealed record RunServices(
     IBalanceCluster Cluster, TimeProvider Time, Func<ClusterState, RunPermit> Permit, Action<string> Warn)
@@ -14,6 +15,7 @@ internal sealed record RunServices(
     public Action<RunHead, long>? Progressed { get; init; }
 }
 
+/// <summary>The limits that a run's owner sets for the next step.</summary>
 /// <param name="Rate">The throttle in bytes per second.</param>
 internal sealed record RunPermit(long Rate)
 {
@@ -24,7 +26,7 @@ internal sealed record RunPermit(long Rate)
     public IReadOnlyList<int> Dead { get; init; } = [];
 }
 
-/// <summary>A reason to start no move.</summary>
+/// <summary>A reason why the balancer rests, which means that it starts no move.</summary>
 /// <param name="Cause">A word for scripts and metrics.</param>
 internal sealed record Rest(string Cause, string Text)
 {
@@ -38,7 +40,8 @@ internal sealed record Rest(string Cause, string Text)
 
     public static Rest Replaced { get; } = new("replaced", "another run has taken over, and continues the moves");
 
-    /// <summary>Returns the rest beside a reassignment that the balancer has not started, or null.</summary>
+    /// <summary>Returns a reason to rest if a reassignment is in progress that the balancer has not started, and
+    /// otherwise null.</summary>
     public static Rest? BesideOperator(ClusterState state, RunRecord record) =>
         state.Reassignments.Values.FirstOrDefault(move => !record.Owns(move.Id, state)) is { } other
             ? new(Reassignment, $"another client's reassignment of {other.Id} is in progress")

@@ -4,13 +4,18 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
-/// <summary>One owner's copy of the <see cref="RunRecord"/>. It allows for reads that miss the newest writes, and for
-/// writes whose result is unknown.</summary>
+/// <summary>Reads and writes the <see cref="RunRecord"/> in the cluster, for one owner of a run.</summary>
+/// <remarks>Configs are read from a broker, whose metadata can lag, so a read can lack a key that was just written, or
+/// show one that was just deleted. And a write that times out may or may not have happened. So this class tracks which
+/// keys the cluster certainly has and which it possibly has. A save adds each wanted key that is not certain, and
+/// deletes each unwanted one that is possible.</remarks>
 internal sealed class RunStore(IBalanceCluster cluster, RunHead head)
 {
     /// <summary>A head that is missing for this many reads was deleted by a successor that has finished.</summary>
     private const int MaxMisses = 15;
 
+    // All keys that this owner has ever read or written. A lagging broker cannot bring one of them back into the
+    // record.
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
     private readonly HashSet<string> _possible = new(StringComparer.Ordinal);
     private readonly HashSet<string> _certain = new(StringComparer.Ordinal);

@@ -4,15 +4,18 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
-/// <summary>Throttles the running moves, and restores the earlier configs. Each value is stored before it changes. A
-/// value that an operator has set since then stays.</summary>
+/// <summary>Throttles the running moves of the balancer, and restores the earlier configs afterwards.</summary>
+/// <remarks>Say an operator has set a broker's rate to 50 MB/s, and the run sets 100. It first stores both values in
+/// the <see cref="RunRecord"/>, so that a successor can restore the 50. If the config has a third value by the end, an
+/// operator has set it during the run, and it stays.</remarks>
 internal sealed class RunThrottles(IBalanceCluster cluster, RunStore store)
 {
     private const int MaxHistory = 100;
 
     private readonly Dictionary<ConfigSlot, string> _written = [];
 
-    /// <summary>The recent values of this run. A broker that lags shows them, and they are no operator's.</summary>
+    /// <summary>The values that this run has written recently. A lagging broker can still show one of them, and it must
+    /// not be taken for an operator's.</summary>
     private readonly Dictionary<ConfigSlot, ConfigOverride> _history = [];
 
     private Dictionary<ConfigSlot, ConfigOverride> Overrides => store.Record.Overrides;

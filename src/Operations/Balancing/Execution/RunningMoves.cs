@@ -6,8 +6,10 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
-/// <summary>Starts the moves of a <see cref="RunRecord"/>, and follows each until it ends or must be cancelled.
-/// </summary>
+/// <summary>Starts the moves of a <see cref="RunRecord"/> as reassignments, and follows each until it ends.</summary>
+/// <remarks>A reassignment ends only when its new replicas are in sync, so it can wait for ever. This class cancels a
+/// move if one of its target brokers has been fenced for ten seconds, and warns of a move whose lag has not fallen for
+/// 20 seconds.</remarks>
 internal sealed class RunningMoves(RunServices services, RunRecord record)
 {
     /// <summary>A move outlasts a short fence of one of its brokers.</summary>
@@ -16,7 +18,8 @@ internal sealed class RunningMoves(RunServices services, RunRecord record)
     /// <summary>The time that a broker's metadata may take to show the end of a move.</summary>
     private const long MetadataPatienceMs = 5000;
 
-    /// <summary>Longer than the windows of a throttle, within which copying comes in bursts.</summary>
+    /// <summary>The time without progress after which a move counts as stalled. It is longer than the windows of a
+    /// throttle, within which copying comes in bursts.</summary>
     private const long StallMs = 20_000;
 
     private readonly Dictionary<PlannedMove, Watch> _watches = new(ReferenceEqualityComparer.Instance);
@@ -96,8 +99,8 @@ internal sealed class RunningMoves(RunServices services, RunRecord record)
         await CancelAsync([.. record.Moves.Values], state);
     }
 
-    /// <summary>Measures the moves, and reports one whose lag does not fall while no other takes its bandwidth.
-    /// </summary>
+    /// <summary>Measures the moves, and warns of each that is stalled. The moves of a broker share its throttle, so a
+    /// move counts as stalled only if no move of its brokers makes progress.</summary>
     public void Measure(ClusterState state, IReadOnlyDictionary<int, BrokerDisks> disks, long rate)
     {
         CopiedBytes = 0;
@@ -149,7 +152,8 @@ internal sealed class RunningMoves(RunServices services, RunRecord record)
             .ForEach(move => Drop(move, null));
         moves.RemoveAll(move => errors.ContainsKey(move.Partition));
 
-        // A cancellation leaves the old replicas in another order, and so with another preferred leader.
+        // A cancellation leaves the old replicas in another order, and so with another preferred leader. A second
+        // reassignment, which copies nothing, restores the order.
         await services.Cluster.ReassignAsync(
             moves.FindAll(move => state.Reassignments[move.Partition] is var running
                 && running.Replicas.Except(running.Adding).ToHashSet().SetEquals(move.Current)),

@@ -2,7 +2,7 @@ using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Operations.Balancing.Planning;
 
-/// <summary>The values of the <see cref="BalanceConfigs"/>.</summary>
+/// <summary>The settings of the balancer, parsed from the cluster's <see cref="BalanceConfigs"/>.</summary>
 internal sealed record BalanceOptions(
     bool IsEnabled, long IntervalMs, long ThrottleBytes, long HealAfterMs, int DiskMaxPercent)
 {

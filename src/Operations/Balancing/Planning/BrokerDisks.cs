@@ -4,7 +4,8 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Operations.Balancing.Planning;
 
-/// <summary>The facts of a broker's DescribeLogDirs response. The sizes of a tiered topic are the local ones.</summary>
+/// <summary>The sizes of a broker's replicas and its free space, from a DescribeLogDirs response, for the balancer. The
+/// sizes of a tiered topic are the local ones.</summary>
 /// <param name="RoomBytes">The bytes that fit wherever the broker puts them. It chooses the directory of a replica, so
 /// the fullest one counts.</param>
 /// <param name="Dirs">The directories that take new replicas, the fullest first.</param>

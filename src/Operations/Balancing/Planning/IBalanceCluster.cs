@@ -5,7 +5,9 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Operations.Balancing.Planning;
 
-/// <summary>The Kafka requests of the balancer. A failure is a <see cref="Client.KafkaException"/>.</summary>
+/// <summary>The cluster as the balancer reads and changes it. The CLI implements it with an admin client, and the
+/// active controller with its own metadata, so both run the same code. A failure is a
+/// <see cref="Client.KafkaException"/>.</summary>
 internal interface IBalanceCluster
 {
     /// <summary>Returns the brokers, all reassignments, and the partitions of some topics, or of all for null.
@@ -24,6 +26,7 @@ internal interface IBalanceCluster
     Task<IApiMessage> ChangeAsync(IApiMessage request, int? broker = null);
 }
 
+/// <summary>The brokers, partitions and reassignments of a cluster at one moment.</summary>
 /// <param name="Brokers">The registered brokers. One that is shutting down counts as fenced.</param>
 internal sealed record ClusterState(
     IReadOnlyList<PlacementBroker> Brokers, Dictionary<TopicPartition, PartitionState> Partitions,

@@ -3,7 +3,8 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Operations.Balancing.Planning;
 
-/// <summary>A plan in words: its reason, and the goals that it does not reach.</summary>
+/// <summary>Explains a balancer's plan to an operator: why it moves replicas, and which goals it cannot reach and why.
+/// </summary>
 internal sealed record PlanReport(Survey Survey, BalancePlan Plan)
 {
     /// <summary>One sentence with the reason and the size of the plan.</summary>
@@ -103,5 +104,7 @@ internal sealed record PlanReport(Survey Survey, BalancePlan Plan)
     }
 }
 
-/// <param name="Subject">Stays the same while the figures of the text drift.</param>
+/// <summary>A finding about a plan.</summary>
+/// <param name="Subject">A key for the finding that stays the same while the figures in its text change, so that it is
+/// reported only once.</param>
 internal sealed record PlanNote(string Subject, string Text);

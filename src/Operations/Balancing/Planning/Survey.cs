@@ -5,7 +5,8 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Operations.Balancing.Planning;
 
-/// <summary>The whole cluster with the sizes of its replicas, as the input of a plan.</summary>
+/// <summary>The input of a balancer's plan: the state of the whole cluster, with the sizes of its replicas and the free
+/// space of its disks. <see cref="Plan"/> passes it to the <see cref="Planner"/>.</summary>
 /// <param name="Disks">The disks of the live brokers.</param>
 internal sealed record Survey(ClusterState State, IReadOnlyDictionary<int, BrokerDisks> Disks)
 {

@@ -13,7 +13,8 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Admin;
 
-/// <summary>The Kestrel server and its routes, behind the listeners of <see cref="AdminServer"/>.</summary>
+/// <summary>The Kestrel web server of the admin endpoint, with its routes. <see cref="AdminServer"/> binds the
+/// addresses, and creates this host at the first connection.</summary>
 internal sealed class AdminHost : IAsyncDisposable
 {
     private const int MaxConnections = 1024;

@@ -9,13 +9,17 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Balancing;
 
-/// <summary>The balancer of the active controller, for one epoch. It checks the cluster, runs what the admin endpoint
-/// has asked for, and finishes what an earlier controller or a killed tool has left. Thread-safe.</summary>
+/// <summary>The balancer that runs on the active controller, for one epoch of its leadership. Thread-safe.</summary>
+/// <remarks>At each interval it starts a <see cref="BalanceRun"/>. In the automatic mode, that run evens the cluster
+/// out and replaces the replicas of dead brokers. The same path carries out a run that was asked for over HTTP, and
+/// finishes one that an earlier controller has left. A run of the CLI is left alone, unless its process seems dead. See
+/// docs/internals/balancing.md.</remarks>
 internal sealed class AutoBalancer : IDisposable
 {
     private const long WatchMs = 1000;
 
-    /// <summary>A tool that runs reacts to the end of a move or a fence in much less time.</summary>
+    /// <summary>The time after which a run of the CLI counts as abandoned. A CLI that still runs reacts to the end of a
+    /// move, or to a fenced broker, in much less time.</summary>
     private const long AbandonedMs = 30_000;
 
     private const string Check = "the balancer";
@@ -135,7 +139,8 @@ internal sealed class AutoBalancer : IDisposable
             IsGone = () => !IsActive,
         });
 
-    /// <summary>Returns the last setback of a run that has moved nothing, or null.</summary>
+    /// <summary>Makes one check, and carries out its run. If that run has finished no move, returns its last warning;
+    /// otherwise null.</summary>
     private async Task<string?> CheckAsync()
     {
         RunRecord record = _board.Record;

@@ -5,7 +5,12 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Server.Balancing;
 
-/// <summary>Decides whether the automatic mode may start moves, and which brokers it takes for dead.</summary>
+/// <summary>Decides whether the balancer's automatic mode may start moves, and which brokers it takes for dead.
+/// </summary>
+/// <remarks>A fenced broker usually returns within minutes, so nothing moves until it has been fenced for
+/// <c>kraftsharp.balance.heal.after.ms</c>. Then its replicas are created again on other brokers. But if half of the
+/// brokers or a whole rack are dead, those copies would fill up the rest, so the decision is left to an operator.
+/// </remarks>
 internal static class AutoRules
 {
     private const int UsualZones = 3;

@@ -5,8 +5,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Server.Balancing;
 
-/// <summary>The facts that every node keeps for the balancer, so that each can show them and take over. Thread-safe.
-/// </summary>
+/// <summary>The facts that the balancer needs and that are not in the metadata: since when each broker has been fenced,
+/// the sizes that brokers have reported, and the recent plans. Every node keeps them, so that each can show them, and a
+/// new active controller can continue. Thread-safe.</summary>
 internal sealed class BalanceBoard(Func<MetadataImage> image, TimeProvider time)
 {
     private const int MaxPlans = 10;
@@ -33,7 +34,7 @@ internal sealed class BalanceBoard(Func<MetadataImage> image, TimeProvider time)
         (BalanceOptions options, ClusterImage cluster) = (Options, image().Cluster);
         lock (_lock)
         {
-            // The image can be ahead of the last change that was noted.
+            // The image can have a change of a broker that has not been noted here yet. That change is then brand new.
             long nowMs = time.MonotonicMs();
             return AutoRules.Decide(state.Brokers, options, id =>
                 _noted.Broker(id) == cluster.Broker(id) ? nowMs - _changedAtMs.GetValueOrDefault(id, nowMs) : 0);

@@ -7,7 +7,9 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Server.Balancing;
 
-/// <summary>Sends this broker's sizes to a dedicated controller, which may be unable to ask. Thread-safe.</summary>
+/// <summary>Sends the sizes of this broker's replicas to the active controller every few seconds, for the balancer. A
+/// dedicated controller cannot always ask for them, because it may have no route or no credentials for the brokers'
+/// listeners. Thread-safe.</summary>
 internal sealed class DirReporter : IDisposable
 {
     public const long MaxPeriodMs = 5000;

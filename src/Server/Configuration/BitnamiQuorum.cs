@@ -3,7 +3,8 @@ using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Server.Configuration;
 
-/// <summary>The defaults for roles, listeners and internal topics that files for bitnami/kafka rely on.</summary>
+/// <summary>Adds the defaults for roles, listeners and internal topics that a Compose file for the bitnami/kafka image
+/// relies on, so that such a file works with our image too.</summary>
 internal static class BitnamiQuorum
 {
     private const string OffsetsFactor = "offsets.topic.replication.factor";
@@ -72,7 +73,8 @@ internal static class BitnamiQuorum
         }
     }
 
-    // That image has one replica even in a cluster, so that the loss of one node loses the offsets of groups.
+    // Bitnami's image gives the internal topics one replica even in a cluster, so the loss of one node loses the
+    // offsets of groups. Here they get up to three, as far as the number of brokers is known.
     private static void AddReplicaCounts(GivenKeys given, int controllers, List<string> warnings)
     {
         int brokers = Math.Max(given.IsController ? controllers : 0, given.Number("default.replication.factor") ?? 0);

@@ -2,7 +2,10 @@ using KRaftSharp.Broker.Config;
 
 namespace KRaftSharp.Server.Configuration;
 
-/// <summary>Refuses the single-node defaults where other keys show that a login or a cluster was meant.</summary>
+/// <summary>Refuses to start a node with the single-node defaults if its other keys show that more was meant.</summary>
+/// <remarks>A node without a config is open to everyone, and is its own quorum. That suits a laptop. But if a user sets
+/// a SASL mechanism and forgets the listeners, the node would silently be open. And if the key for the voters is
+/// misspelt, three nodes would silently form three clusters.</remarks>
 internal static class SingleNodeRules
 {
     /// <summary>Checks a node whose listeners are a default.</summary>

@@ -17,7 +17,8 @@ internal enum Traffic
     Heartbeats,
 }
 
-/// <summary>A client's request in front of its handler, in the terms by which faults select it.</summary>
+/// <summary>A client's request before its handler has seen it, with the facts by which a <see cref="FaultRule"/>
+/// selects requests: its client, its group and its partitions.</summary>
 internal sealed class ClientRequest(
     int nodeId, RequestContext context, IApiMessage message, IRequestHandler handler, TopicsImage topics)
 {

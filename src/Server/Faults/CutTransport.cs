@@ -3,7 +3,8 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Server.Faults;
 
-/// <summary>A node's connections to other nodes, which a network partition can cut.</summary>
+/// <summary>Wraps a node's connections to other nodes, so that a test can inject a network partition (a cut). A request
+/// to a node that is cut off gets no response, and times out.</summary>
 internal sealed class CutTransport(ITransport inner, Func<PeerEndpoint, bool> isCut, TimeProvider time) : ITransport
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
@@ -43,7 +44,8 @@ internal sealed class CutTransport(ITransport inner, Func<PeerEndpoint, bool> is
 
         public void Dispose() => inner.Dispose();
 
-        // A lost message is detected only by its timeout. But TCP repeats it, so the end of a cut shows soon.
+        // A real network loses a message silently, so the call fails only at its timeout. But TCP repeats the message,
+        // and the peer is reached soon after the cut ends. So the call fails early then, and its sender retries.
         private void TimeOut(TimeSpan after, Action<RpcResult> completion)
         {
             long begun = time.GetTimestamp();

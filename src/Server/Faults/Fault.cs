@@ -1,6 +1,7 @@
 namespace KRaftSharp.Server.Faults;
 
-/// <summary>A rule that is in force, with one count of its hits for the whole cluster. Thread-safe.</summary>
+/// <summary>An injected fault that is in force: its <see cref="FaultRule"/>, and its number of hits in the whole
+/// cluster. A hit is a request to which the fault was applied. Thread-safe.</summary>
 internal abstract class Fault(FaultRule rule)
 {
     public FaultRule Rule => rule;

@@ -6,8 +6,11 @@ using KRaftSharp.Protocol.Responses;
 
 namespace KRaftSharp.Server.Faults;
 
-/// <summary>Applies the oldest fault that selects a client's request. The test cluster and <c>dev</c> both use it.
-/// </summary>
+/// <summary>Injects faults into the requests of clients, so that users can test how their applications cope. The test
+/// cluster and <c>kraftsharp dev</c> both use it.</summary>
+/// <remarks>It sees each request before its handler, and applies the oldest <see cref="Fault"/> whose rule selects it.
+/// For example, <c>lose-ack</c> lets the broker store a write, and then closes the connection, so that the producer
+/// must send it again. See docs/develop/testing.md.</remarks>
 /// <param name="faults">Returns the faults in force, as the same list until they change.</param>
 internal sealed class FaultInterceptor(Func<IReadOnlyList<Fault>> faults, TimeProvider time)
 {

@@ -27,7 +27,10 @@ internal enum FaultEffect
     CutLink,
 }
 
-/// <summary>An effect, and the requests that it hits. A selector that is null selects all.</summary>
+/// <summary>An injected fault as the <see cref="FaultInterceptor"/> applies it: an effect, and the requests that it
+/// hits. The properties from <see cref="Traffic"/> to <see cref="Node"/> select these requests, and one that is null
+/// selects all.</summary>
+/// <param name="Times">The number of requests after which the fault ends.</param>
 internal sealed record FaultRule(FaultEffect Effect, long Times = long.MaxValue)
 {
     public Traffic? Traffic { get; init; }

@@ -4,8 +4,9 @@ using KRaftSharp.Protocol.Responses;
 
 namespace KRaftSharp.Server.Faults;
 
-/// <summary>Refuses a request as a real cause does. Clients look for an error only where a broker can put it, and the
-/// partitions that a rule does not cover are served.</summary>
+/// <summary>Builds the error responses for an injected fault. The error stands where a real broker would put it,
+/// because clients look for it only there. The partitions of the request that the fault does not cover are still
+/// served.</summary>
 internal static class Refusals
 {
     private const string Reason = "An injected fault has refused the request.";

@@ -4,7 +4,8 @@ using KRaftSharp.Tiering;
 
 namespace KRaftSharp.Server.Heap;
 
-/// <summary>One kind of state that grows with the use of a node, and has no share of the heap as its limit.</summary>
+/// <summary>One kind of state that takes more heap as a node is used more, and has no limit of its own.
+/// <see cref="HeapWatch"/> names the largest when the heap is nearly full.</summary>
 /// <param name="BytesEach">An estimate, because the runtime cannot tell who owns an object.</param>
 internal sealed record HeapUser(string Noun, long Count, int BytesEach, string Remedy)
 {

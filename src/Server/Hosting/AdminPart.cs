@@ -28,8 +28,8 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>The health report and the mirrors of a server, and its optional admin endpoint, schema registry and OTLP
-/// export.</summary>
+/// <summary>Everything that a server adds to its node for operators: the health report and the commands for mirrors,
+/// and if they are configured, the admin endpoint, the schema registry and the OTLP export.</summary>
 internal sealed class AdminPart(
     AdminOptions options, KafkaNode node, ILoggerFactory loggers, IReadOnlyList<SocketListener> listeners,
     UserLogins logins) : IAsyncDisposable

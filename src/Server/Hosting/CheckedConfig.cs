@@ -11,8 +11,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>The first step of a start: all that can refuse a config without ports or the network. A rule of that
-/// kind belongs here or in <see cref="NodeConfig"/>, so that <c>server --check</c> has it too.</summary>
+/// <summary>The first step of a start: all checks that can refuse a config without opening a port or using the network.
+/// A new check of that kind belongs here or in <see cref="NodeConfig"/>, so that <c>server --check</c> makes it too.
+/// </summary>
 internal sealed class CheckedConfig
 {
     /// <param name="remembered">See <see cref="RememberedMetadata"/>.</param>

@@ -5,8 +5,10 @@ using KRaftSharp.Server.Faults;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Gives a node of a <c>dev</c> cluster the faults in its folder. No config key does that, and a node that
-/// other machines can reach never has them.</summary>
+/// <summary>Lets <c>kraftsharp dev fault</c> inject faults into a node.</summary>
+/// <remarks>The node gets this ability only if a <see cref="FaultFile"/> lies beside its config file, and all its
+/// listeners are on loopback. No config key turns it on, so a node that other machines can reach never has it.
+/// </remarks>
 internal static class DevFaults
 {
     /// <param name="configFile">The file from which the config came, or null.</param>

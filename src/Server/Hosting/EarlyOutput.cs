@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>The warnings and the error of a server that has no logger yet. They wait until the format is known.
-/// </summary>
+/// <summary>Collects the warnings and the error of a server that has no logger yet. They are written once the config
+/// has said whether the log is text or JSON.</summary>
 internal sealed class EarlyOutput(TextWriter output, TimeProvider time, bool isForJournal = false)
 {
     private const string Prefix = "kraftsharp server: ";

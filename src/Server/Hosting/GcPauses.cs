@@ -1,6 +1,7 @@
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Measures and predicts the pauses of the garbage collector, for the silence timeout.</summary>
+/// <summary>Measures and predicts the pauses of the garbage collector. A node lengthens its silence timeout by them, so
+/// that the other nodes do not take it for unresponsive during a collection. See docs/internals/quorum.md.</summary>
 internal sealed class GcPauses
 {
     // A blocking collection of a node with 100,000 partitions takes a second, and no shorter pause announces it.

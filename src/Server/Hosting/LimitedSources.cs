@@ -2,7 +2,8 @@ using KRaftSharp.Protocol.Properties;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>The sources for one resolution of dynamic configs, in which a client has chosen the paths.</summary>
+/// <summary>Reads the files that the variables in dynamic configs name (KIP-421), up to 4 MiB for one resolution. A
+/// client chooses these paths, so a read must neither fill the heap nor block.</summary>
 internal sealed class LimitedSources : IConfigSources
 {
     public const int MaxBytes = 4 * 1024 * 1024;

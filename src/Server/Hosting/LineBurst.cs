@@ -1,7 +1,7 @@
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Counts one kind of routine log line, which a start or a failover repeats for each partition. Thread-safe.
-/// </summary>
+/// <summary>Limits one kind of routine log line, which a start or a failover repeats for each partition. The first 200
+/// in ten seconds are written, and the rest become one line with their count. Thread-safe.</summary>
 /// <param name="write">Writes the summary of the lines that were left out.</param>
 internal sealed class LineBurst(TimeProvider time, Action<string> write)
 {

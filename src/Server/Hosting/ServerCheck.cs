@@ -7,8 +7,9 @@ using KRaftSharp.Server.Admin.Http;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Finds what would stop a node, or keep nodes with the same config from talking. A start does not refuse the
-/// latter, because the other nodes and the ACLs can make up for it.</summary>
+/// <summary>The work of <c>server --check</c>. It finds the mistakes in a config that would stop the node, and also
+/// those that would keep nodes with this config from talking to each other. A start does not refuse the second kind,
+/// because the other nodes' configs or the ACLs can make up for it.</summary>
 internal static class ServerCheck
 {
     /// <summary>Checks the config alone. Only if that fails, it reads the node's directories for dynamic configs with

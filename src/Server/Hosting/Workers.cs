@@ -2,8 +2,8 @@ using System.Runtime.ExceptionServices;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Runs a loop whose steps wait for a disk. It has threads of its own, because the pool adds them slowly.
-/// </summary>
+/// <summary>Runs the steps of a loop in parallel, such as the loading of the logs at a start. The steps mostly wait for
+/// a disk, and the thread pool would add threads for them only slowly, so this class starts its own.</summary>
 internal sealed class Workers(int threads)
 {
     /// <summary>Blocks until all items are done. Rethrows the first exception.</summary>

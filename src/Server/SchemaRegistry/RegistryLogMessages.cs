@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.SchemaRegistry;
 
+/// <summary>The lines that the schema registry writes to the server log.</summary>
 internal static partial class RegistryLogMessages
 {
     [LoggerMessage(4810, LogLevel.Information, "schema registry on {Address}")]

@@ -5,7 +5,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Server.Waiting;
 
-/// <summary>The facts about a group, as any client can ask for them.</summary>
+/// <summary>Reads the facts that a <see cref="GroupWait"/> needs with an ordinary admin client and a consumer.
+/// </summary>
 /// <param name="newConsumer">Creates a <c>read_committed</c> consumer that starts at the earliest offset.</param>
 internal sealed class ClientGroupSource(KafkaAdmin admin, Func<KafkaConsumer> newConsumer) : IGroupSource
 {

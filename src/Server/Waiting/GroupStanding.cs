@@ -22,7 +22,8 @@ internal sealed record PartitionStanding(
     public long Lag => GroupLag.After(Next, Range?.End).Full ?? 0;
 }
 
-/// <summary>A group with all partitions of the topics that it reads.</summary>
+/// <summary>A snapshot of how far a group has consumed: its state and members, and its offset and the log's end in each
+/// partition of its topics. A <see cref="GroupWait"/> reads it again and again.</summary>
 /// <param name="Group">Null if it does not exist.</param>
 internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOnlyList<PartitionStanding> Partitions)
 {

@@ -4,7 +4,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Server.Waiting;
 
-/// <summary>A wait for a group, which the test cluster, <c>groups wait</c> and its HTTP route share.</summary>
+/// <summary>Waits until a group has consumed all records, or has a certain number of members. A test uses it in place
+/// of a sleep. The test cluster, <c>groups wait</c> and its HTTP route share it.</summary>
 /// <param name="Members">The number of members to wait for, with their partitions. Null waits until the group has
 /// caught up.</param>
 /// <param name="Topics">The topics on which it must catch up. Empty for those that it reads.</param>
@@ -22,7 +23,8 @@ internal sealed record GroupWait(string Group, int? Members, IReadOnlyCollection
     public static bool IsPassing(KafkaException error) => error.Code == ErrorCode.BrokerNotAvailable
         || (error.IsRetriable && error.Code != ErrorCode.UnknownTopicOrPartition);
 
-    /// <summary>Returns when the group is there. Only the token ends it otherwise.</summary>
+    /// <summary>Returns once the group has reached the awaited state. It has no timeout of its own, so the caller must
+    /// cancel it.</summary>
     public async Task<GroupStanding> RunAsync(IGroupSource source, TimeProvider time, CancellationToken cancellation)
     {
         long begun = time.GetTimestamp();

@@ -8,8 +8,8 @@ namespace KRaftSharp.Server.Waiting;
 /// the offset that are already acknowledged.</param>
 internal sealed record GroupOffset(long Offset, long? ShareLag = null);
 
-/// <summary>The facts from which a group's standing follows. A client and a node's HTTP routes each have a way to
-/// them.</summary>
+/// <summary>The reads from which a <see cref="GroupStanding"/> is built. One implementation uses a client, and one the
+/// requests of a node's HTTP routes.</summary>
 internal interface IGroupSource
 {
     /// <summary>Returns null if the group does not exist.</summary>

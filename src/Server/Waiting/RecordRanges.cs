@@ -4,10 +4,12 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Server.Waiting;
 
-/// <summary>Reads ranges of offsets to their ends.</summary>
+/// <summary>Reads a range of offsets in each of some partitions with a consumer, and passes each record to a visitor.
+/// </summary>
 internal static class RecordRanges
 {
-    // A range that ends with a marker is over when the position has passed it, and no record says so.
+    // If a range ends with a transaction's marker, no record shows that its end was reached. Only the consumer's
+    // position does, so the polls are short.
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Returns false to end the read.</summary>

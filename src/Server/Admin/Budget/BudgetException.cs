@@ -1,6 +1,7 @@
 namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>The limits of an <see cref="HttpBudget"/> that reject requests.</summary>
+/// <summary>The limits of an <see cref="HttpBudget"/> that can reject a request. The metrics count rejections by them.
+/// </summary>
 internal enum BudgetLimit
 {
     /// <summary>One request needs more memory than it can ever get.</summary>

@@ -1,6 +1,9 @@
 namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>Limits the work of HTTP requests to a share of the time while the node moves records for clients.</summary>
+/// <summary>The share of the time that heavy HTTP requests may use while the node serves Kafka clients.</summary>
+/// <remarks>A search through a large topic could take all cores, and delay the producers. With the default share of 10
+/// %, 20 ms of such work must be followed by a pause of 180 ms. A node without traffic makes no pauses. See
+/// <see cref="HttpBudget"/>.</remarks>
 /// <param name="traffic">Returns a counter that changes with client traffic.</param>
 internal sealed class CpuShare(int percent, Func<long> traffic, TimeProvider time)
 {
@@ -26,7 +29,8 @@ internal sealed class CpuShare(int percent, Func<long> traffic, TimeProvider tim
         {
             if (!IsWithin(_sampledAt, SampleInterval))
             {
-                // Traffic since an earlier search may have ended, so it counts only until the next sample.
+                // If the last sample is old, the traffic since then may have ended long ago. It then causes only a
+                // short pause, and the next sample decides.
                 long current = traffic();
                 _hadTraffic = current != _traffic;
                 _busyAt = _hadTraffic && IsWithin(_sampledAt, BusyPeriod + work) ? time.GetTimestamp() : _busyAt;

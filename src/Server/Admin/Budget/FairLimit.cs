@@ -1,7 +1,8 @@
 namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>A limit that owners share. An owner may hold as much as is still free, so one gets half, the next a
-/// quarter, and room remains for a newcomer. Thread-safe.</summary>
+/// <summary>A limit, such as an amount of memory, that several callers (owners) share. Thread-safe.</summary>
+/// <remarks>An owner may hold at most as much as is still free. Of 100 MB, the first greedy owner gets 50, the next 25,
+/// and so on. So room always remains for a newcomer, although the number of owners is not known in advance.</remarks>
 /// <param name="unit">The counted things, in the plural.</param>
 internal sealed class FairLimit(long capacity, string unit)
 {

@@ -2,9 +2,17 @@ using KRaftSharp.Registry.Rules;
 
 namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>The memory and the CPU time for all that HTTP requests start on a node, on any port. Thread-safe.</summary>
-/// <remarks>Memory that a request keeps while it waits is leased. Memory that exists only while work runs is bounded
-/// by the number of threads.</remarks>
+/// <summary>The memory and the CPU time that all HTTP requests on a node may use together, on any port. Thread-safe.
+/// </summary>
+/// <remarks>
+/// <para>The admin endpoint and the schema registry run in the broker's process. Without a limit, a hundred slow
+/// readers of large pages could fill its heap, or a script could take the cores from the producers. So a request leases
+/// each buffer that it keeps while it waits (<see cref="MemoryLease"/>), and all leases together get a quarter of the
+/// heap.</para>
+/// <para>Heavy work runs in turns on a few threads (<see cref="TurnQueue"/>), which also bounds the memory that exists
+/// only while that work runs. A request that does not fit is rejected with a <see cref="BudgetException"/>. See
+/// docs/reference/admin-endpoint.md.</para>
+/// </remarks>
 internal sealed class HttpBudget
 {
     private const int MinPageBytes = 256 * 1024;

@@ -1,6 +1,8 @@
 namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>An amount of memory that a caller holds from the <see cref="HttpBudget"/>. Not thread-safe.</summary>
+/// <summary>The bytes of one buffer, counted against its caller's share of the <see cref="HttpBudget"/>. It allocates
+/// nothing. The owner resizes the lease before it lets the buffer grow, and disposes it with the buffer. Not
+/// thread-safe.</summary>
 internal sealed class MemoryLease(HttpBudget budget, WorkKey key) : IDisposable
 {
     /// <summary>The size up to which a lease is never denied, so that health probes pass under any load.</summary>

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>One caller's work of one kind.</summary>
+/// <summary>The account to which the work of an HTTP request is charged: one for each caller and kind of request.
+/// </summary>
 /// <param name="Owner">The user, or else the address.</param>
 /// <param name="Kind">Usually a route. It must not be a text of the caller's choice.</param>
 internal sealed record WorkKey(object Owner, string Kind);
@@ -28,7 +29,8 @@ internal sealed class RequestBudget(HttpBudget budget, WorkKey key, Cancellation
     /// <inheritdoc cref="TurnQueue.RunAsync"/>
     public Task<T> RunAsync<T>(Func<T> work) => budget.ShortTurns.RunAsync(key, work, aborted);
 
-    /// <summary>Repeats a step until the budget has room for it. For a response that has started.</summary>
+    /// <summary>Repeats a step until the budget has room for it. It is for a response that has started, and so can no
+    /// longer be rejected with a status.</summary>
     /// <exception cref="BudgetException">There is no room for too long.</exception>
     public async Task<T> RetryAsync<T>(Func<Task<T>> step)
     {

@@ -1,7 +1,9 @@
 namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>Estimates the CPU time of the turn on the current thread, and ends it when its caller is gone.</summary>
-/// <remarks>It counts bytes, not time: a clock would also charge for the JIT compiler and for a busy machine.</remarks>
+/// <summary>Estimates the CPU time that a piece of work of the <see cref="TurnQueue"/> (a turn) uses on the current
+/// thread. It also ends that work if its caller has gone.</summary>
+/// <remarks>It counts the bytes that the turn allocates and processes, at 2 ns each. A clock would also charge the
+/// caller for the JIT compiler and for a busy machine.</remarks>
 internal sealed class TurnMeter : IDisposable
 {
     /// <summary>Building and sending a byte of a response costs about as much as processing this many.</summary>

@@ -3,9 +3,15 @@ using KRaftSharp.Quorum.Quotas;
 
 namespace KRaftSharp.Server.Admin.Budget;
 
-/// <summary>Runs the work of HTTP requests in fair turns on a few threads. Thread-safe.</summary>
-/// <remarks>Each <see cref="WorkKey"/> runs one turn at a time, and has a token bucket of CPU seconds that fills at
-/// the rate of the <see cref="CpuShare"/>. The buckets apply only while Kafka clients have traffic.</remarks>
+/// <summary>Runs the heavy work of HTTP requests on a few threads, so that one caller can starve neither other callers
+/// nor Kafka's clients. Thread-safe.</summary>
+/// <remarks>
+/// <para>A turn is one piece of such work, such as printing a page of records. Each <see cref="WorkKey"/> runs one turn
+/// at a time, so a script with 100 requests in flight does not get ahead of a console with one.</para>
+/// <para>While Kafka clients have traffic, each key also pays for its turns from a token bucket of CPU seconds, which
+/// fills at the rate of the <see cref="CpuShare"/>. With a share of 10 %, a key that is half a second in debt waits
+/// five seconds. A request that would wait too long is rejected.</para>
+/// </remarks>
 internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads)
 {
     /// <summary>The time after which a request stops waiting for the budget.</summary>
@@ -14,7 +20,8 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads)
     private const int MaxStarted = 8;
     private const int BurstMs = 5000;
 
-    // Below MaxWait, so that a response that has started can finish.
+    // The longest delay for a debt. It is below MaxWait, so that a response that has started is slowed down and not
+    // ended.
     private const int MaxDelayMs = 15_000;
     private const int MaxThrottleSeconds = 120;
 
@@ -100,7 +107,8 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads)
         {
             TokenBucket bucket = AccountOf(key).Bucket;
 
-            // Throttled callers divide one share, and so do the routes of each. Otherwise a flood would get many.
+            // A cost is multiplied by the number of callers in debt, and by the number of this caller's routes in debt.
+            // So they all divide one share. Otherwise a flood from many addresses would get a share for each.
             object[] owners =
                 [.. _accounts.Where(one => one.Key == key || BalanceOf(one.Value) < 0).Select(one => one.Key.Owner)];
             int parts = owners.Distinct().Count() * owners.Count(key.Owner.Equals);

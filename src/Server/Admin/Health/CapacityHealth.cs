@@ -6,7 +6,8 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Warns of brokers that are near their <see cref="PartitionLimit"/>.</summary>
+/// <summary>The health check for brokers that hold 80 % or more of the partitions that their
+/// <see cref="PartitionLimit"/> allows.</summary>
 internal static class CapacityHealth
 {
     private const double WarningRatio = 0.8;

@@ -5,7 +5,9 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Names the nodes whose clocks no majority confirms.</summary>
+/// <summary>The health check for wrong clocks. It names each node whose clock differs from those of the majority. Such
+/// a node deletes nothing by age, because it could delete records too early. See docs/internals/conditions.md.
+/// </summary>
 internal static class ClockHealth
 {
     public static IEnumerable<HealthReason> Reasons(IReadOnlyList<WrongClock> clocks)

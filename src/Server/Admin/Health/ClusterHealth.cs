@@ -7,7 +7,8 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Derives the health of the cluster from this node's metadata.</summary>
+/// <summary>The health checks that need only this node's metadata: fenced brokers, and partitions without a leader or
+/// with too few replicas in sync. It also predicts which partitions would fail if a broker were stopped.</summary>
 internal static class ClusterHealth
 {
     public const int MaxExamples = 10;
@@ -79,8 +80,8 @@ internal static class ClusterHealth
         return reasons;
     }
 
-    /// <summary>Lists the partitions that would fail without a broker, and that other replicas can still help.
-    /// </summary>
+    /// <summary>Lists the partitions that would fail without a broker, and that have another replica which can still
+    /// catch up. For these, a restart is worth delaying.</summary>
     /// <param name="isUnreachable">True for a node that is lost, although the metadata may not show that yet.</param>
     public static IReadOnlyList<HealthReason> AwaitedReplicas(
         MetadataImage image, EffectiveConfigs configs, int broker, Func<int, bool> isUnreachable)
@@ -133,7 +134,8 @@ internal static class ClusterHealth
         where partition.Value.HasLeader && partition.Value.Isr.Contains(broker)
         select ($"{topic.Name}-{partition.Key}", partition.Value, minIsr);
 
-    /// <summary>Words the remedy. A node that runs with an offline directory needs no start, and no election.</summary>
+    /// <summary>Returns the remedy for partitions without a leader. If their node runs and only its directory is
+    /// offline, the remedy is neither a start nor an election.</summary>
     private static string Advise(MetadataImage image, OfflinePartitionsData offline)
     {
         ILookup<bool, int> byDisk = offline.Partitions.SelectMany(partition => partition.AwaitedIds.Select(id => (

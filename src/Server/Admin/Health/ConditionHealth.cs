@@ -3,7 +3,11 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Turns the boards of all nodes into findings, one for each code.</summary>
+/// <summary>Adds the lasting failures of all nodes to the cluster's health, as one finding for each code.</summary>
+/// <remarks>Each node notes the background work that keeps failing, such as an upload or a mirror's fetch, on its
+/// <see cref="ConditionBoard"/>. An entry there is a condition. If a node is down, a dozen conditions on the others can
+/// follow from that, so a condition is left out if another finding explains it. See docs/internals/conditions.md.
+/// </remarks>
 internal static class ConditionHealth
 {
     /// <summary>Adds the conditions that no other finding explains. So a node's health is never Green while its board
@@ -20,7 +24,8 @@ internal static class ConditionHealth
         HashSet<string> judged = [.. health.Reasons.Select(reason => reason.Code)];
         HashSet<string> present = [.. judged, .. all.Select(one => one.Condition.Code)];
 
-        // Only a condition that is shown can stand for another.
+        // A condition is hidden only by a finding that is itself shown. Otherwise two conditions that explain each
+        // other would both vanish.
         HashSet<string> shown =
         [
             .. judged,

@@ -3,7 +3,8 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Makes the findings of health checks from their codes.</summary>
+/// <summary>Creates the <see cref="HealthReason"/> that a health check reports (a finding), with the code and the
+/// severity of its <see cref="ConditionKind"/>.</summary>
 internal static class Findings
 {
     /// <param name="isRed">True if <see cref="ConditionKind.RedIf"/> applies.</param>

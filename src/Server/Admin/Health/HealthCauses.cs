@@ -5,7 +5,10 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Decides which reasons are only effects of lost nodes, so that one cause is shown as one finding.</summary>
+/// <summary>Marks the findings of the health that are only effects of lost nodes.</summary>
+/// <remarks>One stopped broker gives four findings: it is unreachable, it is fenced, its replicas are offline, and
+/// partitions are under-replicated. An operator needs to see one cause. So each of the last three gets the code of the
+/// first as its <see cref="HealthReason.Cause"/>.</remarks>
 internal static class HealthCauses
 {
     /// <summary>Gives a reason a cause if the lost nodes explain all that it counts. Otherwise it stays a finding of

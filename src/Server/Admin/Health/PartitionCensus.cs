@@ -3,7 +3,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Partition counts by health condition.</summary>
+/// <summary>The unhealthy partitions in a metadata image, listed by their fault, with the totals of the cluster. The
+/// health, the overview and the metrics all use it.</summary>
 internal sealed record PartitionCensus(
     int Topics, int Partitions, IReadOnlyList<string> Offline, IReadOnlyList<string> UnderReplicated,
     IReadOnlyList<string> UnderMinIsr, int NotPreferred, int Reassigning, IReadOnlyList<string> OfflineReplicas)

@@ -6,14 +6,18 @@ using KRaftSharp.Server.Admin.Json;
 namespace KRaftSharp.Server.Admin.Health;
 
 /// <summary>The nodes that one node reaches, and the rule that says whether its metadata is current.</summary>
+/// <remarks>The health is mostly derived from the metadata. But if two of three controllers die, nobody can fence them,
+/// and the survivor's metadata shows a healthy cluster for ever. So the node also probes the others. Unless it reaches
+/// the leader and a majority of the voters, it reports an outage, and marks the findings from its metadata as "last
+/// known". See docs/internals/conditions.md.</remarks>
 /// <param name="Leader">The leader that serves the node's Raft replica. It can outlive its majority by seconds.</param>
 /// <param name="Reached">The nodes that have responded, and the node itself.</param>
 internal sealed record Reachability(
     int Self, IReadOnlyList<int> Voters, int? Leader, IReadOnlyList<int> Reached,
     IReadOnlyList<UnreachableNode> Unreachable)
 {
-    /// <summary>True if a record was committed after the voters were lost. Then they are lost only to this node.
-    /// </summary>
+    /// <summary>True if a record was committed after this node lost contact with voters. The quorum then still works,
+    /// and only this node's connections to them have failed.</summary>
     public bool StillCommits { get; init; }
 
     /// <inheritdoc cref="QuorumWait.Forgetful"/>

@@ -7,8 +7,8 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>The health check for restores. Consumers can read an unfinished topic, and would take it for whole.
-/// </summary>
+/// <summary>The health check for restores that have not finished. Consumers can read such a topic, and would take it
+/// for complete.</summary>
 internal static class RestoreHealth
 {
     public static IEnumerable<HealthReason> Reasons(MetadataImage image)

@@ -3,7 +3,8 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>The health check for nodes whose state is unknown. Their disks may be full or damaged.</summary>
+/// <summary>The health check for nodes that run, but have not sent their sample of disks and logs when they were asked.
+/// Their disks may be full or damaged, so the health must not be Green.</summary>
 internal static class SilenceHealth
 {
     public static IEnumerable<HealthReason> Reasons(IEnumerable<int> silent) =>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Admin.Http;
 
-/// <summary>Log messages of the admin endpoint.</summary>
+/// <summary>The lines that the admin endpoint writes to the server log.</summary>
 internal static partial class AdminLogMessages
 {
     [LoggerMessage(4080, LogLevel.Information, "admin HTTP on {Address}")]

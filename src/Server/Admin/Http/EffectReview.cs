@@ -4,11 +4,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Server.Admin.Http;
 
-/// <summary>Treats the effects of a route's change: it rejects the request, or adds warnings to the response.</summary>
+/// <summary>Applies the <see cref="Effect"/>s that a change would have to its HTTP request. A mistake is rejected with
+/// 400, and harm with 409 unless the caller adds <c>force=true</c>. All other effects become warnings in the response's
+/// headers.</summary>
 internal static class EffectReview
 {
-    /// <summary>The header with one warning as a JSON string. Many responses have no body, and those of v3 are fixed.
-    /// </summary>
+    /// <summary>The header that carries one warning as a JSON string. Warnings cannot go into the body, because many
+    /// responses have none, and those of v3 have a fixed form.</summary>
     public const string Header = "KRaftSharp-Warning";
 
     // Proxies take about 4 KiB of headers.
@@ -44,7 +46,8 @@ internal static class EffectReview
         }
     }
 
-    // A header has only ASCII, and the serializer would also escape each apostrophe.
+    // Quotes a text as a JSON string in ASCII, which is all that a header may hold. The serializer would also escape
+    // each apostrophe, which makes warnings hard to read.
     private static string Quote(string text)
     {
         int length = 0;

@@ -4,14 +4,17 @@ using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Server.Admin.Http;
 
-/// <summary>An administrative HTTP request as the author of events. The Kafka requests that it sends tell their changes
-/// in its name. If it sends none, it is an event itself.</summary>
+/// <summary>Puts a change that was asked for over HTTP into the cluster's event log, under the name of its caller.
+/// </summary>
+/// <remarks>Most routes make their change with a Kafka request, which the broker logs as an event. That event must name
+/// the HTTP caller and not the node, so this object flows with the request (<see cref="Current"/>). If the request ends
+/// without such an event, for example because it was rejected, <see cref="End"/> adds one.</remarks>
 internal sealed class HttpChange(AdminCall call, EventLog events)
 {
     private static readonly AsyncLocal<HttpChange?> Ambient = new();
     private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
 
-    // The log output has a ChangeLine for it.
+    // The event is not repeated in the server log, which already has a ChangeLine for the request.
     private static readonly EventPace ChangePace = new(perPeriod: 100, maxKeys: 100) { IsLogged = false };
 
     /// <summary>The request for which the current code runs, or null.</summary>
@@ -22,7 +25,7 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
     /// <summary>The details that the route adds to the events of its Kafka requests.</summary>
     public RequestNotes Notes { get; } = new();
 
-    /// <summary>True once a Kafka request or a mirror has told a change for it.</summary>
+    /// <summary>True once a Kafka request or a mirror has added an event for this request.</summary>
     public bool HasTold { get; set; }
 
     public static Actor ActorOf(AdminCall call) => ActorOf(call.Http, call.Caller.User?.Principal
@@ -36,7 +39,8 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
             route.IsChange && !others.Contains(route.Right) && !call.IsDryRun ? new(call, events) : null;
     }
 
-    /// <summary>Tells that a password or a token was wrong. A request without either has tried nothing.</summary>
+    /// <summary>Adds an event for a wrong password or token. A request that has neither has tried nothing, and gives no
+    /// event.</summary>
     public static void TellFailedLogin(HttpContext http, AdminRoute route, EventLog events)
     {
         if (http.Request.Headers.Authorization.Count > 0 || route is { IsChange: true, Role: AdminRole.None })
@@ -50,7 +54,7 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
     /// <param name="refusal">Null for a success.</param>
     public void End(AdminHttpException? refusal)
     {
-        // A node that passes a request on to another one tells it itself.
+        // A request that another node has passed on already has its event on that node.
         bool isPassedOn = call.Caller is { User: null } or { Method: "open" }
             && call.Http.Request.Headers.ContainsKey(AdminDispatcher.NodeHeader);
         if (HasTold || isPassedOn)
@@ -78,7 +82,8 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
             return;
         }
 
-        // Any other message can repeat a part of the body, such as a password.
+        // Only the messages of these statuses go into the event. Any other can repeat a part of the body, such as a
+        // password.
         told = told with
         {
             Kind = EventKinds.Refusal,

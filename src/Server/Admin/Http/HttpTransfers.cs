@@ -3,7 +3,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Server.Admin.Http;
 
-/// <summary>The rules for callers that are slow or greedy while they hold a part of the budget.</summary>
+/// <summary>Sends and receives HTTP bodies so that a slow or greedy caller cannot hold its part of the
+/// <see cref="HttpBudget"/> for long. A transfer that stalls for 30 seconds is closed, and a caller that exceeds a
+/// limit is paused.</summary>
 internal static class HttpTransfers
 {
     /// <summary>The size of one read or write, and of a connection's buffer in each direction.</summary>

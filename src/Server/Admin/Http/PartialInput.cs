@@ -6,8 +6,10 @@ using Microsoft.AspNetCore.Connections;
 
 namespace KRaftSharp.Server.Admin.Http;
 
-/// <summary>Leases the memory of a request line and headers that have not arrived whole. Closes the connection if
-/// there is none.</summary>
+/// <summary>Counts the incomplete request line and headers of a connection against the <see cref="HttpBudget"/>, and
+/// closes the connection if there is no memory for them.</summary>
+/// <remarks>Kestrel buffers these bytes until the headers are complete, and only then does a route see the request.
+/// Thousands of connections that each send half of a long request line could otherwise fill the heap.</remarks>
 internal sealed class PartialInput(ConnectionContext connection, MemoryLease memory) : PipeReader, IDuplexPipe
 {
     private readonly IDuplexPipe _inner = connection.Transport;

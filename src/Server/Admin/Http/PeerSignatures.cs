@@ -8,8 +8,12 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace KRaftSharp.Server.Admin.Http;
 
-/// <summary>Proves an admin token to another node without sending it. A signature covers the node, method and target
-/// of a request without a body. It lasts five minutes, and that of a change is accepted once. Thread-safe.</summary>
+/// <summary>Lets a node prove to another node that it has an admin token, without sending the token. Thread-safe.
+/// </summary>
+/// <remarks>Calls between admin endpoints can be plain HTTP, where a token could be read on the way. So the caller
+/// sends an HMAC of the time, the target node, the method and the URL, with the token as its key. A signature is valid
+/// for five minutes, and only for a request without a body. That of a change is accepted once, so it cannot be
+/// replayed.</remarks>
 internal sealed class PeerSignatures(IReadOnlyDictionary<string, AdminRole> tokens, TimeProvider time)
 {
     private const string Scheme = "KRaftSharp-HMAC";

@@ -3,6 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace KRaftSharp.Server.Admin.Json;
 
+/// <summary>The overview of the cluster that the console shows, as one node sees it. The other records in this file are
+/// its parts, and the bodies of the routes for the quorum and the metadata log.</summary>
 /// <param name="MetadataOffset">The offset up to which the responding node has applied the metadata log.</param>
 /// <param name="Quorum">Null if no leader is reachable.</param>
 /// <param name="Partitions">The last known counts if the health has an outage.</param>
@@ -11,8 +13,11 @@ internal sealed record OverviewData(
     IReadOnlyList<BrokerState> Brokers, CensusData Partitions, HealthResult Health, IReadOnlyList<NodeSample> Nodes,
     bool IsQuorumDynamic);
 
+/// <summary>A broker in the overview.</summary>
 /// <param name="State">alive, stopping, unreachable or fenced.</param>
 /// <param name="DownSinceMs">Null unless the broker is fenced and does not respond.</param>
+/// <param name="Leads">The number of partitions that it leads.</param>
+/// <param name="Keeps">The number of its replicas.</param>
 internal sealed record BrokerState(
     int Id, string? Rack, string? Host, int? Port, string State, long Epoch, int Leads, int Keeps, string? Admin,
     long? DownSinceMs, bool IsCordoned = false);

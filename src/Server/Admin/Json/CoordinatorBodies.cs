@@ -1,5 +1,7 @@
 namespace KRaftSharp.Server.Admin.Json;
 
+/// <summary>A group in the HTTP list of groups. The other records in this file are the bodies of the routes for groups,
+/// transactions and producers.</summary>
 internal sealed record GroupSummary(string GroupId, string Type, string State, string ProtocolType, int Coordinator);
 
 /// <param name="Purpose">The kind of its members, or null if they read topics.</param>

@@ -3,6 +3,7 @@ using KRaftSharp.Operations;
 
 namespace KRaftSharp.Server.Admin.Json;
 
+/// <summary>A config value as a form of the console previews it: <c>7d</c> gives 604800000 and "7 days".</summary>
 /// <param name="Value">The value as Kafka takes it.</param>
 /// <param name="InWords">Null if the key has no unit.</param>
 internal sealed record ConfigValueData(string Value, string? InWords);

@@ -1,5 +1,7 @@
 namespace KRaftSharp.Server.Admin.Json;
 
+/// <summary>The body of an HTTP request for leader elections. The other records in this file are the bodies of the
+/// routes for reassignments, drains and throttles.</summary>
 /// <param name="Type">preferred (the default) or unclean.</param>
 /// <param name="Partitions">Null selects all partitions that need this election.</param>
 internal sealed record ElectBody(string? Type = null, IReadOnlyList<PartitionBody>? Partitions = null);

@@ -3,6 +3,8 @@ using KRaftSharp.Operations;
 
 namespace KRaftSharp.Server.Admin.Json;
 
+/// <summary>The HTTP response that tells the console who its user is, what that user may do, and how to log in. The
+/// other records in this file are the bodies of the routes for ACLs, users, tokens and quotas.</summary>
 /// <param name="Role">none, reader or admin, or user if the ACLs decide.</param>
 /// <param name="AcceptsPassword">True when a password may be sent on this connection.</param>
 /// <param name="AnyTopicOperations">WRITE and CREATE, each if it is allowed for at least one topic name.</param>

@@ -4,6 +4,8 @@ using KRaftSharp.Log.Epochs;
 
 namespace KRaftSharp.Server.Admin.Json;
 
+/// <summary>A topic in the HTTP list of topics, with the numbers of its unhealthy partitions. The other records in this
+/// file are the bodies of the routes for partitions, records and replicas.</summary>
 /// <param name="MinIsr">Null without DESCRIBE_CONFIGS on the topic.</param>
 internal sealed record TopicSummary(
     string Name, string Id, bool IsInternal, int Partitions, int ReplicationFactor, int? MinIsr, int Offline,

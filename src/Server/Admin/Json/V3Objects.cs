@@ -2,7 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace KRaftSharp.Server.Admin.Json;
 
-/// <summary>A link to another object.</summary>
+/// <summary>A link to another object. The records in this file are the responses of the routes under /v3, which have
+/// the form of Confluent's REST API.</summary>
 internal sealed record Related([property: JsonPropertyName("related")] string Url);
 
 internal sealed record V3Metadata(string Self, string ResourceName);

@@ -3,6 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace KRaftSharp.Server.Admin.Json;
 
+/// <summary>The body of a request to create a topic. The records in this file are the bodies of requests to the routes
+/// under /v3, which have the form of Confluent's REST API, and the results of producing.</summary>
 internal sealed record CreateTopicBody(
     string TopicName, int? PartitionsCount = null, short? ReplicationFactor = null,
     IReadOnlyList<ReplicasAssignmentBody>? ReplicasAssignments = null, IReadOnlyList<NameValueBody>? Configs = null,

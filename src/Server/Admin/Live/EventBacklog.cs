@@ -4,9 +4,10 @@ using KRaftSharp.Broker.Events;
 
 namespace KRaftSharp.Server.Admin.Live;
 
-/// <summary>The events that one subscriber has not read yet. A slow subscriber loses the oldest.</summary>
-/// <remarks>Thread-safe. All backlogs hold the newest events, and share them. So together they need the memory of
-/// one.</remarks>
+/// <summary>The events of the live stream that one subscriber has not read yet. A slow subscriber loses the oldest.
+/// Thread-safe.</summary>
+/// <remarks>All backlogs refer to the same event objects, and each keeps only the newest ones. So all together need no
+/// more memory than one.</remarks>
 internal sealed class EventBacklog(long maxBytes)
 {
     private const int MaxEvents = 512;

@@ -9,7 +9,11 @@ using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Live;
 
-/// <summary>Finds what the stop of a node would break, and what of that is worth waiting for.</summary>
+/// <summary>Answers <c>safe-to-restart</c>: it finds what would break if a node were stopped now.</summary>
+/// <remarks>It checks the quorum's majority, the partitions that would lose their leader or fall below
+/// min.insync.replicas, and whether the node could start again with its files as they are now. The result also says
+/// which findings will end by themselves. A follower that is catching up is worth waiting for, but a partition with
+/// only one replica is not.</remarks>
 internal static class RestartCheck
 {
     /// <summary>Returns null for an unknown node.</summary>
@@ -18,7 +22,8 @@ internal static class RestartCheck
         Reachability reach = await services.Watch.LookAsync();
         if (reach.Outage is { } outage)
         {
-            // Nothing would move the node's partitions, and the metadata cannot tell what else would fail.
+            // Without an active controller, nothing would move the node's partitions, and the outdated metadata cannot
+            // tell what else would fail.
             HealthReason[] lost = [HealthCodes.Quorum.Finding(outage.Message, [])];
             return HealthResult.Of(lost) with { Outage = outage, WaitFor = lost };
         }
@@ -40,7 +45,7 @@ internal static class RestartCheck
         IReadOnlyList<HealthReason> awaited =
             ClusterHealth.AwaitedReplicas(image, services.Effective, id, reach.IsUnreachable);
 
-        // One or two voters never have a majority without one of them.
+        // A quorum of one or two voters always loses its majority when one stops, so waiting would not help.
         HealthReason[] waitFor = [.. awaited, .. reach.Voters.Count > 2 ? quorum : []];
 
         // A caller asks each second while it waits, so the node reads its files only when the wait is over.

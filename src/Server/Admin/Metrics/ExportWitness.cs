@@ -1,8 +1,8 @@
 namespace KRaftSharp.Server.Admin.Metrics;
 
-/// <summary>Passes the requests of the OTLP exporter on, and notes why they fail. The SDK only tells that they do.
-/// </summary>
-/// <param name="inner">A client, because the SDK gives out no handler with its certificates.</param>
+/// <summary>An HTTP handler for the OTLP exporter that reports why an export has failed, such as a refused connection
+/// or a status. The OpenTelemetry SDK itself tells only that it has failed.</summary>
+/// <param name="inner">The SDK's own client, which has its certificates. The SDK gives out no handler.</param>
 /// <param name="failed">Gets the cause in words.</param>
 internal sealed class ExportWitness(HttpClient inner, Action<string> failed) : HttpMessageHandler
 {
@@ -43,7 +43,7 @@ internal sealed class ExportWitness(HttpClient inner, Action<string> failed) : H
         base.Dispose(disposing);
     }
 
-    // A client refuses a request that another client has begun to send.
+    // The request is copied, because an HttpClient refuses one that another client has begun to send.
     private static HttpRequestMessage CopyOf(HttpRequestMessage request)
     {
         HttpRequestMessage copy = new(request.Method, request.RequestUri)

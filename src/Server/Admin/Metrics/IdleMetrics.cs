@@ -1,7 +1,9 @@
 namespace KRaftSharp.Server.Admin.Metrics;
 
-/// <summary>Kafka's idle shares, from CPU time. Requests run on any thread, so the handlers' capacity is that of the
-/// cores. Thread-safe.</summary>
+/// <summary>Kafka's two metrics for the idle share of its network threads and its request handlers, computed from CPU
+/// time. Thread-safe.</summary>
+/// <remarks>This server has no pool of handler threads, because a request can run on any thread. So the handlers' idle
+/// share is that of all cores: a node that uses one of four cores reports 0.75.</remarks>
 /// <param name="read">Returns the busy seconds per core and per socket thread.</param>
 internal sealed class IdleMetrics(TimeProvider time, Func<(double Cores, double Sockets)> read) : IMetricsSource
 {

@@ -3,7 +3,8 @@ using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.RegistryHttp;
 
-/// <summary>Gives the registry's work for one request its turns and its memory.</summary>
+/// <summary>Lets the schema registry, which knows nothing of HTTP, use the <see cref="HttpBudget"/> of one request. Its
+/// work runs in that budget's turns, and its results are leased from that budget's memory.</summary>
 internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, IDisposable
 {
     private readonly MemoryLease _results = request.NewLease();
@@ -22,7 +23,8 @@ internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, ID
 
     public void Dispose() => _results.Dispose();
 
-    // The requests before this one may have used up the caller's share while it waited.
+    // The caller's share is checked again, because its earlier requests may have used it up while this one waited for
+    // its turn.
     private T RunLong<T>(Func<T> work)
     {
         request.Node.LongTurns.Admit(request.LongKey);

@@ -7,7 +7,8 @@ using Metadata = KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Server.Admin.Services;
 
-/// <summary>Reads the state for the rules of <see cref="Effect"/>, and reviews the change of one request by them.
+/// <summary>Checks the change of one HTTP request before it is made. It reads the cluster's state, asks the rules that
+/// the CLI uses too for each <see cref="Effect"/>, and then rejects the request or adds warnings to its response.
 /// </summary>
 internal sealed class ChangeGuards(AdminServices services, AdminCall call)
 {
@@ -26,7 +27,7 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
             records = null;
         }
 
-        // Only a preview is worth a description of all groups.
+        // Finding the topic's readers needs a description of all groups. That is worth its cost only in a dry run.
         IEnumerable<Effect> use = call.IsDryRun ? await UseOfAsync(topic.Name, writersOf(topic.Name)) : [];
         call.Review([.. TopicEffects.OfDeletion(topic.Name, records), .. use]);
     }

@@ -8,8 +8,9 @@ using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Server.Admin.Services;
 
-/// <summary>Tells this node's <see cref="NodeFacts"/> to the tool and the routes, as far as the caller's changes can
-/// need them.</summary>
+/// <summary>Builds this node's <see cref="NodeFacts"/>, with which the CLI and the HTTP routes judge a change, for
+/// example whether a new ACL locks its author out. A caller gets only the facts that its rights allow: the super users,
+/// for one, only if it may change ACLs.</summary>
 internal sealed class LocalFacts(KafkaNode node, NodeSecurity security)
 {
     private const int MaxKeys = 1000;

@@ -7,9 +7,15 @@ using KRaftSharp.Server.Admin.Kafka;
 
 namespace KRaftSharp.Server.Admin.Services;
 
-/// <summary>Finds the first record that a group has not read, for the console, the tool and the alert.
-/// Thread-safe.</summary>
-/// <remarks>It reads as the node: ListOffsets shows timestamps to every user who may describe the topic.</remarks>
+/// <summary>Finds the first record that a group has not read in a partition, for the console, the CLI and the alert on
+/// lag. Thread-safe.</summary>
+/// <remarks>
+/// <para>The offsets alone can mislead. A consumer that has read everything can have a lag of 1 for ever, because the
+/// last offset is a transaction's marker. So this class fetches from the committed offset, and returns whether there is
+/// a record, and its timestamp.</para>
+/// <para>It reads with the node's rights. That reveals nothing new, because ListOffsets shows timestamps to every user
+/// who may describe the topic.</para>
+/// </remarks>
 internal sealed class UnreadRecords(AdminServices services)
 {
     private const int FetchBytes = 16 * 1024;
@@ -19,8 +25,8 @@ internal sealed class UnreadRecords(AdminServices services)
 
     private readonly ConcurrentDictionary<(string, int, long), Task<UnreadRecord?>> _found = new();
 
-    // The offset up to which no record follows a committed one. A quiet partition is then read only once, and a long
-    // aborted transaction in several steps.
+    // For each committed offset, the offset up to which the log is known to have no record. A quiet partition is then
+    // read only once, and a long aborted transaction in several steps.
     private readonly ConcurrentDictionary<(Uuid, int, long), (long End, long UsedAt)> _gaps = new();
     private long _clearedAt = services.Time.GetTimestamp();
 

@@ -1,6 +1,8 @@
 namespace KRaftSharp.Server.Admin.Usage;
 
-/// <summary>The time series of the busiest topics or groups. Not thread-safe.</summary>
+/// <summary>Keeps the history of only the busiest topics or groups, so that its memory does not grow with the cluster.
+/// Each sample ranks all names by their load, and the top <c>capacity</c> keep or get a <see cref="TimeSeries"/>. Not
+/// thread-safe.</summary>
 internal sealed class BusiestSeries(int capacity, params string[] metrics)
 {
     // An entry's score is its peak load, halved about every two hours, so that a pause does not cost its history.

@@ -5,10 +5,12 @@ using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
-/// <summary>Recent figures of the topics and groups of all brokers. Thread-safe.</summary>
+/// <summary>The recent sizes and rates of the topics and groups of all brokers, for the lists of the console and the
+/// CLI. Each broker's figures are one <see cref="CachedSample{T}"/> that all callers share. Thread-safe.</summary>
 internal sealed class ClusterUsage(AdminServices services)
 {
-    // A reader of one group causes samples of only so many groups a second, until its figures reach the maximum age.
+    // A request for one group samples all groups of its coordinator. So a sample of 500 groups is reused for 5 seconds,
+    // and any sample for at most 10.
     private const double GroupsPerSecond = 100;
     private const double MaxGroupAgeSeconds = 10;
 
@@ -55,7 +57,8 @@ internal sealed class ClusterUsage(AdminServices services)
                 async () => new NodeUsage(broker, topics.Take(), await GroupsAsync(broker, tracks)), services.Time);
         }
 
-        // Without a broker's admin endpoint, its groups are still available over the Kafka protocol.
+        // If another broker's admin endpoint does not respond, its topics stay unknown. Its groups can still be read
+        // over the Kafka protocol.
         return new(
             async () => await services.Peers.TryGetAsync(
                 broker, "/v1/node/usage", UsageJson.Default.NodeUsage, PeerTimeout) is { } usage && usage.Node == broker

@@ -4,7 +4,11 @@ using KRaftSharp.Server.Admin.Kafka;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
-/// <summary>Turns successive samples of the groups of one coordinator into rates and stalls. Not thread-safe.</summary>
+/// <summary>Turns successive samples of the groups of one coordinator into rates of consumption, and finds stalled
+/// partitions. Not thread-safe.</summary>
+/// <remarks>A lag alone does not show whether a group is healthy. A lag of 10,000 is fine while it shrinks, and a lag
+/// of 5 is a fault if it never moves. So this class follows each committed offset from sample to sample. A partition is
+/// stalled if its group has members, and its offset has had lag and has not moved for a minute.</remarks>
 internal sealed class GroupTracks(TimeProvider time)
 {
     /// <summary>The wait after which a partition is stalled. Kafka Streams commits only every 30 s.</summary>
@@ -13,7 +17,8 @@ internal sealed class GroupTracks(TimeProvider time)
     // Clients commit every five seconds, so a shorter period would give erratic rates.
     private static readonly TimeSpan RatePeriod = TimeSpan.FromSeconds(19);
 
-    // The number of partitions is part of the key, because another partition adds its whole end offset.
+    // The number of partitions is part of the key. A further partition adds its whole end offset to the sum, which
+    // would look like a burst, so the rate starts again.
     private readonly RateWindow<(string Group, string Topic, int Partitions), (long Consumed, long End)> _window =
         new(RatePeriod, time);
 
@@ -220,7 +225,10 @@ internal sealed class GroupTracks(TimeProvider time)
         GroupPosition Position, long? End, long? Lag, long Done, OffsetProgress Progress, long WaitsSinceMs,
         Reach Reach);
 
-    /// <summary>The age of what a group has read in a partition. The producers' timestamps cannot tell it.</summary>
+    /// <summary>Tracks how old the records are that a group reads in a partition, by this node's clock. The producers'
+    /// timestamps cannot be trusted for that.</summary>
+    /// <remarks>If the partition ended at 500 at 10:00, and the group later passes 500, it has read a record that
+    /// arrived after 10:00.</remarks>
     /// <param name="End">The end of the partition at <paramref name="EndMs"/>, which is 0 before the first.</param>
     /// <param name="PassedMs">A time after which a record came that the group has read, or 0.</param>
     private readonly record struct Reach(long End, long EndMs, long PassedMs)

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Server.Admin.Usage;
 
-/// <summary>Earlier readings of a set of counters, to compute rates over a period. Not thread-safe.</summary>
+/// <summary>Keeps a few earlier readings of a set of counters, so that a rate can be computed over a whole period, and
+/// not only since the last reading. Not thread-safe.</summary>
 internal sealed class RateWindow<TKey, TCounters>(TimeSpan period, TimeProvider time)
     where TKey : notnull
     where TCounters : struct

@@ -2,7 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace KRaftSharp.Server.Admin.Usage;
 
-/// <summary>The topics and groups of one broker. Rates are per second.</summary>
+/// <summary>The sizes and rates of one broker's topics and groups. Rates are per second. The other records in this file
+/// are its parts, and the bodies of the routes for lists, tiered storage and history.</summary>
 /// <param name="Topics">Null if unavailable, like <paramref name="Groups"/>.</param>
 internal sealed record NodeUsage(int Node, TopicUsage[]? Topics, GroupUsage[]? Groups);
 

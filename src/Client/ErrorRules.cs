@@ -2,9 +2,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client;
 
-/// <summary>The error codes that clients outlast beyond Kafka's retriable ones. docs/develop/client.md has the
-/// table.
-/// </summary>
+/// <summary>Decides which errors can end by themselves, beyond those that Kafka calls retriable. A missing ACL is one:
+/// an operator can add it while the application waits. docs/develop/client.md has the table.</summary>
 internal static class ErrorRules
 {
     /// <summary>True if a consumer repeats a fetch or an offset lookup, and does not throw.</summary>

@@ -3,7 +3,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Client;
 
-/// <summary>Follows all clients of one task, to keep them with one cluster and to explain their errors.</summary>
+/// <summary>Watches all clients of one task, such as a command of the CLI. It can keep them from connecting to a second
+/// cluster by mistake, and it learns why they wait, so that it can tell the user.</summary>
 /// <remarks>Called on any thread. A client with an observer asks each new connection for its cluster.</remarks>
 internal interface IClientObserver
 {

@@ -4,8 +4,8 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Client.Configuration;
 
-/// <summary>Reads the properties of Amazon MSK's IAM login. MSK takes the same signature by two mechanisms on one port,
-/// so both are served by OAUTHBEARER.</summary>
+/// <summary>Reads the properties of Amazon MSK's IAM login. MSK accepts the same signature through its own mechanism,
+/// AWS_MSK_IAM, and through OAUTHBEARER, on one port. So the client uses OAUTHBEARER for both.</summary>
 internal static partial class IamLogin
 {
     public const string Mechanism = "AWS_MSK_IAM";

@@ -1,6 +1,9 @@
 namespace KRaftSharp.Client.Consumer;
 
 /// <summary>The consumer's state for one assigned partition. Owned by the polling caller.</summary>
+/// <remarks>The consumer fetches ahead, so it has two offsets. If it has fetched up to offset 900 and the application
+/// has received the records up to 299, the <see cref="Position"/> is 300 and the <see cref="FetchOffset"/> is 900.
+/// Commits use the position.</remarks>
 internal sealed class AssignedPartitionState(TopicPartition partition)
 {
     /// <summary>Marks a position that must be looked up.</summary>

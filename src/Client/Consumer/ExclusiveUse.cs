@@ -1,7 +1,7 @@
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>Rejects a second poll or stream on a consumer, which would take the wake-ups and positions of the first.
-/// </summary>
+/// <summary>Makes a second poll or stream on one consumer throw while the first is still running. The two would
+/// otherwise take each other's wake-ups and move each other's positions.</summary>
 internal sealed class ExclusiveUse(string operation)
 {
     private bool _isInUse;

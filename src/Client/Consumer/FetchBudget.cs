@@ -3,10 +3,12 @@ using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>Divides <see cref="ConsumerOptions.PrefetchMaxBytes"/> among partitions and requests. Owned by the polling
-/// caller.</summary>
-/// <remarks>Backlogs fill three quarters. The rest is for responses in flight, and for partitions that are up to date.
-/// </remarks>
+/// <summary>Divides the consumer's memory for prefetched records, <see cref="ConsumerOptions.PrefetchMaxBytes"/>, among
+/// partitions and requests. Owned by the polling caller.</summary>
+/// <remarks>A consumer with 1,000 partitions that fetched 1 MiB for each would hold a gigabyte. So the more partitions
+/// have a backlog, which means records waiting at the broker, the less each one requests. Backlogs may fill three
+/// quarters of the memory. The rest is for responses in flight, and for partitions that are up to date. See
+/// docs/internals/client.md.</remarks>
 internal sealed class FetchBudget(ConsumerOptions options)
 {
     private const int MinPartitionBytes = 64 * 1024;
@@ -39,7 +41,8 @@ internal sealed class FetchBudget(ConsumerOptions options)
         long least = Math.Max(MinPartitionBytes, (long)MinBatchesPerFetch * _largestBatch);
         int bytes = (int)Math.Min(Math.Max(ShareOf(backlogs), least), options.FixedPartitionFetchBytes ?? windowBytes);
 
-        // A broker cuts the last batch at this limit, and the next fetch gets that batch again.
+        // A broker cuts the last batch at the limit, and the next fetch must get that batch again. So the limit is
+        // rounded down to whole batches.
         bytes -= bytes > _largestBatch ? bytes % _largestBatch : 0;
 
         // With less than fetch.min.bytes, the broker would park each fetch of a backlog.
@@ -54,6 +57,7 @@ internal sealed class FetchBudget(ConsumerOptions options)
         return (int)Math.Min(Math.Max(forRecords, 2L * options.FetchMinBytes), options.FetchMaxBytes);
     }
 
-    // A power of two, like pooled arrays. It also changes rarely, which keeps the requests of a session small.
+    // The share is a power of two, like the sizes of pooled arrays. So it also changes rarely, and a fetch session need
+    // not send each partition's limit again.
     private long ShareOf(int users) => 1L << BitOperations.Log2((ulong)(_limit / 4 / Math.Max(users, 1)));
 }

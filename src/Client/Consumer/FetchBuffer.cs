@@ -1,8 +1,10 @@
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>Reference-counted memory with fetched records.</summary>
-/// <remarks>It counts against the budget only while a partition keeps it. So a poll result that is never disposed
-/// stops nothing: its memory goes to the garbage collector instead of the pool.</remarks>
+/// <summary>The memory of a fetch response, with a count of its users, so that it returns to its pool after the last
+/// one.</summary>
+/// <remarks>The users are the partitions that have records in it, and the poll results that the application has not
+/// disposed yet. Only the partitions count against the <see cref="FetchBudget"/>. So a result that is never disposed
+/// does not stop the consumer: its memory only goes to the garbage collector instead of the pool.</remarks>
 /// <param name="pooled">Returns the memory to its pool; null if it has none.</param>
 internal sealed class FetchBuffer(IDisposable? pooled, long bytes, FetchBudget budget)
 {

@@ -4,7 +4,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>Queues responses, so that their handlers run within a poll and never concurrently with it.</summary>
+/// <summary>Queues a consumer's responses until its next poll. They arrive on the threads of the connections, but their
+/// handlers run within a poll, so the consumer's state needs no lock.</summary>
 internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
 {
     private readonly ConcurrentQueue<(BrokerResponse? Response, Action Handle)> _responses = new();

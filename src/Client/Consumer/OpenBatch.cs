@@ -6,7 +6,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>The uncompressed copy of a batch that spans several polls, so that it is decompressed once.</summary>
+/// <summary>The uncompressed copy of a batch that has more records than one poll returns. With it, the batch is
+/// decompressed once, and not again for each poll.</summary>
 /// <param name="At">The position of the original in the fetched bytes.</param>
 /// <param name="Bytes">A whole batch, whose checksum is not valid.</param>
 internal sealed record OpenBatch(int At, long NextOffset, ReadOnlyMemory<byte> Bytes, FetchBuffer Buffer)

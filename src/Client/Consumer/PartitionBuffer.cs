@@ -1,7 +1,9 @@
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>The fetched data of one partition, oldest first and without gaps. Owned by the polling caller.</summary>
-/// <remarks>A part stays until the poll after its last record, so a step back needs no new fetch.</remarks>
+/// <summary>The prefetched records of one partition, as a <see cref="FetchedPart"/> for each response, oldest first and
+/// without gaps. Owned by the polling caller.</summary>
+/// <remarks>A part stays until the poll after its last record. So if a handler fails and the position steps back, the
+/// record need not be fetched again.</remarks>
 internal sealed class PartitionBuffer
 {
     private readonly List<FetchedPart> _parts = [];

@@ -48,7 +48,7 @@ internal sealed class PartitionTurns(FetchBudget budget)
 
         _order.RemoveRange(0, served);
 
-        // Last, so that no position has moved if a slice has found no memory.
+        // The positions move last, so that none has moved if making a slice has thrown for lack of memory.
         slices.ForEach(static slice => slice.State.AdvancePosition(slice.NextOffset, slice.LastEpoch));
         return new FetchedRecords(slices);
     }
@@ -61,7 +61,8 @@ internal sealed class PartitionTurns(FetchBudget budget)
         _order.RemoveAll(state => state.Buffer.First is null && _members.Remove(state));
     }
 
-    // Fetched bytes come before uncompressed ones, which can be restored without the network.
+    // Paused partitions keep their records only up to a limit. Their uncompressed copies are dropped before their
+    // fetched bytes, because a copy can be made again without the network.
     private void LimitPaused()
     {
         long room = budget.MaxPausedBytes;

@@ -1,8 +1,11 @@
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>The loop that reads from a consumer. Decides whether the records in its hand count as processed.</summary>
-/// <remarks><c>await foreach</c> ends in the same way for a break and for an exception, so there only the token tells
-/// that work was cut short. A handler tells it by throwing.</remarks>
+/// <summary>The state of the application's loop over a consumer. When the loop ends, it decides whether the record or
+/// batch that the body was working on, the one "in hand", counts as processed.</summary>
+/// <remarks>Say the loop has handed out offset 7, and then ends. If the application has not processed that record, a
+/// commit of 8 loses it. A handler shows its failure by throwing, and the position returns to 7. But <c>await
+/// foreach</c> ends in the same way for a break and for an exception, so there only a cancelled token shows that work
+/// was cut short. docs/internals/client.md has the table of all cases.</remarks>
 internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically) : IDisposable
 {
     private readonly ExclusiveUse _use = new("ReadAsync loop");
@@ -33,7 +36,8 @@ internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically)
         }
     }
 
-    /// <summary>Settles what a cancelled loop has left in hand, because the application reads on.</summary>
+    /// <summary>Decides about the records that a cancelled loop has left in hand, when the application reads on. They
+    /// come again only if commits are automatic and the body did not run to its end.</summary>
     public void OnPoll()
     {
         if (_awaitsPoll)

@@ -3,8 +3,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Metadata;
 
-/// <summary>Tells a wrong address from a restart: connection errors fail calls early only until the first response of
-/// the cluster. Thread-safe.</summary>
+/// <summary>Lets a client fail quickly if its bootstrap address is wrong, and still wait through a restart of its
+/// cluster. Thread-safe.</summary>
+/// <remarks>With a mistyped host name, retries would only delay the error until the call's timeout. So until the
+/// cluster has responded once, connection errors that last for <c>bootstrap.resolve.timeout.ms</c> fail the calls.
+/// After the first response the address is known to be right, and such errors are retried.</remarks>
 /// <param name="waitsIfRefused">True to retry a closed port, whose broker may be starting, without a limit.</param>
 internal sealed class BootstrapState(TimeSpan timeout, bool waitsIfRefused)
 {

@@ -5,8 +5,11 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Client.Metadata;
 
-/// <summary>The partitions and the group whose requests a client is repeating. Thread-safe.</summary>
-/// <remarks>A short wait belongs to every change of a leader, so only a lasting one is logged and reported.</remarks>
+/// <summary>Tracks what a client keeps retrying, such as a partition without a leader, so that the user can see why
+/// nothing arrives. Thread-safe.</summary>
+/// <remarks>A short wait belongs to every change of a leader. So a wait is logged, and shown as the client's
+/// <c>WaitReason</c>, only after it has lasted for three times the longest retry backoff, by default three seconds.
+/// </remarks>
 internal sealed class ClientWaits(ClientOptions options, ClientRuntime runtime)
 {
     private const int LastingBackoffs = 3;

@@ -4,9 +4,14 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Client.Metadata;
 
-/// <summary>Leaves a silent broker before the request timeout. While a response is overdue, it asks a broker for the
-/// list of brokers. It aborts requests only if the cluster has fenced their broker, never for slowness alone.</summary>
-/// <remarks>Thread-safe. The timer runs only while the client sends requests.</remarks>
+/// <summary>Lets a client leave an unresponsive broker before the request timeout.</summary>
+/// <remarks>
+/// <para>A broker that loses power closes no connection, so a request to it would wait for 30 seconds, although the
+/// cluster has long elected new leaders. While a response is overdue, this class asks for the list of brokers on
+/// another connection. If the cluster has fenced the broker, its requests fail, and are retried at the new leaders. It
+/// never aborts a request for slowness alone.</para>
+/// <para>Thread-safe. The timer runs only while the client sends requests. See docs/internals/client.md.</para>
+/// </remarks>
 internal sealed class StallMonitor(ClusterClient cluster) : IDisposable
 {
     private const int OverdueMs = 500;

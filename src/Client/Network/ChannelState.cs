@@ -1,6 +1,6 @@
 namespace KRaftSharp.Client.Network;
 
-/// <summary>The connection state of a channel.</summary>
+/// <summary>The state of the connection of a <see cref="BrokerSocketChannel"/>.</summary>
 internal enum ChannelState
 {
     Idle,

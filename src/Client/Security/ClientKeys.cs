@@ -3,8 +3,8 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Client.Security;
 
-/// <summary>The keys of a store that has several. As in Java, the authorities that a broker names decide between them.
-/// Thread-safe.</summary>
+/// <summary>Chooses the client certificate from a keystore that has several. As in Java, it takes the first one that
+/// was issued by an authority which the broker names in the handshake. Thread-safe.</summary>
 /// <param name="ranked">The best key first. It is used if the broker names no authority of any key.</param>
 internal sealed class ClientKeys(IReadOnlyList<TlsIdentity> ranked)
 {

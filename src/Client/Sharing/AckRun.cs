@@ -1,6 +1,7 @@
 namespace KRaftSharp.Client.Sharing;
 
-/// <summary>An inclusive range of offsets with the same acknowledgement type.</summary>
+/// <summary>A range of a share consumer's offsets, both ends included, that get the same acknowledgement, such as
+/// "accept 10 to 19".</summary>
 /// <param name="Type">The wire value: 0 for a gap, otherwise an <see cref="AcknowledgeType"/>.</param>
 /// <param name="IsFromApplication">True for the application's acknowledgement of one record.</param>
 internal readonly record struct AckRun(long First, long Last, sbyte Type, bool IsFromApplication = false)

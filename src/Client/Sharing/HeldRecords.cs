@@ -2,7 +2,8 @@ using KRaftSharp.Client.Consumer;
 
 namespace KRaftSharp.Client.Sharing;
 
-/// <summary>The acquired records: those buffered for a poll, oldest first, and those already delivered.</summary>
+/// <summary>The records that a share consumer has acquired, which means that a broker has locked them for it. Some are
+/// buffered for a later poll, oldest first. The others are with the application until it acknowledges them.</summary>
 internal sealed class HeldRecords
 {
     // A record that has waited for less than this in the buffer counts as having a whole lock.

@@ -34,16 +34,30 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
     private readonly ShareConsumerOptions _options;
     private readonly ClientRuntime _runtime;
     private readonly ClusterClient _cluster;
+
+    // The responses that have arrived, until a call of the application or the upkeep handles them.
     private readonly Inbox _inbox;
+
+    // The membership in the group. It writes the coordinator's assignment into _assignment.
     private readonly ShareGroupClient _group;
     private readonly ShareAssignment _assignment = new();
+
+    // The requests to the partitions' leaders, and the records that they have locked for this consumer.
     private readonly ShareExchange _exchange;
+
+    // Keeps asking for the metadata of a subscribed topic that does not exist yet.
     private readonly MissingTopics _missing;
     private readonly ILogger _logger;
     private readonly MessagingTelemetry _telemetry;
+
+    // These two make a second call or loop throw while one is in progress.
     private readonly ExclusiveUse _polls = new("poll or commit");
     private readonly ExclusiveUse _streams = new("ReadAsync loop");
+
+    // Decides how many records a loop over single records may acquire at a time.
     private readonly StreamPace _pace;
+
+    // Renews locks and sends acknowledgements on a timer, while the application works between two polls.
     private readonly ShareUpkeep _upkeep;
 
     // Guards the exchange and the assignment against the timer of the upkeep. OnAcknowledged runs outside it.
@@ -65,6 +79,8 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
         runtime.Continuations.Attach();
     }
 
+    /// <summary>The call that takes records: a poll, a step of a stream, <c>AcquireAsync</c> or
+    /// <c>AcquireRemainingAsync</c>. It decides how many records a fetch asks for.</summary>
     private enum Reader
     {
         Poll,

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Client.Sharing;
 
-/// <summary>The state of one broker. Only one request is in flight, because session epochs are sequential.</summary>
+/// <summary>A share consumer's state for one broker: its session, the acknowledgements that wait for it, and its turn
+/// for fetches. Only one request is in flight, because session epochs are sequential.</summary>
 internal sealed class ShareNode(int id)
 {
     public int Id => id;

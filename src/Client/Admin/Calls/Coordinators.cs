@@ -3,15 +3,17 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Client.Admin.Calls;
 
-/// <summary>Joins the brokers' lists of groups or transactions, and tells whether they are complete.</summary>
-/// <remarks>As in Kafka, each broker lists what it coordinates, and none reports a partition without a leader.
-/// </remarks>
+/// <summary>Joins the brokers' lists of groups or transactions, and tells whether the result is complete.</summary>
+/// <remarks>Each broker lists only the groups of the partitions of <c>__consumer_offsets</c> that it leads. If one of
+/// these partitions has no leader, no broker lists its groups, and none reports an error. A script would conclude that
+/// they do not exist. So the client also checks that each partition of the coordinators' topic has a leader.</remarks>
 internal static class Coordinators
 {
     public const string GroupsTopic = "__consumer_offsets";
     public const string TransactionsTopic = "__transaction_state";
 
-    /// <summary>Succeeds also for a user who may not describe the topic, and so cannot know.</summary>
+    /// <summary>Returns an error if a partition of the topic has no leader. It succeeds for a user who may not describe
+    /// the topic, and so cannot know.</summary>
     /// <remarks>It asks for all topics, because a broker would log the name of a forbidden one as a denial.</remarks>
     public static Task<Outcome> CheckAsync(AdminCalls calls, string topic, CancellationToken cancellation) =>
         calls.AnyAsync<MetadataResponse, Outcome>(

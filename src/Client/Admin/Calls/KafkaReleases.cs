@@ -2,7 +2,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Admin.Calls;
 
-/// <summary>The releases of Apache Kafka that added admin APIs. Users know these, and not API versions.</summary>
+/// <summary>Names the release of Apache Kafka that added an admin API, for the error when a broker lacks that API.
+/// Users know the release of their cluster, and not its API versions.</summary>
 internal static class KafkaReleases
 {
     /// <summary>Adds the release to the reason why a broker cannot take a request.</summary>

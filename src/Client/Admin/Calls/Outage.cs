@@ -4,7 +4,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Client.Admin.Calls;
 
-/// <summary>A broker's report that it has no active controller.</summary>
+/// <summary>A broker's report that it has no active controller; see <see cref="OutageCheck"/>.</summary>
 /// <param name="Message">The cause, the remedy and the unreachable nodes.</param>
 /// <param name="MetadataTimeMs">The time of the broker's newest metadata record.</param>
 /// <param name="Unreachable">The ids of the nodes that the broker cannot reach.</param>

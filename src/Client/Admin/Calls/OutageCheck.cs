@@ -5,8 +5,12 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Client.Admin.Calls;
 
-/// <summary>Asks before the calls of a client whether the cluster has an active controller, and picks a broker that
-/// responds. Thread-safe.</summary>
+/// <summary>Asks the cluster whether it has an active controller, before the admin client of the CLI makes a call.
+/// Thread-safe.</summary>
+/// <remarks>If two of three controllers are down, a request to create a topic waits for its whole timeout, and then
+/// says only that it timed out. And the metadata still lists the dead brokers, because nobody can fence them. A
+/// KRaftSharp broker can report such an <see cref="Outage"/> with its cause. So the call can fail at once with that
+/// cause, and reads go to a broker that has responded. A result is reused for two seconds.</remarks>
 internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
 {
     private const int ValidMs = 2000;

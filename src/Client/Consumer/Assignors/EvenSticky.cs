@@ -1,6 +1,7 @@
 namespace KRaftSharp.Client.Consumer.Assignors;
 
-/// <summary>Sticky assignment for equal subscriptions. Partition counts differ by at most one.</summary>
+/// <summary>The sticky assignment for a group whose members all subscribe to the same topics. Each member keeps as many
+/// of its partitions as it can, and the members' numbers of partitions differ by at most one.</summary>
 internal sealed class EvenSticky
 {
     private readonly StickyClaims _claims;

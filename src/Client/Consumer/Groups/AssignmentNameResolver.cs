@@ -3,7 +3,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Consumer.Groups;
 
-/// <summary>Holds an assignment by topic id until all topic names are resolved.</summary>
+/// <summary>Translates a member's assignment from topic ids to topic names. The coordinator sends only ids (KIP-848),
+/// and the application needs names, so the assignment waits here until the metadata has them all.</summary>
 /// <param name="backoffMs">Returns the backoff for a number of failed lookups.</param>
 internal sealed class AssignmentNameResolver(Func<int, long> backoffMs)
 {

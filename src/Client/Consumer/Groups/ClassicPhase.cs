@@ -1,6 +1,7 @@
 namespace KRaftSharp.Client.Consumer.Groups;
 
-/// <summary>The state of a classic group member.</summary>
+/// <summary>The phase of a member of a classic group, as <see cref="ClassicMemberStateMachine"/> goes through a
+/// rebalance.</summary>
 internal enum ClassicPhase
 {
     /// <summary>Not a member. Joins at the next poll if there is a subscription.</summary>

@@ -1,5 +1,6 @@
 namespace KRaftSharp.Protocol.Generator.Model;
 
+/// <summary>The types that a field of a schema can have, apart from structs.</summary>
 internal enum ScalarType
 {
     Bool,

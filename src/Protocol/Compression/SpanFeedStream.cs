@@ -1,6 +1,7 @@
 namespace KRaftSharp.Protocol.Compression;
 
-/// <summary>A readable stream over a span that is borrowed for one call at a time.</summary>
+/// <summary>Lets a decompressor that reads only from a stream, such as that of gzip, read from a span without a copy. A
+/// span cannot be stored, so <see cref="Lend"/> pins it for the duration of one read.</summary>
 internal sealed unsafe class SpanFeedStream : Stream
 {
     // More than any header inside a compressed block can consume.

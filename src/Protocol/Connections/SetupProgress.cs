@@ -2,7 +2,8 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Protocol.Connections;
 
-/// <summary>The current and the slowest step of one connection's setup. Thread-safe.</summary>
+/// <summary>Times the steps from the name lookup to the login for one new connection, so that a warning or a timeout
+/// can name the step that was slow. Thread-safe.</summary>
 public sealed class SetupProgress(TimeProvider time)
 {
     /// <summary>A setup that takes this long is worth a warning: it outlasts a request of the quorum.</summary>

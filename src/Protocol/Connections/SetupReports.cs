@@ -2,7 +2,9 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Protocol.Connections;
 
-/// <summary>Decides which slow or failed setups of connections to one address are logged. Thread-safe.</summary>
+/// <summary>Decides which slow or failed attempts to connect to one address are logged, so that a lasting fault does
+/// not flood the log. A setup is the steps from the name lookup to the login (<see cref="SetupStep"/>). Thread-safe.
+/// </summary>
 public sealed class SetupReports(TimeProvider time)
 {
     private const int IntervalMs = 60_000;

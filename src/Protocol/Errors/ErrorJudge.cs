@@ -3,8 +3,8 @@ using System.Security.Authentication;
 
 namespace KRaftSharp.Protocol;
 
-/// <summary>Tells an error that can pass by waiting from one that needs a person, for clusters, logins, stores, token
-/// services and registries.</summary>
+/// <summary>Decides whether an error can pass by waiting, so that a retry makes sense, or needs a person. It has the
+/// one rule for each kind of service: clusters, logins, object stores, token services and registries.</summary>
 public static class ErrorJudge
 {
     /// <summary>Judges the error of a cluster. A failed read of the tier is an UNKNOWN_SERVER_ERROR (KIP-405).

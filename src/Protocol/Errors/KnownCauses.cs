@@ -1,6 +1,7 @@
 namespace KRaftSharp.Protocol;
 
-/// <summary>The words for causes without an error code of their own. The CLI chooses its hints by them.</summary>
+/// <summary>Parts of the client's error messages, for causes that have no error code of their own. The CLI looks for
+/// these texts in a message to choose its hint, so both sides take them from here.</summary>
 public static class KnownCauses
 {
     public const string UnknownHost = "the host name cannot be resolved";

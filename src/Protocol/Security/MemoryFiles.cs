@@ -3,8 +3,9 @@ using System.Security.Cryptography;
 
 namespace KRaftSharp.Protocol.Security;
 
-/// <summary>Stores and keys that this process has in memory, under paths that <see cref="KeyStores"/> reads as it reads
-/// files. A login from another machine then needs no disk. Thread-safe.</summary>
+/// <summary>Keystores and keys that exist only in this process's memory, under paths that <see cref="KeyStores"/> reads
+/// like files. A mirror needs them: its credentials come from the user's machine, and must work on every broker without
+/// a file on its disk. Thread-safe.</summary>
 public static class MemoryFiles
 {
     private const string Folder = "/held-in-memory/";

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Protocol;
 
-/// <summary>The right on the cluster that a sender needs, in addition to the rule of the carrier.</summary>
+/// <summary>The permission on the cluster that the sender of an <see cref="OwnMessage"/> needs, in addition to what its
+/// carrier needs.</summary>
 public enum OwnRight
 {
     /// <summary>The carrier's rule is enough.</summary>
@@ -10,7 +11,11 @@ public enum OwnRight
     ClusterAction,
 }
 
-/// <summary>A row of <see cref="OwnMessages"/>.</summary>
+/// <summary>The declaration of a message that Kafka lacks. <see cref="OwnMessages"/> lists them all.</summary>
+/// <remarks>Apache Kafka closes the connection at an unknown API, but ignores an unknown tagged field. So such a
+/// message travels as a tagged field of one of Kafka's messages, its carrier. For example, the step of a restore is the
+/// field 10201 of a WriteTxnMarkers request without markers. A response without the field shows that the node does not
+/// know the message. See docs/internals/protocol.md.</remarks>
 public abstract record OwnMessage(ApiKey Carrier, int Tag, OwnRight Right)
 {
     /// <summary>The first byte of the field, for requests that share a tag.</summary>

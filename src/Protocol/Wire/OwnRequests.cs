@@ -2,7 +2,9 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Protocol;
 
-/// <summary>Builds carriers of <see cref="OwnMessages"/> that change nothing and list little by themselves.</summary>
+/// <summary>Builds the Kafka requests that carry some of the <see cref="OwnMessages"/> as a tagged field. Each request
+/// is otherwise empty or harmless, so a node that does not know the field changes nothing, and sends a small response.
+/// </summary>
 public static class OwnRequests
 {
     public const string AllTopics = "*";
@@ -26,7 +28,8 @@ public static class OwnRequests
         UnknownTags = OwnMessages.OfflinePartitions.ToFields(new() { MaxPartitions = maxPartitions }),
     };
 
-    /// <remarks>Its one deletion has no valid mechanism. It gives the response a place for an error.</remarks>
+    /// <remarks>The request deletes a credential of the invalid mechanism 0. That changes nothing, and gives the
+    /// response a result in which an error can stand.</remarks>
     public static AlterUserScramCredentialsRequest UserRemoval(UserRemovalData removal) => new()
     {
         Deletions = [new() { Name = removal.User, Mechanism = 0 }],

@@ -2,7 +2,9 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Protocol;
 
-/// <summary>The requests that restore topics with their offsets.</summary>
+/// <summary>Builds the requests with which a restore from a backup writes topics with their original offsets, one for
+/// each <see cref="RestoreStep"/>. Kafka has no such request, so each step is a tagged field of an empty
+/// WriteTxnMarkers request. See docs/internals/mirror.md.</summary>
 public static class RestoreRequests
 {
     public static WriteTxnMarkersRequest Describe(string restoreId) => Carry(RestoreStep.Describe, restoreId);
@@ -18,7 +20,7 @@ public static class RestoreRequests
     public static WriteTxnMarkersRequest Append(string restoreId, List<RestoreData.Append> appends) =>
         Carry(new() { Step = (sbyte)RestoreStep.Append, RestoreId = restoreId, Appends = appends });
 
-    /// <param name="lacks">The records of what the saved topics have lacked.</param>
+    /// <param name="lacks">The notes on missing records that the restored topics inherit from the backup.</param>
     public static WriteTxnMarkersRequest Finish(string restoreId, List<RestoreData.InheritedLacks> lacks) =>
         Carry(new() { Step = (sbyte)RestoreStep.Finish, RestoreId = restoreId, Lacks = lacks });
 

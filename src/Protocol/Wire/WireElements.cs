@@ -2,6 +2,8 @@ using System.Text.Json;
 
 namespace KRaftSharp.Protocol;
 
+/// <summary>Reads and writes the elements of a list of int8. The other structs in this file do the same for the other
+/// scalar types; see <see cref="IWireElement{T}"/>.</summary>
 internal readonly struct SByteElement : IWireElement<sbyte>
 {
     public static int MinBytes(bool compact) => sizeof(sbyte);

@@ -2,8 +2,8 @@ using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.CloudStores;
 
-/// <summary>The archive tiers of S3's Intelligent-Tiering. A list does not show them, so each object that can be in one
-/// costs a request.</summary>
+/// <summary>Tells which objects may be in an archive tier of S3's Intelligent-Tiering, where they cannot be read until
+/// they are restored. A listing does not show that tier, so each such object costs a request of its own.</summary>
 /// <param name="endpoint">The URL of the server; null or empty for that of a region of AWS.</param>
 internal sealed class ArchiveTiers(string? endpoint, DateTimeOffset now)
 {

@@ -8,7 +8,9 @@ using KRaftSharp.Testing.Nodes;
 
 namespace KRaftSharp.Testing;
 
-/// <summary>The way of each request to its handler in a test cluster. Thread-safe.</summary>
+/// <summary>Routes each client request in a test cluster through the test's machinery before its handler gets it: the
+/// crash of a service, the fault of a sweep, and the faults that the test has injected. The requests of the cluster's
+/// own clients skip all three. Thread-safe.</summary>
 internal sealed class ClientRequests(KafkaTestCluster cluster)
 {
     private readonly FirstResponses _first = new();

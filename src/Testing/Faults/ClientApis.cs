@@ -3,7 +3,8 @@ using KRaftSharp.Protocol.Responses;
 
 namespace KRaftSharp.Testing.Faults;
 
-/// <summary>Refuses a rule for an API on which it could have no effect.</summary>
+/// <summary>Checks that a fault which a test injects for one API can have an effect. A fault for an API that only nodes
+/// send would never hit, so it throws at once, with the reason.</summary>
 internal static class ClientApis
 {
     private const string OnlyNodes = "only nodes send it; use Partition or Isolate";

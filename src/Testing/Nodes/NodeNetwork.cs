@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace KRaftSharp.Testing.Nodes;
 
-/// <summary>The network partitions between nodes.</summary>
+/// <summary>The pairs of test nodes between which a test has cut the network.</summary>
 internal sealed class NodeNetwork
 {
     private readonly ConcurrentDictionary<(int Low, int High), bool> _cut = new();

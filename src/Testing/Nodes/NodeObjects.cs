@@ -3,7 +3,8 @@ using KRaftSharp.Log.Remote.Stores;
 
 namespace KRaftSharp.Testing.Nodes;
 
-/// <summary>A node's way to its store. Calls wait while the node is paused, and fail after it is killed.</summary>
+/// <summary>Wraps the object store of one test node. Calls wait while the node is paused, and fail after it is killed.
+/// </summary>
 internal sealed class NodeObjects(IObjectStore inner, NodeLifetime life) : StoreWrapper(inner)
 {
     protected override async Task<T> CallAsync<T>(StoreCall call, string key, long size, Func<Task<T>> run)

@@ -2,6 +2,8 @@ using System.Globalization;
 
 namespace KRaftSharp.Testing.Sweeps;
 
+/// <summary>The faults that a <see cref="FaultSweep"/> tries. The table in <see cref="SweepCase"/> describes each.
+/// </summary>
 internal enum Mishap
 {
     Refuse,
@@ -18,7 +20,9 @@ internal enum Mishap
     Fence,
 }
 
-/// <summary>One run of a sweep: a mishap at the step that carries a record.</summary>
+/// <summary>One run of a <see cref="FaultSweep"/>: a fault (mishap), and the step at which it happens. For example,
+/// <c>lose-ack-of-write-2</c> loses the acknowledgement of the write that carries the application's second record.
+/// </summary>
 internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
 {
     private static readonly (Mishap Mishap, string Name, string Story, StepKind[] Kinds)[] Table =
@@ -54,8 +58,8 @@ internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
 
     public bool IsCrash => Mishap is Mishap.CrashBefore or Mishap.CrashAfter;
 
-    /// <summary>True if a right service may end because of it, so that the sweep must be able to start it again.
-    /// </summary>
+    /// <summary>True if even a correct service may end because of this fault, so that the sweep must be able to start
+    /// it again.</summary>
     public bool MayEndService => Mishap is Mishap.Fail or Mishap.Rebalance or Mishap.Fence;
 
     /// <summary>True if it is left out when there are too many cases. So a fault that is added to the table never

@@ -7,7 +7,9 @@ using KRaftSharp.Server.Faults;
 
 namespace KRaftSharp.Testing.Sweeps;
 
-/// <summary>Refuses the first write that it is given, and decides about the later ones. Thread-safe.</summary>
+/// <summary>Decides which writes are refused in a run of a <see cref="FaultSweep"/> whose fault is a refused write. The
+/// first write always is. Depending on the fault, later ones are refused too for some seconds, or only as far as a
+/// producer's sequence numbers need it. Thread-safe.</summary>
 /// <param name="hasMovedOn">True once the service has committed or failed.</param>
 internal sealed class SweepRefusal(Mishap mishap, Func<bool> hasMovedOn)
 {

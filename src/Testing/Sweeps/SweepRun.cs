@@ -1,6 +1,6 @@
 namespace KRaftSharp.Testing.Sweeps;
 
-/// <summary>One run of a scenario, on a cluster of its own.</summary>
+/// <summary>One run of a <see cref="FaultSweep"/>'s scenario, on a cluster of its own, and its result.</summary>
 /// <param name="Story">The mishap in plain words; null if the run has not reached its step.</param>
 /// <param name="Failure">Null if the scenario has passed.</param>
 internal sealed record SweepRun(

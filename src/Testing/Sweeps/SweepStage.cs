@@ -6,7 +6,12 @@ using KRaftSharp.Server.Faults;
 
 namespace KRaftSharp.Testing.Sweeps;
 
-/// <summary>Notes the steps of one run of a sweep, and lets its mishap happen at one of them. Thread-safe.</summary>
+/// <summary>Watches the application's requests during one run of a <see cref="FaultSweep"/>, and injects that run's
+/// fault. Thread-safe.</summary>
+/// <remarks>A step is a write, a commit, or another piece of the application's work (<see cref="SweepStep"/>). The
+/// first run has no fault, and only notes the steps. Each later run has one <see cref="SweepCase"/>, such as a crash
+/// before the second write. This class counts the steps, and lets that fault (the mishap) happen when its step comes.
+/// See docs/develop/testing.md.</remarks>
 /// <param name="chosen">Null for the run without a fault.</param>
 /// <param name="commitWait">How long a crash before a write waits for a commit that overtakes that write.</param>
 internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, TimeSpan commitWait)
@@ -32,8 +37,8 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     /// <summary>The part of the mishap that outlasts its step: the end of a node, or of a rebalance.</summary>
     public Task Aftermath { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Returns the steps. What the services do while they stop is none, because no assertion follows it.
-    /// </summary>
+    /// <summary>Ends the counting, and returns the steps. What the services do while they stop is no step, because no
+    /// assertion follows it.</summary>
     public IReadOnlyList<SweepStep> End()
     {
         lock (_gate)

@@ -5,6 +5,7 @@ using KRaftSharp.Server.Faults;
 
 namespace KRaftSharp.Testing.Sweeps;
 
+/// <summary>The kinds of work at which a <see cref="FaultSweep"/> can inject a fault.</summary>
 internal enum StepKind
 {
     Write,

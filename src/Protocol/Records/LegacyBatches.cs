@@ -14,7 +14,7 @@ public static class LegacyBatches
 
     private const int Lz4ChecksumAt = 6;
 
-    /// <summary>Returns the bytes with each old message in format 2. Without any, it returns the same memory.
+    /// <summary>Converts each message of format 0 or 1 to format 2. If there is none, it returns the same memory.
     /// </summary>
     /// <remarks>From a damaged or unreadable message on, the bytes stay as they are.</remarks>
     public static ReadOnlyMemory<byte> Upgrade(ReadOnlyMemory<byte> records)

@@ -1,11 +1,12 @@
 namespace KRaftSharp.Protocol.Records;
 
-/// <summary>Enumerates consecutive batches in a buffer. An old message counts as a batch.</summary>
+/// <summary>Enumerates consecutive batches in a buffer. A message of the old formats 0 and 1 counts as a batch.
+/// </summary>
 /// <remarks>
 /// <code>
 /// var batches = new RecordBatchEnumerator(buffer);
 /// while (batches.MoveNext()) { use(batches.Current); }
-/// if (batches.Fault != RecordFault.None) { reject(); }
+/// if (batches.Error != RecordErrorKind.None) { reject(); }
 /// </code>
 /// An incomplete last batch is ignored; <see cref="BytesUsed"/> excludes it.
 /// </remarks>

@@ -10,7 +10,7 @@ namespace KRaftSharp.Protocol.Records;
 /// <code>
 /// using var records = new RecordReader(batch);
 /// while (records.MoveNext()) { use(records.Current); }
-/// if (records.Fault != RecordFault.None) { reject(); }
+/// if (records.Error != RecordErrorKind.None) { reject(); }
 /// </code>
 /// Malformed input stops the reader and sets <see cref="Error"/> instead of throwing. The last record is returned
 /// only if no bytes follow it, as in Kafka.

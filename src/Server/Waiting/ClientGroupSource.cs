@@ -75,6 +75,7 @@ internal sealed class ClientGroupSource(KafkaAdmin admin, Func<KafkaConsumer> ne
         Dictionary<TopicPartition, (long, long)> range = new() { [partition] = (start, end) };
         try
         {
+            // The visitor ends the read at the first record. So a read that reaches the end has found none.
             if (await RecordRanges.ReadAsync(consumer, range, static (_, in _) => false, cancellation))
             {
                 return false;

@@ -18,7 +18,8 @@ internal sealed record RunHead(long Term, string Owner, long Rate)
     /// <summary>The owner of a run that no process works on, because the last one could not finish the work.</summary>
     public const string Released = "released";
 
-    /// <summary>The start of the name of a command-line process.</summary>
+    /// <summary>The prefix of the owner of a run that the CLI carries out. Each process adds random digits, as in
+    /// <c>tool-3fa85f64</c>, so that two of them are different owners.</summary>
     public const string Tool = "tool";
 
     public RunPlan Plan { get; init; } = new(0, 0, 0, 0, BalanceCause.None, "");

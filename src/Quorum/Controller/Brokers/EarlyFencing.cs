@@ -15,8 +15,9 @@ namespace KRaftSharp.Quorum.Controller.Brokers;
 /// firewall can imitate a single sign, so one is not enough.</para>
 /// <para>A broker is silent if a majority of the voters no longer gets its pulses, the heartbeats that each node sends
 /// eight times a second. That happens after a power loss or in a network partition. A silent broker may still serve
-/// clients, so it is fenced only if others can take over (<see cref="Successors"/>). See docs/internals/quorum.md.
-/// </para>
+/// clients, so it is fenced only if others can take over (<see cref="Successors"/>). While most brokers are silent
+/// together, the fault probably lies with the network or the voters, and none is fenced for its silence. See
+/// docs/internals/quorum.md.</para>
 /// </remarks>
 internal sealed class EarlyFencing
 {

@@ -8,9 +8,13 @@ namespace KRaftSharp.Quorum.Controller.Partitions;
 /// <summary>Computes a partition change: leader, ISR, eligible leader replicas (ELR), recovery state and the completion
 /// of a reassignment.</summary>
 /// <remarks>
-/// <para>The caller sets the wanted ISR or replicas, and <see cref="Build"/> derives the rest. The current leader stays
-/// if it can. Otherwise the first replica leads that is in the ISR and for which <c>mayLead</c> is true. With an empty
-/// ISR it comes from the ELR, and without either <see cref="RecoveryCase"/> decides.</para>
+/// <para>The caller sets the wanted ISR or replicas, and <see cref="Build"/> derives the rest. A replica can lead if
+/// <c>mayLead</c> is true for it, and it is in the ISR, or in the ELR while the ISR is empty. A preferred election
+/// takes the partition's first replica if that can lead. In all other cases the current leader stays if it can, and
+/// otherwise the first replica that can lead takes over.</para>
+/// <para>If none can, <see cref="RecoveryCase"/> decides from the brokers' reports of their logs, with two exceptions.
+/// A partition's only replica needs no report. And if ISR and ELR are empty and some broker is of a kind that sends no
+/// reports, the last leader is elected once it is back, as in Kafka.</para>
 /// <para>With ELR (KIP-966), a replica stays eligible if it leaves the ISR and the ISR is then below
 /// min.insync.replicas. Say that minimum is 2, and the ISR shrinks from 1, 2 to 1. The high watermark cannot advance in
 /// that state, so replica 2 keeps all acknowledged records, and can take over if broker 1 fails. Without ELR, the last

@@ -22,14 +22,19 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
 
     public PeerSignatures Signatures { get; } = new(options.Tokens, time);
 
-    /// <summary>True for a request from a web page of another origin. A proxy in between may end TLS, and may replace
-    /// Host if the browser sends Sec-Fetch-Site, which pages cannot set.</summary>
+    /// <summary>True for a request from a web page of another origin.</summary>
+    /// <remarks>The header Origin must match Host. An https origin matches also on plain HTTP, because a proxy may have
+    /// ended TLS. A proxy may also replace Host, so the browser's own verdict in Sec-Fetch-Site is accepted too. A page
+    /// cannot set that header.</remarks>
     public static bool IsCrossOrigin(HttpRequest request) =>
         request.Headers.Origin.ToString() is { Length: > 0 } origin
         && request.Headers["Sec-Fetch-Site"] != "same-origin"
         && !origin.Equals($"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase)
         && !origin.Equals($"https://{request.Host}", StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Finds out who sends a request. Of several credentials, the first in this order counts: a user's
+    /// password, an admin certificate, an admin token, a user's certificate, and any other token. So a browser that
+    /// always presents a user's certificate can still log in with an admin token.</summary>
     /// <exception cref="AdminHttpException">A password is wrong, or was sent in clear text.</exception>
     public async ValueTask<AdminCaller> AuthenticateAsync(HttpContext http)
     {

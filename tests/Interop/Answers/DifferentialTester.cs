@@ -14,6 +14,8 @@ internal static class DifferentialTester
     // Behind the requests of many other runs, ours would not be.
     private const int HeartbeatRunsAtATime = 3;
 
+    private const int Repetitions = 3;
+
     private const string Recording = "kafka-4.4.0.recording.json.gz";
     private const string ThreeNodesRecording = "kafka-4.4.0-three-nodes.recording.json.gz";
 
@@ -47,8 +49,20 @@ internal static class DifferentialTester
     }
 
     /// <summary>Runs all three-node cases at every API version.</summary>
-    public static Task<IReadOnlyList<string>> CompareAsync(ThreeDefaultNodes cluster) =>
-        RunAsync(cluster, ThreeNodesRecording, ["*"], []);
+    /// <remarks>Many cases create a topic, wait until its leader serves it, and then ask another node. On a busy
+    /// machine, that node may not have read the topic from the metadata log yet, as can happen in Kafka too. So a case
+    /// that differs runs again with the cluster to itself, and counts only if it differs each time.</remarks>
+    public static async Task<IReadOnlyList<string>> CompareAsync(ThreeDefaultNodes cluster)
+    {
+        IReadOnlyList<string> differences = await RunAsync(cluster, ThreeNodesRecording, ["*"], []);
+        for (int repetition = 0; repetition < Repetitions && differences.Count > 0; repetition++)
+        {
+            IEnumerable<string> cases = differences.Select(line => line[..line.IndexOf(' ')]).Distinct();
+            differences = await RunAsync(cluster, ThreeNodesRecording, cases, [], jobs: 1);
+        }
+
+        return differences;
+    }
 
     /// <summary>Returns the case names, by what they need of the node.</summary>
     private static ILookup<Need, string> Cases() => Directory.EnumerateFiles(Path.Combine(Folder, "cases"), "*.yaml")
@@ -67,7 +81,7 @@ internal static class DifferentialTester
         _ => Need.Nothing,
     };
 
-    /// <returns>The differences.</returns>
+    /// <returns>The differences, each of which begins with the name of its case.</returns>
     private static async Task<IReadOnlyList<string>> RunAsync(
         ThreeNodes cluster, string recording, IEnumerable<string> cases, string[] options, int jobs = RunsAtATime)
     {

@@ -16,14 +16,13 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
     : IRequestHandler
 {
     private const short FirstVersionWithFenced = 2;
-    private const short FirstVersionWithSeveral = BrokerCalls.FirstAddPartitionsVersion;
 
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var add = (AddPartitionsToTxnRequest)request;
         short version = context.Version;
         var response = new AddPartitionsToTxnResponse();
-        if (version < FirstVersionWithSeveral)
+        if (!IsFromBroker(version))
         {
             var requested = new TransactionalProducerId(
                 add.V3AndBelowTransactionalId, add.V3AndBelowProducerId, add.V3AndBelowProducerEpoch);
@@ -54,10 +53,12 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
         return response;
     }
 
+    private static bool IsFromBroker(short version) => BrokerCalls.Include(ApiKey.AddPartitionsToTxn, version);
+
     /// <summary>Checks one partition. Clients (v0-3) may not add internal topics.</summary>
     private static ErrorCode Check(MetadataImage known, TopicPartition partition, short version) => version switch
     {
-        < FirstVersionWithSeveral when TopicNames.IsInternal(partition.Topic) => ErrorCode.TopicAuthorizationFailed,
+        _ when !IsFromBroker(version) && TopicNames.IsInternal(partition.Topic) => ErrorCode.TopicAuthorizationFailed,
         _ when known.Topics.Partition(partition.Topic, partition.Partition) is null =>
             ErrorCode.UnknownTopicOrPartition,
         _ when known.ClosedCopy(partition.Topic) is not null => ErrorCode.PolicyViolation,
@@ -75,16 +76,20 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
         ];
         MetadataImage known = image();
         Dictionary<TopicPartition, ErrorCode> errors = [];
+        List<TopicPartition> valid = [];
         foreach (TopicPartition partition in partitions)
         {
             ErrorCode error = Check(known, partition, version);
             errors[partition] = error == ErrorCode.None ? ErrorCode.OperationNotAttempted : error;
+            if (error == ErrorCode.None)
+            {
+                valid.Add(partition);
+            }
         }
 
         // A client adds all of its partitions or none. A broker passes each error on to a producer, which would not
         // retry OPERATION_NOT_ATTEMPTED, so there a partition that is unknown here must not fail the others.
-        List<TopicPartition> valid = partitions.FindAll(one => errors[one] == ErrorCode.OperationNotAttempted);
-        if (valid.Count == partitions.Count || (version >= FirstVersionWithSeveral && valid.Count > 0))
+        if (valid.Count == partitions.Count || (IsFromBroker(version) && valid.Count > 0))
         {
             await SendAsync(version, requested, verifiesOnly, valid, errors);
         }
@@ -122,7 +127,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
             return;
         }
 
-        short clientVersion = version >= FirstVersionWithSeveral ? TransactionRules.EpochBumpVersion : (short)0;
+        short clientVersion = IsFromBroker(version) ? TransactionRules.EpochBumpVersion : (short)0;
         ErrorCode error = await coordinator.AddPartitionsAsync(requested, partitions, clientVersion);
         if (error == ErrorCode.ProducerFenced && version < FirstVersionWithFenced)
         {

@@ -222,9 +222,10 @@ public sealed class RequestPipeline
     /// <summary>Returns a way to count the elements that a request may have before it is paced, or null without a
     /// scheduler. Only a large request needs the count.</summary>
     private Func<int>? CountUnpacedElements(ReadOnlySpan<byte> frame) =>
-        Scheduler is not null && BrokerCalls.Include(frame) && _processor.MayActAsBroker(Connection)
-            ? static () => int.MaxValue
-            : Scheduler?.CountElements;
+        Scheduler is not null && BrokerCalls.Include(frame) ? CountElementsOfBrokerCall : Scheduler?.CountElements;
+
+    private int CountElementsOfBrokerCall() =>
+        _processor.MayActAsBroker(Connection) ? int.MaxValue : Scheduler!.CountElements();
 
     /// <summary>Starts a request, or returns the lane that it needs. It is decoded again there, so that a waiting
     /// request holds only its frame.</summary>

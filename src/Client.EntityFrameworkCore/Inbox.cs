@@ -20,20 +20,20 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
     private const int MaxSaves = 10;
 
     public async Task HandleOnceAsync<TKey, TValue>(
-        IReadOnlyList<TypedRecord<TKey, TValue>> records, RetryTopics topics,
+        IReadOnlyList<TypedRecord<TKey, TValue>> records, InboxGroup group,
         Func<AsyncServiceScope, IReadOnlyList<TypedRecord<TKey, TValue>>, ValueTask> handle,
         CancellationToken cancellation)
     {
         if (contexts.Tenants is not { } tenants)
         {
-            await HandleInAsync(contexts, records, topics, handle, cancellation);
+            await HandleInAsync(contexts, records, group, handle, cancellation);
             return;
         }
 
         foreach (var ofTenant in tenants.Group(records))
         {
             string tenant = await tenants.RequireAsync(ofTenant.Key, cancellation);
-            await HandleInAsync(contexts.For(tenant), [.. ofTenant], topics, handle, cancellation);
+            await HandleInAsync(contexts.For(tenant), [.. ofTenant], group, handle, cancellation);
         }
     }
 
@@ -101,15 +101,14 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
     }
 
     private async Task HandleInAsync<TKey, TValue>(
-        ContextSource source, IReadOnlyList<TypedRecord<TKey, TValue>> records, RetryTopics topics,
+        ContextSource source, IReadOnlyList<TypedRecord<TKey, TValue>> records, InboxGroup group,
         Func<AsyncServiceScope, IReadOnlyList<TypedRecord<TKey, TValue>>, ValueTask> handle,
         CancellationToken cancellation)
     {
-        string group = topics.Options.Consumer.GroupId!;
         OrderedDictionary<Guid, TypedRecord<TKey, TValue>> byId = [];
         foreach (TypedRecord<TKey, TValue> record in records)
         {
-            byId.TryAdd(MarkIds.Of(record.Raw, group, topics.Stages[record.Raw.Topic]), record);
+            byId.TryAdd(MarkIds.Of(record.Raw, group.Id, group.Retries?.Stages[record.Raw.Topic]), record);
         }
 
         // A strategy without retries would only wrap the handler's timeouts, and so hide them from its OnErrorAsync.
@@ -125,7 +124,7 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
             await using AsyncServiceScope? later = attempts++ == 0 ? null : source.CreateScope();
             AsyncServiceScope scope = later ?? first;
             await AttemptAsync(
-                source.ContextOf(scope.ServiceProvider), group, [.. byId.Keys],
+                source.ContextOf(scope.ServiceProvider), group.Id, [.. byId.Keys],
                 fresh => handle(scope, fresh.ConvertAll(id => byId[id])), cancellation);
         }
     }

@@ -26,7 +26,8 @@ internal sealed class HandlerService<TKey, TValue>(
     {
         (Serde<TKey> keys, Serde<TValue> values) = (Serdes.Find<TKey>(provider), Serdes.Find<TValue>(provider));
         KafkaProducer producer = KafkaProducer.Create(ProducerOptions.FromClient(options.Consumer));
-        return new(new(handler, options.Inbox, new(options), provider), options, producer, keys, values);
+        InboxGroup group = new(options.Consumer.GroupId!, new(options));
+        return new(new(handler, options.Inbox, group, provider), options, producer, keys, values);
     }
 
     public override async Task StartAsync(CancellationToken cancellationToken)

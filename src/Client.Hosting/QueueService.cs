@@ -27,7 +27,7 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
         (Serde<TKey> keys, Serde<TValue> values) = (Serdes.Find<TKey>(provider), Serdes.Find<TValue>(provider));
         _member = HostLoggers.Logged(
             options.ShareConsumer with { AcknowledgementMode = AcknowledgementMode.Explicit }, provider);
-        _handler = new(handler, inbox, RetryTopics.Without(_member.GroupId, options.Topics), provider);
+        _handler = new(handler, inbox, new(_member.GroupId), provider);
         _consumer = KafkaShareConsumer.Create(_member, SocketRuntime.Create(_member) with { Time = _consumerClock });
         _typed = new(_consumer, keys.Deserializer, values.Deserializer);
         State = new(() => _consumer.WaitReason, () => _consumer.AcquisitionLockTimeout is not null, _handler.Logger);

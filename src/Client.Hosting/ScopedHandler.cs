@@ -6,9 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Makes each call to the application's handler in a new scope, for workers and for queue workers.</summary>
-/// <param name="topics">The group and the topics by which the inbox recognizes a record.</param>
-internal sealed class ScopedHandler<TKey, TValue>(
-    Type type, IInbox? inbox, RetryTopics topics, IServiceProvider provider)
+internal sealed class ScopedHandler<TKey, TValue>(Type type, IInbox? inbox, InboxGroup group, IServiceProvider provider)
 {
     private readonly IServiceScopeFactory _scopes = provider.GetRequiredService<IServiceScopeFactory>();
 
@@ -31,7 +29,7 @@ internal sealed class ScopedHandler<TKey, TValue>(
     {
         if (inbox is not null)
         {
-            await inbox.HandleOnceAsync(batch, topics, (scope, fresh) => CallAsync(scope, fresh, stopping), stopping);
+            await inbox.HandleOnceAsync(batch, group, (scope, fresh) => CallAsync(scope, fresh, stopping), stopping);
             return;
         }
 

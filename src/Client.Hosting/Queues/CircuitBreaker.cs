@@ -19,6 +19,9 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     private TimeSpan? _suspectedAt;
     private TimeSpan _pause;
     private TimeSpan _roundAt;
+
+    // The size of the next round. Each success lowers it by one, so a run of bad jobs that is longer than the broker's
+    // window needs the small rounds only once.
     private int _admitted;
 
     public bool HasStreak => _streak > 0;
@@ -29,20 +32,23 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     public bool IsOpen => _streak >= OpeningStreak;
 
     /// <summary>The number of new jobs that the open breaker still admits in this round.</summary>
-    public int Allowance { get; set; }
+    public int Allowance { get; private set; }
+
+    public int Rounds { get; private set; }
 
     /// <summary>True if the suspicion has lasted for the first pause.</summary>
     public bool IsOutage(TimeSpan now) => now - _suspectedAt >= FirstPause;
 
     /// <summary>Adds a job to the streak.</summary>
+    /// <param name="isTypicalOfOutage">True if the job's exception alone is reason to suspect an outage.</param>
     /// <param name="lastCall">The number of the latest call that has started.</param>
-    public void Count(bool hasOutageSign, long lastCall, TimeSpan now)
+    public void Count(bool isTypicalOfOutage, long lastCall, TimeSpan now)
     {
         _lastCallBefore = _streak++ == 0 ? lastCall : _lastCallBefore;
-        if (_streak == OpeningStreak || (!SuspectsOutage && (_streak > 1 || hasOutageSign)))
+        if (_streak == OpeningStreak || (!SuspectsOutage && (_streak > 1 || isTypicalOfOutage)))
         {
             _suspectedAt ??= now;
-            (_pause, Allowance, _admitted) = (FirstPause, 0, 0);
+            (_pause, Allowance) = (FirstPause, 0);
         }
     }
 
@@ -52,6 +58,7 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     /// <summary>Ends the streak after a success, unless that call can have done its work before the outage.</summary>
     public bool TryClose(long call)
     {
+        _admitted = Math.Max(0, _admitted - 1);
         if (!HasStreak || call <= _lastCallBefore)
         {
             return false;
@@ -82,7 +89,7 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
         }
 
         int repetitions = IsOpen && Allowance == 0 ? 1 : OpeningStreak;
-        Allowance = Math.Max(_admitted, 1);
+        (Allowance, Rounds) = (Math.Max(_admitted, 1), Rounds + 1);
         _pause = 2 * _pause < _maxPause ? 2 * _pause : _maxPause;
         Postpone(now);
         return repetitions;

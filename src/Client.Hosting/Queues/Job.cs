@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -10,6 +11,9 @@ internal sealed class Job(ConsumerRecord record)
     /// <summary>The broker's count of deliveries. Further calls during this delivery do not raise it.</summary>
     public int Attempt => record.DeliveryCount ?? 1;
 
+    /// <summary>Identifies the record across its deliveries.</summary>
+    public (Uuid, TopicPartition, long) Place => (record.TopicId, record.TopicPartition, record.Offset);
+
     public long Bytes => (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
 
     public int Calls { get; set; }
@@ -17,17 +21,14 @@ internal sealed class Job(ConsumerRecord record)
     /// <summary>The position of its latest call among all calls of the worker.</summary>
     public long CallNumber { get; set; }
 
-    /// <summary>The worker's count of successes when the job arrived.</summary>
-    public long SuccessesAtArrival { get; init; }
-
-    /// <summary>The worker's count of successes at the record's last failure; null if it has not failed here.</summary>
-    public long? SuccessesAtFailure { get; set; }
+    /// <summary>True for a job that the broker has not delivered, and that <see cref="LookAhead"/> has read.</summary>
+    public bool IsLookAhead { get; init; }
 
     /// <summary>True if it has failed since the current streak of failures began.</summary>
     public bool IsInStreak { get; set; }
 
-    /// <summary>True once an outage has given it another call without another attempt.</summary>
-    public bool IsSpared { get; set; }
+    /// <summary>True once it was kept during an outage, and has got another call in the same attempt.</summary>
+    public bool IsKept { get; set; }
 
     public Exception? Error { get; set; }
 

@@ -1,16 +1,14 @@
-using KRaftSharp.Client.Consumer;
-
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Decides how many jobs a queue worker acquires, which one starts next, and when a failed one goes back to
 /// the broker. Not thread-safe, and without a clock of its own.</summary>
-/// <remarks>A job is ready, running or waiting. The wait of a failed job ends in one of these ways:
+/// <remarks>A job is ready, running or waiting. A failed job waits for its delay (<see cref="RetrySchedule"/>) and is
+/// then released, so that the broker delivers it again or gives it up. But while the <see cref="CircuitBreaker"/>
+/// suspects an outage, the worker keeps all failed jobs, and calls them again when a job has succeeded.
+/// <para>That wait must end although the kept jobs can fill the broker's window, so that no new job comes:</para>
 /// <list type="bullet">
-/// <item>Its retry delay has passed. It is released, and the broker delivers it again or gives it up.</item>
-/// <item>An outage, which keeps all jobs from being released, has ended. It is called again in the same attempt.</item>
-/// <item>The outage is only in this instance. The job is released for the others.</item>
-/// <item>It fills the broker's window during an outage, so that no new job could end that outage. It is released if
-/// many later jobs have succeeded.</item>
+/// <item>If the rest of the group finishes its jobs, the kept ones are released.</item>
+/// <item>If no job is finished anywhere, the worker tries one from beyond the window (<see cref="LookAhead"/>).</item>
 /// </list></remarks>
 internal sealed class JobScheduler(QueueWorkerOptions options)
 {
@@ -19,39 +17,27 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
 
     private const int MaxWaitingJobs = 2000;
     private const long MaxWaitingBytes = 64 * 1024 * 1024;
-    private const int MaxRemembered = 10_000;
-
-    // A delay that fills the window stops the whole partition. That is worth a minute if it saves a job, but a queue
-    // with one bad job in a thousand would crawl. So for this time after a job is given up, such delays end at once
-    // for the same type of exception, unless the application has chosen the delays.
-    private static readonly TimeSpan HurryTime = TimeSpan.FromMinutes(10);
 
     private readonly CircuitBreaker _breaker = new(options.OutageGracePeriod);
+    private readonly FailureHistory _history = new(options.MaxConcurrency);
+    private readonly RetrySchedule _delays = new(options);
+    private readonly LateJobs _late = new(options);
     private readonly Queue<Job> _ready = [];
     private readonly HashSet<Job> _running = [];
     private readonly List<Job> _waiting = [];
 
-    // A job that kills its process, as by using up the memory, costs each job beside it an attempt. So the jobs that
-    // come late in their attempts, and have not just thrown an exception here, are acquired and run one at a time.
-    private readonly List<Job> _late = [];
-    private (Job Job, TimeSpan Until)? _alone;
-    private bool _expectsLateJobs = true;
-    private long _lateInRow;
-
-    // The records that this worker has released, oldest first.
-    private readonly OrderedDictionary<(TopicPartition, long), bool> _released = [];
-    private readonly FurthestSuccesses _furthest = new();
-    private readonly Dictionary<Type, TimeSpan> _hurriesUntil = [];
-
     private Job? _pausing;
     private Job? _lastFailed;
     private long _calls;
-    private long _successes;
-    private long _successesAtRecovery;
     private int _failedCalls;
     private bool _wasOutageAtCheck;
     private bool _isOutageLocal;
     private bool _isDraining;
+
+    // A round that begins without new jobs notes where to look ahead. The worker does so only after a kept job has
+    // failed in that round, so that the end of a real outage does not cause a second call for a job.
+    private UndeliveredJobs? _undelivered;
+    private bool _hasRoundFailed;
 
     public ShareGroupSettings Group { get; set; } = new();
 
@@ -70,18 +56,13 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         get
         {
             int busy = _ready.Count + _running.Count;
-            int room = Math.Min(options.MaxConcurrency - busy, _expectsLateJobs ? 1 : int.MaxValue);
+            int room = Math.Min(options.MaxConcurrency - busy, _late.AreExpected ? 1 : int.MaxValue);
             room = _breaker.IsOpen ? Math.Min(room, _breaker.Allowance) : room;
-            bool isClosed = _isDraining || _pausing is not null || _alone is not null || _late.Count > 0 || IsFull()
-                || (_breaker.IsOpen && room <= 0);
+            bool isClosed =
+                _isDraining || _pausing is not null || _late.Any || IsFull() || (_breaker.IsOpen && room <= 0);
             return isClosed ? 0 : int.CreateSaturating((long)_waiting.Count + busy + room);
         }
     }
-
-    private bool HasRoom => Limit > _waiting.Count + _ready.Count + _running.Count;
-
-    private int SuccessesToOvertake =>
-        (int)Math.Clamp(10L * options.MaxConcurrency, Group.Window / 10, Group.Window / 4);
 
     public bool IsOutage(TimeSpan now) => _breaker.IsOutage(now);
 
@@ -91,16 +72,12 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
             ? _lastFailed
             : _waiting.Concat(_ready).Concat(_running).FirstOrDefault(job => job.Action == RecordErrorAction.Retry));
 
-    /// <summary>Returns the time for which a failed job waits. After its last attempt it waits briefly, too, because
-    /// its failure can be the first of an outage.</summary>
-    public TimeSpan DelayAfter(int attempt) => options.RetryDelays.Count == 0
-        ? TimeSpan.Zero
-        : options.RetryDelays[attempt >= Group.Attempts ? 0 : Math.Min(attempt, options.RetryDelays.Count) - 1];
+    public TimeSpan DelayAfter(int attempt) => _delays.DelayAfter(attempt, Group.Attempts);
 
     /// <summary>Takes the result of a regular check of the group's progress.</summary>
     public void Review(IReadOnlyList<ShareProgress> progress, TimeSpan now)
     {
-        Progress.Update(progress, Group.Window, HasRoom);
+        Progress.Update(progress, Group.Window, hasRoom: Limit > _waiting.Count + _ready.Count + _running.Count);
         _isOutageLocal = _wasOutageAtCheck && IsOutage(now) && Progress.OthersAdvance;
         _wasOutageAtCheck = IsOutage(now);
         if (_isOutageLocal)
@@ -109,26 +86,22 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         }
     }
 
-    public void Add(ConsumerRecord record)
+    public void Add(Job job)
     {
-        bool isKnown = record.DeliveryCount > 1 && WasReleased(record);
-        Job job = new(record) { SuccessesAtArrival = _successes, SuccessesAtFailure = isKnown ? _successes : null };
-        _breaker.Admit();
-        Progress.OnOwnEvent();
-        if (!isKnown)
+        if (job.IsLookAhead)
         {
-            Progress.OnNewJob(record.TopicPartition);
+            _ready.Enqueue(job);
+            return;
         }
 
-        // A crash makes only as many jobs late as ran beside it. Far more come from restarts during an outage.
-        bool isLate = !isKnown && job.Attempt >= Group.FirstLateAttempt;
-        _lateInRow = isLate ? _lateInRow + 1 : 0;
-        _expectsLateJobs = isLate && (_lateInRow <= 2L * options.MaxConcurrency || job.Attempt >= Group.Attempts);
-        if (_expectsLateJobs)
+        bool hasFailedHere = job.Attempt > 1 && _history.HasFailed(job);
+        _breaker.Admit();
+        if (!hasFailedHere)
         {
-            _late.Add(job);
+            Progress.OnNewJob(job.Record.TopicPartition, isFirstDelivery: job.Attempt == 1);
         }
-        else
+
+        if (!_late.TryAdd(job, hasFailedHere, Group))
         {
             _ready.Enqueue(job);
         }
@@ -141,7 +114,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         (_isDraining, _pausing) = (true, null);
         _ready.Clear();
         _waiting.AddRange(ready.Where(job => job.Calls > 0));
-        Array.ForEach(Array.FindAll(ready, job => job.Calls == 0), _ready.Enqueue);
+        Array.ForEach(Array.FindAll(ready, job => job is { Calls: 0, IsLookAhead: false }), _ready.Enqueue);
     }
 
     /// <summary>Ends the waits that are over.</summary>
@@ -156,38 +129,43 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         List<Job> released = [];
         _waiting.RemoveAll(job =>
         {
-            bool isDue = now >= job.DueAt || (job.Action != RecordErrorAction.Retry && IsHurried(job, now)
-                && _furthest.LeadOver(job.Record) >= 0.9 * Group.Window);
-            if (!isDue || (job.Action == RecordErrorAction.Retry ? _breaker.IsOpen : !MayRelease(job)))
-            {
-                return false;
-            }
-
-            if (job.Action == RecordErrorAction.Retry)
+            if (job.Action == RecordErrorAction.Retry && now >= job.DueAt && !_breaker.IsOpen)
             {
                 _ready.Enqueue(job);
-            }
-            else
-            {
-                Release(job, now);
-                released.Add(job);
+                return true;
             }
 
-            return true;
+            if (job.Action != RecordErrorAction.Retry && IsDue(job, now) && MayRelease(job))
+            {
+                released.Add(job);
+                return true;
+            }
+
+            return false;
         });
+        released.ForEach(job => OnReleased(job, now));
         if (_breaker.BeginRound(now) is > 0 and int count)
         {
-            Spare([.. Streak().OrderBy(job => job.Calls).ThenByDescending(job => job.CallNumber).Take(count)]);
+            (_undelivered, _hasRoundFailed) = (FindUndelivered(), false);
+            CallAgain([.. Streak().OrderBy(job => job.Calls).ThenByDescending(job => job.CallNumber).Take(count)]);
         }
 
         return released;
+    }
+
+    /// <summary>Returns the jobs from which the worker should now read one and <see cref="Add"/> it, or null.</summary>
+    public UndeliveredJobs? TakeLookAhead()
+    {
+        UndeliveredJobs? due = _hasRoundFailed && _breaker.SuspectsOutage && !_isDraining ? _undelivered : null;
+        _undelivered = due is null ? _undelivered : null;
+        return due;
     }
 
     /// <summary>Returns the job whose call starts now, or null. Report its end with <see cref="Succeed"/>,
     /// <see cref="Fail"/> or <see cref="Remove"/>.</summary>
     public Job? StartNext(TimeSpan now)
     {
-        _alone = now < _alone?.Until ? _alone : null;
+        bool isLateJobRunning = _late.IsOneRunning(now);
         Job? job = null;
         if (_running.Count >= options.MaxConcurrency)
         {
@@ -198,13 +176,9 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         {
             job = now >= _pausing.DueAt && !_running.Contains(_pausing) ? _pausing : null;
         }
-        else if (_alone is null && !_ready.TryDequeue(out job) && _late.Count > 0)
+        else if (!isLateJobRunning && !_ready.TryDequeue(out job))
         {
-            // Late jobs that came together still share a crash. The order turns with each attempt, so that those
-            // behind the fatal one go first the next time.
-            job = _late.MinBy(late => late.Attempt % 2 == 0 ? -late.Record.Offset : late.Record.Offset)!;
-            _late.Remove(job);
-            _alone = (job, now + options.ShareConsumer.MaxPollInterval);
+            job = _late.StartNext(now);
         }
 
         if (job is not null)
@@ -219,27 +193,22 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     public void Succeed(Job job, TimeSpan now)
     {
         Remove(job);
-        if (job is { Attempt: 1, Calls: 1 })
-        {
-            _furthest.Add(job.Record, SuccessesToOvertake);
-        }
-
-        (_successes, _failedCalls) = (_successes + 1, 0);
-        _successesAtRecovery = job.IsSpared ? _successes : _successesAtRecovery;
+        _history.AddSuccess(job);
+        _failedCalls = 0;
         bool wasOutage = _breaker.IsOutage(now);
         if (_breaker.TryClose(job.CallNumber))
         {
-            (_wasOutageAtCheck, _isOutageLocal) = (false, false);
-            Spare(wasOutage && !_isDraining ? [.. Streak()] : []);
+            (_wasOutageAtCheck, _isOutageLocal, _undelivered) = (false, false, null);
+            CallAgain(wasOutage && !_isDraining ? [.. Streak()] : []);
             _waiting.ForEach(waiting => waiting.IsInStreak = false);
         }
     }
 
     /// <summary>Lets a job wait after a failed call.</summary>
-    /// <param name="hasOutageSign">True if the exception is typical of an outage, such as a timeout.</param>
-    public void Fail(Job job, bool hasOutageSign, TimeSpan now)
+    /// <param name="isTypicalOfOutage">True if the exception is typical of an outage, such as a timeout.</param>
+    public void Fail(Job job, bool isTypicalOfOutage, TimeSpan now)
     {
-        Remove(job);
+        EndCall(job);
         bool isInPlace = job.Action is RecordErrorAction.Retry or RecordErrorAction.Pause;
         job.DueAt = now + (isInPlace ? RetryPause : DelayAfter(job.Attempt));
         (_lastFailed, _failedCalls) = (job, _failedCalls + 1);
@@ -255,66 +224,76 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
             return;
         }
 
-        bool isEvidence = job.Action != RecordErrorAction.RetryLater && IsEvidence(job);
-        if (isEvidence)
+        bool isSignOfOutage = _history.AddFailure(job) && job.Action != RecordErrorAction.RetryLater;
+        if (isSignOfOutage)
         {
-            _breaker.Count(hasOutageSign, _calls, now);
+            _breaker.Count(isTypicalOfOutage, _calls, now);
         }
 
-        if (isEvidence || (job.IsSpared && !isInPlace))
+        if (isSignOfOutage || (job.IsKept && !isInPlace))
         {
             _breaker.Postpone(now);
         }
 
-        (job.SuccessesAtFailure, job.IsInStreak) = (_successes, _breaker.HasStreak);
+        _hasRoundFailed |= job.IsKept;
+        job.IsInStreak = _breaker.HasStreak;
         _waiting.Add(job);
     }
 
     /// <summary>Ends a call that shows nothing about an outage, such as that of a rejected job.</summary>
     public void Remove(Job job)
     {
+        EndCall(job);
+        Progress.OnFinished();
+    }
+
+    private void EndCall(Job job)
+    {
         _running.Remove(job);
-        Progress.OnOwnEvent();
-        _alone = _alone?.Job == job ? null : _alone;
+        _late.OnEnded(job);
         _pausing = _pausing == job ? null : _pausing;
     }
 
-    /// <summary>Returns true if a failure says something about the handler's dependencies, and not only about its job.
+    private bool IsDue(Job job, TimeSpan now) =>
+        now >= job.DueAt || (_delays.IsShortened(job, now) && _history.LeadOver(job) >= 0.9 * Group.Window);
+
+    /// <summary>Returns true if there is no outage, or if the rest of the group suggests that the server works.
     /// </summary>
-    private bool IsEvidence(Job job)
+    /// <remarks>Finished offsets can mislead: the markers of transactions can fill half of a window, and a server with
+    /// a quota lets other instances advance while this one fails. So the fewer attempts a job has left, the more
+    /// offsets behind it must be finished.</remarks>
+    private bool MayRelease(Job job) => job.Attempt switch
     {
-        if (job.SuccessesAtFailure is { } before)
+        _ when !_breaker.SuspectsOutage => true,
+        var attempt when attempt >= Group.Attempts - 1 => Progress.FinishedBehind(job) >= 0.95 * Group.Window,
+        1 => _isOutageLocal || Progress.FinishedBehind(job) > 0,
+        _ => _isOutageLocal || Progress.FinishedBehind(job) >= 0.6 * Group.Window,
+    };
+
+    private void OnReleased(Job job, TimeSpan now)
+    {
+        _history.AddRelease(job, isBad: !_breaker.SuspectsOutage);
+        if (job.Attempt >= Group.Attempts)
         {
-            // If another spared job has succeeded since, the outage was real, and this failure can begin the next one.
-            return job.IsSpared && before < _successesAtRecovery;
+            Progress.OnFinished();
+            _delays.OnGivenUp(job, now);
         }
-
-        // A job that ran while many others came and succeeded is probably bad, as with a query that times out.
-        bool isSlow = _successes - job.SuccessesAtArrival - options.MaxConcurrency >= CircuitBreaker.OpeningStreak;
-
-        // A redelivered job has failed in another instance. That was no outage if new jobs behind it have succeeded.
-        // Near its last attempt, the job gets the benefit of the doubt if all calls fail here too.
-        bool isInDoubt = job.Attempt >= Group.Attempts - 1 && _failedCalls >= CircuitBreaker.OpeningStreak;
-        return !isSlow && !(job.Attempt > 1 && _furthest.LeadOver(job.Record) > 0 && !isInDoubt);
     }
 
-    private bool MayRelease(Job job)
+    /// <summary>Returns the jobs behind the kept ones in a partition from which no new job can come, or null.</summary>
+    private UndeliveredJobs? FindUndelivered()
     {
-        // The signs of a local outage can mislead, so they never cost a job its last two attempts.
-        if (!_breaker.SuspectsOutage || (_isOutageLocal && job.Attempt < Group.Attempts - 1))
-        {
-            return true;
-        }
-
-        ShareProgress? blocked = Progress.Blocked.FirstOrDefault(it => it.Partition == job.Record.TopicPartition);
-        if (blocked is not null && _furthest.HaveOvertaken(job.Record, SuccessesToOvertake)
-            && (job.Attempt == 1 || WasReleased(job.Record) || blocked.Finished >= Group.Window / 2))
-        {
-            _breaker.Allowance++; // for its redelivery
-            return true;
-        }
-
-        return blocked?.IsOvertaken(job.Record.Offset, Group.Window) == true;
+        bool isFull = IsFull();
+        UndeliveredJobs[] candidates =
+        [
+            .. from progress in isFull ? Progress.Standing : Progress.Blocked
+               let kept = _waiting.FindAll(job => job.Record.TopicPartition == progress.Partition)
+               where kept.Count > 0 && !kept.Exists(MayRelease)
+               let first = Math.Max(kept.Max(job => job.Record.Offset) + 1, isFull ? 0 : progress.Start + Group.Window)
+               where first < progress.End
+               select new UndeliveredJobs(progress.Partition, first, progress.End),
+        ];
+        return candidates is [] ? null : candidates[_breaker.Rounds % candidates.Length];
     }
 
     // In an outage only the jobs of the streak count. The others cannot leave then, and must not prevent the rounds.
@@ -332,42 +311,17 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         return jobs >= MaxWaitingJobs || bytes >= MaxWaitingBytes;
     }
 
-    private bool WasReleased(ConsumerRecord record) => _released.ContainsKey((record.TopicPartition, record.Offset));
-
-    private bool IsHurried(Job job, TimeSpan now) =>
-        _hurriesUntil.Count > 0 && now < _hurriesUntil.GetValueOrDefault(job.ErrorType);
-
     private IEnumerable<Job> Streak() => _waiting.Where(job => job.IsInStreak);
 
     /// <summary>Calls waiting jobs again, without a new delivery.</summary>
-    private void Spare(HashSet<Job> jobs)
+    private void CallAgain(HashSet<Job> jobs)
     {
         foreach (Job job in jobs.OrderBy(job => job.Record.Offset))
         {
-            job.IsSpared = true;
+            job.IsKept = true;
             _ready.Enqueue(job);
         }
 
         _waiting.RemoveAll(jobs.Contains);
-    }
-
-    private void Release(Job job, TimeSpan now)
-    {
-        Progress.OnOwnEvent();
-        if (job.Attempt >= Group.Attempts && options.HasDefaultDelays && !IsHurried(job, now))
-        {
-            _hurriesUntil[job.ErrorType] = now + HurryTime;
-        }
-
-        if (_isOutageLocal)
-        {
-            return; // nothing has shown that the job is bad
-        }
-
-        _released[(job.Record.TopicPartition, job.Record.Offset)] = true;
-        if (_released.Count > MaxRemembered)
-        {
-            _released.RemoveAt(0);
-        }
     }
 }

@@ -6,22 +6,36 @@ internal sealed class ProgressHistory
 {
     private readonly HashSet<TopicPartition> _delivering = [];
     private Dictionary<TopicPartition, ShareProgress> _previous = [];
-    private long _ownEvents;
+    private ShareProgress[] _blocked = [];
+
+    // The most offsets that this member's own work can have finished since the previous check.
+    private long _ownOffsets;
 
     /// <summary>The partitions whose oldest unfinished job is still the same.</summary>
     public IReadOnlyList<ShareProgress> Standing { get; private set; } = [];
 
     /// <summary>The partitions from which the broker delivers no new job, because their window is full.</summary>
-    public IReadOnlyList<ShareProgress> Blocked { get; private set; } = [];
+    public IReadOnlyList<ShareProgress> Blocked => _blocked;
 
     /// <summary>True if the group has finished more offsets than this member can account for.</summary>
     public bool OthersAdvance { get; private set; }
 
-    public void OnNewJob(TopicPartition partition) => _delivering.Add(partition);
-
-    /// <summary>Counts a delivery, a call or a release. Each can finish an offset: a job, or a transaction's marker.
+    /// <summary>Returns the least number of finished offsets behind a job; zero unless its partition is blocked.
     /// </summary>
-    public void OnOwnEvent() => _ownEvents++;
+    public long FinishedBehind(Job job) =>
+        Array.Find(_blocked, it => it.Partition == job.Record.TopicPartition) is { } blocked
+            ? blocked.Finished - (job.Record.Offset - blocked.Start)
+            : 0;
+
+    /// <param name="isFirstDelivery">True if the broker may have finished a transaction's marker behind the job.
+    /// </param>
+    public void OnNewJob(TopicPartition partition, bool isFirstDelivery)
+    {
+        _delivering.Add(partition);
+        _ownOffsets += isFirstDelivery ? 1 : 0;
+    }
+
+    public void OnFinished() => _ownOffsets++;
 
     /// <param name="hasRoom">True if the worker has a free slot.</param>
     public void Update(IReadOnlyList<ShareProgress> progress, int window, bool hasRoom)
@@ -31,13 +45,13 @@ internal sealed class ProgressHistory
         bool isStarved = hasRoom && _delivering.Count == 0;
         ShareProgress[] known = [.. progress.Where(it => _previous.ContainsKey(it.Partition))];
         Standing = [.. known.Where(it => it.Start < it.End && it.Start == _previous[it.Partition].Start)];
-        Blocked =
+        _blocked =
         [
             .. Standing.Where(it => it.End - it.Start > window && !_delivering.Contains(it.Partition)
                 && (isStarved || it.Finished >= 0.9 * window)),
         ];
-        OthersAdvance = known.Sum(it => it.FinishedSince(_previous[it.Partition])) > _ownEvents;
-        (_previous, _ownEvents) = (progress.ToDictionary(it => it.Partition), 0);
+        OthersAdvance = known.Sum(it => it.FinishedSince(_previous[it.Partition])) > _ownOffsets;
+        (_previous, _ownOffsets) = (progress.ToDictionary(it => it.Partition), 0);
         _delivering.Clear();
     }
 }

@@ -37,4 +37,12 @@ internal static partial class QueueLogMessages
     [LoggerMessage(37, LogLevel.Information, "The worker cannot read the settings of share group {Group}, and assumes "
         + "Kafka's defaults. It needs DESCRIBE_CONFIGS on the group: {Reason}")]
     public static partial void SettingsUnknown(ILogger logger, string group, string reason);
+
+    [LoggerMessage(38, LogLevel.Warning, "The failed jobs keep the broker from delivering new ones, so the worker has "
+        + "read the job at {Partition} offset {Offset} ahead of its delivery. That job has succeeded, so there is no "
+        + "outage. If the broker delivers it to another instance, it is handled a second time")]
+    public static partial void HandledAhead(ILogger logger, TopicPartition partition, long offset);
+
+    [LoggerMessage(39, LogLevel.Warning, "The worker cannot read a job of {Partition} ahead of its delivery: {Reason}")]
+    public static partial void LookAheadFailed(ILogger logger, TopicPartition partition, string reason);
 }

@@ -18,6 +18,7 @@ internal sealed class QueuePump : IAsyncDisposable
     private readonly ProgressMonitor _monitor;
     private readonly WorkerMetrics _metrics;
     private readonly CallWatch _watch;
+    private readonly LookAhead _lookAhead;
     private readonly long _began;
     private readonly CancellationTokenSource _closing = new();
     private readonly CancellationTokenSource _aborted = new();
@@ -27,6 +28,7 @@ internal sealed class QueuePump : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly JobScheduler _jobs;
     private (int Limit, CancellationTokenSource Interruption)? _poll;
+    private Task _lookingAhead = Task.CompletedTask;
     private TaskCompletionSource? _drained;
     private ExceptionDispatchInfo? _failure;
     private bool _isOutage;
@@ -38,6 +40,7 @@ internal sealed class QueuePump : IAsyncDisposable
         _monitor = new(consumer, services.Admin, options, _state);
         _metrics = new(options.ShareConsumer, options.ShareConsumer.GroupId);
         _watch = new(options.ShareConsumer.MaxPollInterval, TimeProvider.System, _state);
+        _lookAhead = new(options.ShareConsumer, _state.Logger);
         consumer.OnAcknowledged = _monitor.OnAcknowledged;
     }
 
@@ -109,7 +112,7 @@ internal sealed class QueuePump : IAsyncDisposable
         }
 
         await _consumer.DisposeAsync();
-        await _monitoring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_monitoring, _lookingAhead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _watch.Dispose();
         _closing.Dispose();
         _aborted.Dispose();
@@ -155,10 +158,31 @@ internal sealed class QueuePump : IAsyncDisposable
         _jobs.Group = _monitor.Settings;
         foreach (ConsumerRecord record in records)
         {
-            _jobs.Add(record);
+            Job job = new(record);
+            if (_lookAhead.TakeHandled(job))
+            {
+                GiveBack(job, AcknowledgeType.Accept);
+            }
+            else
+            {
+                _jobs.Add(job);
+            }
         }
 
         Advance();
+    }
+
+    private async Task LookAheadAsync(UndeliveredJobs jobs)
+    {
+        Job? job = await _lookAhead.ReadAsync(jobs, _closing.Token);
+        lock (_lock)
+        {
+            if (job is not null && _jobs.IsOutage(Now) && !_closing.IsCancellationRequested)
+            {
+                _jobs.Add(job);
+                Advance();
+            }
+        }
     }
 
     /// <summary>Does all that the scheduler wants now. The caller holds the lock.</summary>
@@ -175,6 +199,11 @@ internal sealed class QueuePump : IAsyncDisposable
         {
             CancellationToken aborted = _aborted.Token;
             _ = Task.Run(() => CallAsync(job, aborted), CancellationToken.None);
+        }
+
+        if (_lookingAhead.IsCompleted && _jobs.TakeLookAhead() is { } undelivered)
+        {
+            _lookingAhead = Task.Run(() => LookAheadAsync(undelivered), CancellationToken.None);
         }
 
         if (_poll is var (limit, interruption) && limit != _jobs.Limit)
@@ -198,8 +227,9 @@ internal sealed class QueuePump : IAsyncDisposable
         try
         {
             Exception? error = await TryHandleAsync(job.Record, aborted);
-            RecordErrorAction? chosen =
-                error is null ? null : await _services.OnError(job.Record, error, job.Attempt, aborted);
+            RecordErrorAction? chosen = error is null || job.IsLookAhead
+                ? null
+                : await _services.OnError(job.Record, error, job.Attempt, aborted);
             lock (_lock)
             {
                 aborted.ThrowIfCancellationRequested();
@@ -244,19 +274,33 @@ internal sealed class QueuePump : IAsyncDisposable
         }
     }
 
-    private AcknowledgeType Succeed(Job job)
+    /// <returns>The acknowledgement to send now; null if the broker has not delivered the job.</returns>
+    private AcknowledgeType? Succeed(Job job)
     {
         _jobs.Succeed(job, Now);
         _metrics.Count(WorkerMetrics.Handled, job.Record);
-        return AcknowledgeType.Accept;
+        if (!job.IsLookAhead)
+        {
+            return AcknowledgeType.Accept;
+        }
+
+        _lookAhead.OnHandled(job);
+        QueueLogMessages.HandledAhead(_state.Logger, job.Record.TopicPartition, job.Record.Offset);
+        return null;
     }
 
     /// <returns>The acknowledgement to send now; null if the job waits.</returns>
     private AcknowledgeType? Fail(Job job, Exception error, RecordErrorAction? chosen)
     {
+        if (job.IsLookAhead)
+        {
+            _jobs.Remove(job); // it still has all its attempts
+            return null;
+        }
+
         // Without the handler's word, any exception can be from an outage. Some are typical of one.
         RecordErrorAction action = chosen ?? Outages.ActionFor(error, isOfBatch: false);
-        bool hasOutageSign = action == RecordErrorAction.WaitOrRetryLater;
+        bool isTypicalOfOutage = action == RecordErrorAction.WaitOrRetryLater;
         job.Action = chosen is null && action == RecordErrorAction.RetryLater
             ? RecordErrorAction.WaitOrRetryLater
             : action;
@@ -291,7 +335,7 @@ internal sealed class QueuePump : IAsyncDisposable
                 break;
         }
 
-        _jobs.Fail(job, hasOutageSign, Now);
+        _jobs.Fail(job, isTypicalOfOutage, Now);
         return null;
     }
 

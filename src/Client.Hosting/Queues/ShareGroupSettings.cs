@@ -12,7 +12,7 @@ internal sealed record ShareGroupSettings(
     /// <summary>The first attempt at which a job runs alone.</summary>
     public int FirstLateAttempt => Math.Max(2, (Attempts + 1) / 2);
 
-    /// <summary>What the broker does with a job that is given up, for the log.</summary>
+    /// <summary>The words with which the log says where a job goes when it is given up.</summary>
     public string Fate => DeadLetterTopic switch
     {
         null => "writes it to the group's dead letter topic, or drops it if there is none",

@@ -8,8 +8,4 @@ internal sealed record ShareProgress(TopicPartition Partition, long Start, long 
 {
     public long FinishedSince(ShareProgress earlier) =>
         Math.Max(0, Start + Finished - (earlier.Start + earlier.Finished + earlier.Uncertain));
-
-    /// <summary>Returns true if jobs behind an offset have succeeded. Transaction markers count as finished too, but
-    /// fill at most half of the window.</summary>
-    public bool IsOvertaken(long offset, int window) => Finished - (offset - Start) >= 0.6 * window;
 }

@@ -3,13 +3,16 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace KRaftSharp.Client.Hosting;
 
+/// <summary>The group for which an inbox remembers records.</summary>
+/// <param name="Retries">The topics from which a worker's retries come. A queue worker has none.</param>
+internal sealed record InboxGroup(string Id, RetryTopics? Retries = null);
+
 /// <summary>Remembers which records a worker has handled. The package for EF Core implements it.</summary>
 internal interface IInbox
 {
     /// <summary>Calls the handler, in a new scope, with those of the records that it has not handled before.</summary>
-    /// <param name="topics">The worker's group, and the topics from which its retries come.</param>
     Task HandleOnceAsync<TKey, TValue>(
-        IReadOnlyList<TypedRecord<TKey, TValue>> records, RetryTopics topics,
+        IReadOnlyList<TypedRecord<TKey, TValue>> records, InboxGroup group,
         Func<AsyncServiceScope, IReadOnlyList<TypedRecord<TKey, TValue>>, ValueTask> handle,
         CancellationToken cancellation);
 }

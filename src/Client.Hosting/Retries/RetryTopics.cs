@@ -11,10 +11,6 @@ internal sealed class RetryTopics(ResilientConsumerOptions options)
     /// <summary>The source topics and their retry topics.</summary>
     public IReadOnlyDictionary<string, RetryStage> Stages { get; } = StagesOf(options);
 
-    /// <summary>Returns the topics of a group whose retries stay in their own topic.</summary>
-    public static RetryTopics Without(string group, IReadOnlyList<string> topics) =>
-        new(new() { Consumer = new() { GroupId = group }, Topics = topics, RetryDelays = [] });
-
     private static Dictionary<string, RetryStage> StagesOf(ResilientConsumerOptions options)
     {
         string id = options.Consumer.GroupId!;

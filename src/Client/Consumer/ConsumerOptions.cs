@@ -10,6 +10,15 @@ namespace KRaftSharp.Client.Consumer;
 /// <summary>The options of a consumer. Each summary names Kafka's config key.</summary>
 public sealed record ConsumerOptions : ClientOptions
 {
+    public ConsumerOptions()
+    {
+    }
+
+    private ConsumerOptions(ClientOptions shared)
+        : base(shared)
+    {
+    }
+
     /// <summary><c>group.id</c>: the group that shares partitions and stores offsets. Default: null, for no
     /// group.</summary>
     public string? GroupId { get; init; }
@@ -101,6 +110,9 @@ public sealed record ConsumerOptions : ClientOptions
 
     /// <summary>True if the properties had librdkafka's <c>enable.auto.offset.store=false</c>.</summary>
     internal bool ExpectsOffsetStore { get; init; }
+
+    /// <summary>Creates default options with the cluster, login and timeouts of another client.</summary>
+    public static ConsumerOptions FromClient(ClientOptions shared) => new(shared);
 
     /// <summary>Creates options from Kafka's consumer properties, with Kafka's keys, units, defaults and
     /// errors.</summary>

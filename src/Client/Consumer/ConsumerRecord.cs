@@ -59,7 +59,7 @@ public sealed class ConsumerRecord
     public int LeaderEpoch { get; }
 
     /// <summary>The number of deliveries, including this one; null outside share groups.</summary>
-    public int? DeliveryCount { get; }
+    public int? DeliveryCount { get; private set; }
 
     /// <summary>The key; null if the record has none.</summary>
     public ReadOnlyMemory<byte>? Key { get; }
@@ -79,6 +79,14 @@ public sealed class ConsumerRecord
     {
         var copy = (ConsumerRecord)MemberwiseClone();
         copy.TimestampMs = timestampMs;
+        return copy;
+    }
+
+    /// <summary>Returns a copy with another <see cref="DeliveryCount"/>. It shares the bytes.</summary>
+    public ConsumerRecord WithDeliveryCount(int deliveryCount)
+    {
+        var copy = (ConsumerRecord)MemberwiseClone();
+        copy.DeliveryCount = deliveryCount;
         return copy;
     }
 

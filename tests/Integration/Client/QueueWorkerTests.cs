@@ -165,6 +165,23 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task BadJobs_FillTheWindow_AreGivenUpAndEachGoodJobRunsOnce()
+    {
+        await SetAsync("share.partition.max.record.locks", "100");
+        _handle = (value, _) => value == "bad" ? throw new FormatException() : Task.CompletedTask;
+        string[] good = [.. Enumerable.Range(100, 30).Select(number => $"{number}")];
+        await ProduceAsync(string.Join(' ', [.. Enumerable.Repeat("bad", 110), .. good]));
+
+        await StartAsync("MaxConcurrency=8", "OutageGracePeriod=00:00:01", "RetryDelays=00:00:00.01");
+
+        await Wait.UntilAsync(() => CountLines("is given up") >= 100 && _calls.Count(IsGood) >= good.Length);
+        Assert.Equal(good.Select(value => $"{value}#1"), _calls.Where(IsGood).Order());
+        Assert.NotEqual(0, CountLines("ahead of its delivery", "has succeeded"));
+
+        static bool IsGood(string call) => !call.StartsWith("bad", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Group_IsForbiddenForAWhile_HealthNamesItAndTheWorkerContinues()
     {
         await ProduceAsync("a");

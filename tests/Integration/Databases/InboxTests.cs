@@ -221,7 +221,7 @@ public abstract class InboxTests(DatabaseFixture? server) : Shop(server)
     internal static Task HandleAsync(IHost host, string[] values, Func<ShopDb, Task> beforeCommit) =>
         new Inbox(new(typeof(ShopDb), host.Services), TimeSpan.FromDays(1)).HandleOnceAsync<string, string>(
             [.. values.Select((value, offset) => new TypedRecord<string, string>("a", value, new("t", 0, offset)))],
-            new(new ResilientConsumerOptions { Consumer = new() { GroupId = "g" }, Topics = ["t"] }),
+            new InboxGroup("g"),
             (scope, fresh) =>
             {
                 ShopDb db = scope.ServiceProvider.GetRequiredService<ShopDb>();

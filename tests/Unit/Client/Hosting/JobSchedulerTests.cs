@@ -20,8 +20,8 @@ public sealed class JobSchedulerTests
         foreach (int seed in Enumerable.Range(GeneratedValues.First(1), 40))
         {
             Random random = new(seed);
-            ModelQueue queue = new(concurrency: 1 << random.Next(6), instances: random.Next(1, 4)) { End = 4500 };
-            (int runFrom, int runLength) = (random.Next(4000), random.Next(2) * random.Next(400));
+            ModelQueue queue = new(concurrency: 1 << random.Next(6), instances: random.Next(1, 4)) { End = 6500 };
+            (int runFrom, int runLength) = (random.Next(4000), ((int[])[0, 30, 400, 2400])[random.Next(4)]);
             int perThousand = ((int[])[0, 1, 20, 300])[random.Next(4)];
             Outcome failure = random.Next(2) == 0 ? Outcome.Timeout : Outcome.Exception;
             HashSet<int> bad =
@@ -62,6 +62,7 @@ public sealed class JobSchedulerTests
         Assert.False(queue.Run(Minute, () => queue.GivenUp.Count > 0));
         Assert.True(queue.Run(30, () => queue.IsEmpty));
         Assert.Equal([30], queue.GivenUp);
+        Assert.Equal(0, queue.SuccessesAhead);
     }
 
     [Fact]
@@ -106,6 +107,32 @@ public sealed class JobSchedulerTests
     }
 
     [Theory]
+    [InlineData(2100, 1, 7)]
+    [InlineData(2100, 3, 9)]
+    [InlineData(10_000, 1, 16)]
+    [Trait("Category", "Slow")]
+    public void BadJobs_FillTheWindow_AreGivenUpAfterAJobFromBeyondItHasSucceeded(int count, int instances, int minutes)
+    {
+        ModelQueue queue = new(8, instances) { End = count + 1000, Call = (job, _) => Fails(job < count, false) };
+
+        Assert.True(queue.Run(minutes * Minute, () => queue.Handled.Count == 1000), $"{queue.Handled.Count}");
+        Assert.InRange(queue.SuccessesAhead, 1, 10);
+    }
+
+    [Theory]
+    [InlineData(1, 1000, 5)]
+    [InlineData(3, 1000, 5)]
+    [InlineData(3, 20_000, 50)]
+    public void BadJobs_AmongGoodOnes_AreGivenUpWithoutFurtherJobsOrSecondCalls(int instances, int jobs, int every)
+    {
+        ModelQueue queue = new(8, instances) { End = jobs };
+        queue.Call = (job, _) => Fails(job % every == 2 && job < jobs - 50, isTimeout: true);
+
+        Assert.True(queue.Run(5 * Minute, () => queue.IsEmpty));
+        Assert.Equal(0, queue.SuccessesAhead);
+    }
+
+    [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]
     [InlineData(300, false)]
@@ -123,8 +150,7 @@ public sealed class JobSchedulerTests
         queue.Call = (_, _) => Outcome.Success;
 
         Assert.True(queue.Run(Minute, () => queue.IsEmpty));
-        Assert.Empty(queue.GivenUp);
-        Assert.False(queue.IsDegraded);
+        Assert.Equal((0, 0, false), (queue.GivenUp.Count, queue.SuccessesAhead, queue.IsDegraded));
     }
 
     [Theory]
@@ -155,6 +181,20 @@ public sealed class JobSchedulerTests
         queue.DurationMs = (_, by) => by == 0 ? 1 : jobMs;
 
         Assert.True(queue.Run((4 * jobMs) + (3 * Minute), () => queue.Handled.Count >= 3990));
+        Assert.Empty(queue.GivenUp);
+    }
+
+    [Theory]
+    [InlineData(170)]
+    [InlineData(200)]
+    [InlineData(400)]
+    [Trait("Category", "Slow")]
+    public void Instance_KeepsFailingAfterAnOutage_TheOtherGetsItsJobs(int seconds)
+    {
+        ModelQueue queue = new(8, instances: 2) { End = 5000 };
+        queue.Call = (_, by) => Fails(by == 0 || queue.NowMs < seconds * 1000, isTimeout: false);
+
+        Assert.True(queue.Run(seconds + (3 * Minute), () => queue.Handled.Count >= 4900));
         Assert.Empty(queue.GivenUp);
     }
 
@@ -279,7 +319,7 @@ public sealed class JobSchedulerTests
         ShareProgress[] backlog = [new(new("t", 0), Start: 17, End: 9000, Finished: 0, Uncertain: 0)];
         history.Update(backlog, window: 2000, hasRoom: true);
 
-        history.OnNewJob(new("t", 1));
+        history.OnNewJob(new("t", 1), isFirstDelivery: true);
         history.Update(backlog, window: 2000, hasRoom: true);
         Assert.Empty(history.Blocked);
 

@@ -20,6 +20,7 @@ internal sealed class ModelQueue
     private readonly Random _turns = new(1);
     private int _start;
     private int _next;
+    private int _lookAheads;
 
     public ModelQueue(int concurrency, int instances = 1)
     {
@@ -49,6 +50,9 @@ internal sealed class ModelQueue
     public RecordErrorAction Action { get; set; } = RecordErrorAction.WaitOrRetryLater;
 
     public int Calls { get; private set; }
+
+    /// <summary>The jobs that were handled ahead of their delivery. Another instance can handle each again.</summary>
+    public int SuccessesAhead { get; private set; }
 
     public HashSet<int> Handled { get; } = [];
 
@@ -116,7 +120,23 @@ internal sealed class ModelQueue
             _next = Math.Max(_next, job + 1);
             instance.Held.Add(job);
             int count = _deliveries[job] = _deliveries.GetValueOrDefault(job) + 1;
-            instance.Jobs.Add(new ConsumerRecord("t", 0, job, deliveryCount: count));
+            if (instance.HandledAhead.Remove(job))
+            {
+                Finish(instance, job);
+            }
+            else
+            {
+                instance.Jobs.Add(new(new ConsumerRecord("t", 0, job, deliveryCount: count)));
+            }
+        }
+
+        if (instance.Jobs.TakeLookAhead() is { } undelivered)
+        {
+            long offset = undelivered.Choose(_lookAheads++, _turns);
+            if (!instance.HandledAhead.Contains((int)offset))
+            {
+                instance.Jobs.Add(new(new ConsumerRecord("t", 0, offset, deliveryCount: 1)) { IsLookAhead = true });
+            }
         }
 
         while (instance.Jobs.StartNext(Now) is { } job)
@@ -132,20 +152,33 @@ internal sealed class ModelQueue
         int offset = (int)job.Record.Offset;
         switch (_instances[instance.Index] == instance ? Call(offset, instance.Index) : (Outcome?)null)
         {
+            case Outcome.Success when job.IsLookAhead:
+                instance.Jobs.Succeed(job, Now);
+                instance.HandledAhead.Add(offset);
+                SuccessesAhead++;
+                break;
             case Outcome.Success:
                 instance.Jobs.Succeed(job, Now);
-                instance.Held.Remove(offset);
-                Assert.True(Handled.Add(offset), $"job {offset} was handled twice");
-                MoveStart();
+                Finish(instance, offset);
                 break;
             case Outcome.Crash:
                 Restart(instance.Index);
                 break;
+            case not null when job.IsLookAhead:
+                instance.Jobs.Remove(job);
+                break;
             case { } failure:
                 (job.Action, job.Error) = (Action, failure == Outcome.Timeout ? new TimeoutException() : null);
-                instance.Jobs.Fail(job, hasOutageSign: failure == Outcome.Timeout, Now);
+                instance.Jobs.Fail(job, isTypicalOfOutage: failure == Outcome.Timeout, Now);
                 break;
         }
+    }
+
+    private void Finish(Instance instance, int job)
+    {
+        instance.Held.Remove(job);
+        Assert.True(Handled.Add(job), $"job {job} was handled twice");
+        MoveStart();
     }
 
     private void Release(Instance instance, int job)
@@ -176,5 +209,7 @@ internal sealed class ModelQueue
         public JobScheduler Jobs => jobs;
 
         public HashSet<int> Held { get; } = [];
+
+        public HashSet<int> HandledAhead { get; } = [];
     }
 }

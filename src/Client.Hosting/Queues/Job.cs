@@ -24,13 +24,16 @@ internal sealed class Job(ConsumerRecord record)
     /// <summary>True for a job that the broker has not delivered, and that <see cref="LookAhead"/> has read.</summary>
     public bool IsLookAhead { get; init; }
 
-    /// <summary>True if it has failed since the current streak of failures began.</summary>
+    /// <summary>True if it belongs to the current streak of failures, and so is called again in its rounds.</summary>
     public bool IsInStreak { get; set; }
 
     /// <summary>True once it was kept during an outage, and has got another call in the same attempt.</summary>
     public bool IsKept { get; set; }
 
     public Exception? Error { get; set; }
+
+    /// <summary>True if its last exception is typical of an outage, such as a timeout.</summary>
+    public bool HasErrorOfOutage { get; set; }
 
     public Type ErrorType => Error?.GetType() ?? typeof(Exception);
 

@@ -77,7 +77,10 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     /// <summary>Takes the result of a regular check of the group's progress.</summary>
     public void Review(IReadOnlyList<ShareProgress> progress, TimeSpan now)
     {
-        Progress.Update(progress, Group.Window, hasRoom: Limit > _waiting.Count + _ready.Count + _running.Count);
+        // A new group has no offset before its first acknowledgement. The oldest job of this worker stands in for it.
+        ShareProgress[] known =
+            [.. progress.Select(it => it.Start >= 0 ? it : it with { Start = OldestIn(it.Partition) ?? it.End })];
+        Progress.Update(known, Group.Window, hasRoom: Limit > _waiting.Count + _ready.Count + _running.Count);
         _isOutageLocal = _wasOutageAtCheck && IsOutage(now) && Progress.OthersAdvance;
         _wasOutageAtCheck = IsOutage(now);
         if (_isOutageLocal)
@@ -205,8 +208,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     }
 
     /// <summary>Lets a job wait after a failed call.</summary>
-    /// <param name="isTypicalOfOutage">True if the exception is typical of an outage, such as a timeout.</param>
-    public void Fail(Job job, bool isTypicalOfOutage, TimeSpan now)
+    public void Fail(Job job, TimeSpan now)
     {
         EndCall(job);
         bool isInPlace = job.Action is RecordErrorAction.Retry or RecordErrorAction.Pause;
@@ -227,7 +229,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         bool isSignOfOutage = _history.AddFailure(job) && job.Action != RecordErrorAction.RetryLater;
         if (isSignOfOutage)
         {
-            _breaker.Count(isTypicalOfOutage, _calls, now);
+            _breaker.Count(job.HasErrorOfOutage, _calls, now);
         }
 
         if (isSignOfOutage || (job.IsKept && !isInPlace))
@@ -236,7 +238,8 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         }
 
         _hasRoundFailed |= job.IsKept;
-        job.IsInStreak = _breaker.HasStreak;
+        job.IsInStreak =
+            _breaker.HasStreak && (isSignOfOutage || job.HasErrorOfOutage || job.IsKept || _breaker.IsOpen);
         _waiting.Add(job);
     }
 
@@ -257,14 +260,17 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private bool IsDue(Job job, TimeSpan now) =>
         now >= job.DueAt || (_delays.IsShortened(job, now) && _history.LeadOver(job) >= 0.9 * Group.Window);
 
-    /// <summary>Returns true if there is no outage, or if the rest of the group suggests that the server works.
-    /// </summary>
+    // Two bad jobs at the end of an idle queue look like an outage. They must not hold back the earlier bad ones.
+    private bool LooksBad(Job job) => !_breaker.SuspectsOutage
+        || (!_breaker.IsOpen && job is { IsInStreak: false, HasErrorOfOutage: false });
+
+    /// <summary>Returns true for a bad job, or if the rest of the group suggests that the server works.</summary>
     /// <remarks>Finished offsets can mislead: the markers of transactions can fill half of a window, and a server with
     /// a quota lets other instances advance while this one fails. So the fewer attempts a job has left, the more
     /// offsets behind it must be finished.</remarks>
     private bool MayRelease(Job job) => job.Attempt switch
     {
-        _ when !_breaker.SuspectsOutage => true,
+        _ when LooksBad(job) => true,
         var attempt when attempt >= Group.Attempts - 1 => Progress.FinishedBehind(job) >= 0.95 * Group.Window,
         1 => _isOutageLocal || Progress.FinishedBehind(job) > 0,
         _ => _isOutageLocal || Progress.FinishedBehind(job) >= 0.6 * Group.Window,
@@ -272,7 +278,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
 
     private void OnReleased(Job job, TimeSpan now)
     {
-        _history.AddRelease(job, isBad: !_breaker.SuspectsOutage);
+        _history.AddRelease(job, LooksBad(job));
         if (job.Attempt >= Group.Attempts)
         {
             Progress.OnFinished();
@@ -310,6 +316,9 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
 
         return jobs >= MaxWaitingJobs || bytes >= MaxWaitingBytes;
     }
+
+    private long? OldestIn(TopicPartition partition) => _waiting.Concat(_ready).Concat(_running)
+        .Where(job => job.Record.TopicPartition == partition).Min(job => (long?)job.Record.Offset);
 
     private IEnumerable<Job> Streak() => _waiting.Where(job => job.IsInStreak);
 

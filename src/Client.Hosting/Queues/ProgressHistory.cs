@@ -44,7 +44,7 @@ internal sealed class ProgressHistory
         // only a window of finished jobs counts as full.
         bool isStarved = hasRoom && _delivering.Count == 0;
         ShareProgress[] known = [.. progress.Where(it => _previous.ContainsKey(it.Partition))];
-        Standing = [.. known.Where(it => it.Start < it.End && it.Start == _previous[it.Partition].Start)];
+        Standing = [.. known.Where(it => it.Start + it.Finished < it.End && it.Start == _previous[it.Partition].Start)];
         _blocked =
         [
             .. Standing.Where(it => it.End - it.Start > window && !_delivering.Contains(it.Partition)

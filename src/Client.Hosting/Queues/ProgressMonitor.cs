@@ -174,9 +174,9 @@ internal sealed class ProgressMonitor(
         [
             .. from entry in offsets
                let offset = entry.Value.Value
-               where offset.StartOffset >= 0 && ends[entry.Key].IsOk && laterEnds[entry.Key].IsOk
+               where ends[entry.Key].IsOk && laterEnds[entry.Key].IsOk
                let end = ends[entry.Key].Value.Offset
-               let finished = offset.Lag < 0 ? 0 : end - offset.StartOffset - offset.Lag
+               let finished = offset.Lag < 0 || offset.StartOffset < 0 ? 0 : end - offset.StartOffset - offset.Lag
                select new ShareProgress(
                    entry.Key, offset.StartOffset, end, finished, laterEnds[entry.Key].Value.Offset - end),
         ];

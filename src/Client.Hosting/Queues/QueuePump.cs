@@ -300,7 +300,7 @@ internal sealed class QueuePump : IAsyncDisposable
 
         // Without the handler's word, any exception can be from an outage. Some are typical of one.
         RecordErrorAction action = chosen ?? Outages.ActionFor(error, isOfBatch: false);
-        bool isTypicalOfOutage = action == RecordErrorAction.WaitOrRetryLater;
+        job.HasErrorOfOutage = action == RecordErrorAction.WaitOrRetryLater;
         job.Action = chosen is null && action == RecordErrorAction.RetryLater
             ? RecordErrorAction.WaitOrRetryLater
             : action;
@@ -335,7 +335,7 @@ internal sealed class QueuePump : IAsyncDisposable
                 break;
         }
 
-        _jobs.Fail(job, isTypicalOfOutage, Now);
+        _jobs.Fail(job, Now);
         return null;
     }
 

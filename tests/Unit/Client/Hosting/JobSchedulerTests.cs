@@ -116,7 +116,7 @@ public sealed class JobSchedulerTests
         ModelQueue queue = new(8, instances) { End = count + 1000, Call = (job, _) => Fails(job < count, false) };
 
         Assert.True(queue.Run(minutes * Minute, () => queue.Handled.Count == 1000), $"{queue.Handled.Count}");
-        Assert.InRange(queue.SuccessesAhead, 1, 10);
+        Assert.InRange(queue.SuccessesAhead, 1, count / 200);
     }
 
     [Theory]
@@ -130,6 +130,16 @@ public sealed class JobSchedulerTests
 
         Assert.True(queue.Run(5 * Minute, () => queue.IsEmpty));
         Assert.Equal(0, queue.SuccessesAhead);
+    }
+
+    [Fact]
+    public void BadJobs_AtTheEndOfAnIdleQueue_DoNotHoldBackEarlierOnes()
+    {
+        ModelQueue queue = new(1) { End = 100, Call = (job, _) => Fails(job % 5 == 2 || job >= 98, false) };
+
+        queue.Run(2 * Minute);
+
+        Assert.Equal((19, true), (queue.GivenUp.Count, queue.IsDegraded));
     }
 
     [Theory]
@@ -325,6 +335,18 @@ public sealed class JobSchedulerTests
 
         history.Update(backlog, window: 2000, hasRoom: true);
         Assert.Equal(backlog, history.Blocked);
+    }
+
+    [Fact]
+    public void Partition_IsFinishedButItsStoredStartIsOld_IsNotBlocked()
+    {
+        ProgressHistory history = new();
+        ShareProgress[] finished = [new(new("t", 0), Start: 17, End: 2500, Finished: 2483, Uncertain: 0)];
+
+        history.Update(finished, window: 2000, hasRoom: true);
+        history.Update(finished, window: 2000, hasRoom: true);
+
+        Assert.Empty(history.Blocked);
     }
 
     [Fact]

@@ -21,6 +21,7 @@ internal sealed class ModelQueue
     private int _start;
     private int _next;
     private int _lookAheads;
+    private bool _hasAcknowledgements;
 
     public ModelQueue(int concurrency, int instances = 1)
     {
@@ -169,7 +170,8 @@ internal sealed class ModelQueue
                 break;
             case { } failure:
                 (job.Action, job.Error) = (Action, failure == Outcome.Timeout ? new TimeoutException() : null);
-                instance.Jobs.Fail(job, isTypicalOfOutage: failure == Outcome.Timeout, Now);
+                job.HasErrorOfOutage = failure == Outcome.Timeout;
+                instance.Jobs.Fail(job, Now);
                 break;
         }
     }
@@ -190,6 +192,7 @@ internal sealed class ModelQueue
 
     private void MoveStart()
     {
+        _hasAcknowledgements = true;
         while (Handled.Contains(_start) || GivenUp.Contains(_start))
         {
             _start++;
@@ -198,7 +201,8 @@ internal sealed class ModelQueue
 
     private void CheckProgress()
     {
-        ShareProgress progress = new(new("t", 0), _start, End, Handled.Count + GivenUp.Count - _start, Uncertain: 0);
+        int start = _hasAcknowledgements ? _start : -1;
+        ShareProgress progress = new(new("t", 0), start, End, Handled.Count + GivenUp.Count - _start, Uncertain: 0);
         Array.ForEach(_instances, instance => instance.Jobs.Review([progress], Now));
     }
 

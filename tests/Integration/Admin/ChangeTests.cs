@@ -45,7 +45,7 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
             ("""{"moves":[{"topic":"changed","partition":0,"replicas":[1]}]}""", 200, ""),
         ["put /v1/reassignments/throttle"] = ("""{"bytes_per_second":1000000}""", 200, ""),
         ["delete /v1/reassignments/throttle"] = (null, 200, ""),
-        ["delete /v1/brokers/{broker_id}"] = (null, 204, ""),
+        ["delete /v1/brokers/{broker_id}"] = (null, 400, ""),
         ["post /v1/brokers/{broker_id}:fence"] = (null, 200, "force=true"),
         ["post /v1/brokers/{broker_id}:unfence"] = (null, 409, ""),
         ["post /v1/brokers/{broker_id}:drain"] = (null, 200, ""),

@@ -229,7 +229,7 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
 
     /// <summary>Each of these calls succeeds in a released front end, so that one may only warn.</summary>
     [Theory]
-    [InlineData("cluster unregister 1", "DELETE /v1/brokers/1?dry_run=true", "Broker 1 is running")]
+    [InlineData("cluster unregister 1", "DELETE /v1/brokers/1?dry_run=true", "Broker 1 is")]
     [InlineData("search t --since 20260101", "GET /v1/topics/t/search?from_ms=20260101", "a date or")]
     [InlineData("transactions fence typo", "POST /v1/transactions/typo:abort", "ransactional")]
     [InlineData("users remove none --dry-run", "POST /v1/users/none:remove?dry_run=true", "would end 0 SCRAM")]

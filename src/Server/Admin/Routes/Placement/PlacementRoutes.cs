@@ -29,8 +29,8 @@ internal sealed class PlacementRoutes(AdminServices services)
             Body = AdminJson.Default.ReassignBody, Response = AdminJson.Default.IReadOnlyListPartitionOpResult,
             Query = DryRun,
         },
-        new("DELETE", "/v1/brokers/{broker_id}", Right.AlterCluster,
-            "Unregisters a decommissioned broker. Warns if it still runs, or has replicas.", UnregisterAsync)
+        new("DELETE", "/v1/brokers/{broker_id}", Right.AlterCluster, "Unregisters a decommissioned broker.",
+            UnregisterAsync)
         { Success = 204, Query = DryRun },
     ];
 
@@ -75,9 +75,14 @@ internal sealed class PlacementRoutes(AdminServices services)
     private async ValueTask<AdminResponse> UnregisterAsync(AdminCall call)
     {
         BrokerRegistration broker = V3.ClusterRoutes.Broker(call, services.Image);
+        if (!broker.IsFenced)
+        {
+            throw AdminHttpException.BadRequest($"Broker {broker.Id} is alive: stop it first");
+        }
+
         int replicas = services.Image.Topics.InNameOrder.Sum(
             topic => topic.Partitions.Values.Count(partition => partition.Replicas.Contains(broker.Id)));
-        call.Review(BrokerEffects.OfRemoval(broker.Id, isRunning: !broker.IsFenced, replicas));
+        call.Review(BrokerEffects.OfRemoval(broker.Id, isRunning: false, replicas));
         await services.Kafka.ChangeAsync(
             new UnregisterBrokerRequest { BrokerId = broker.Id },
             (UnregisterBrokerResponse response) => (response.ErrorCode, response.ErrorMessage), call.IsDryRun);

@@ -99,7 +99,6 @@ export const unregister = id => ({
   title: `Unregister broker ${id}`,
   about: 'Removes a broker that will not return.',
   danger: true,
-  confirm: String(id),
   request: () => ['DELETE', url`/v1/brokers/${id}`],
   command: () => ['cluster', 'unregister', id],
   preview: accepted,

@@ -59,12 +59,12 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
             stop.Token);
     }
 
-    private async ValueTask ProcessAsync(ConsumerRecord record, CancellationToken aborted)
+    private async ValueTask<bool> ProcessAsync(ConsumerRecord record, CancellationToken aborted)
     {
         using Activity? span = _consumer.StartProcess(record);
         try
         {
-            await _handler.HandleAsync(await _typed.DeserializeAsync(record, aborted), aborted);
+            return await _handler.HandleIfNewAsync(await _typed.DeserializeAsync(record, aborted), aborted);
         }
         catch (Exception error) when (span is not null && !aborted.IsCancellationRequested)
         {

@@ -78,9 +78,11 @@ internal sealed class FailureHistory(int concurrency)
         }
         else
         {
-            _failed.Remove(job.Place);
+            Forget(job);
         }
     }
+
+    public void Forget(Job job) => _failed.Remove(job.Place);
 
     private (long Delivered, long Any) FurthestOf(Job job) =>
         _furthest.GetValueOrDefault((job.Record.TopicId, job.Record.TopicPartition));

@@ -24,6 +24,9 @@ internal sealed class Job(ConsumerRecord record)
     /// <summary>True for a job that the broker has not delivered, and that <see cref="LookAhead"/> has read.</summary>
     public bool IsLookAhead { get; init; }
 
+    /// <summary>True if an inbox has skipped it. That success says nothing about the handler's server.</summary>
+    public bool IsDuplicate { get; set; }
+
     /// <summary>True if it belongs to the current streak of failures, and so is called again in its rounds.</summary>
     public bool IsInStreak { get; set; }
 

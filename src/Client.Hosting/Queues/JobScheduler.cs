@@ -147,7 +147,10 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
             return false;
         });
         released.ForEach(job => OnReleased(job, now));
-        if (_breaker.BeginRound(now) is > 0 and int count)
+
+        // Calls that time out can outlast the pause. If rounds overlapped, the kept jobs would take each free slot.
+        bool hasFreeSlot = _ready.Count == 0 && _running.Count < options.MaxConcurrency;
+        if (hasFreeSlot && _breaker.BeginRound(now) is > 0 and int count)
         {
             (_undelivered, _hasRoundFailed) = (FindUndelivered(), false);
             CallAgain([.. Streak().OrderBy(job => job.Calls).ThenByDescending(job => job.CallNumber).Take(count)]);
@@ -196,6 +199,11 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     public void Succeed(Job job, TimeSpan now)
     {
         Remove(job);
+        if (job.IsDuplicate)
+        {
+            return;
+        }
+
         _history.AddSuccess(job);
         _failedCalls = 0;
         bool wasOutage = _breaker.IsOutage(now);
@@ -247,6 +255,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     public void Remove(Job job)
     {
         EndCall(job);
+        _history.Forget(job);
         Progress.OnFinished();
     }
 

@@ -26,6 +26,10 @@ internal sealed class ProgressMonitor(
 
     public ShareGroupSettings Settings { get; private set; } = new();
 
+    /// <summary>True while the worker reports an outage, whose exception says more than the full window that follows.
+    /// </summary>
+    public bool IsOutage { get; set; }
+
     public void OnAcknowledged(AcknowledgementOutcome outcome)
     {
         if (outcome.Error is { Message: var reason })
@@ -158,7 +162,7 @@ internal sealed class ProgressMonitor(
             return $"the broker does not store its acknowledgements for {partition}: {reason}";
         }
 
-        return history.Blocked is [var blocked, ..]
+        return history.Blocked is [var blocked, ..] && !IsOutage
             ? $"the job at {blocked.Partition} offset {blocked.Start} is not finished, and the broker delivers only "
                 + $"{Settings.Window} offsets beyond it (share.partition.max.record.locks)"
             : null;

@@ -31,7 +31,6 @@ internal sealed class QueuePump : IAsyncDisposable
     private Task _lookingAhead = Task.CompletedTask;
     private TaskCompletionSource? _drained;
     private ExceptionDispatchInfo? _failure;
-    private bool _isOutage;
 
     public QueuePump(KafkaShareConsumer consumer, QueueWorkerOptions options, QueueServices services)
     {
@@ -197,6 +196,13 @@ internal sealed class QueuePump : IAsyncDisposable
         IReadOnlyList<Job> released = _jobs.EndWaits(now);
         while (_jobs.StartNext(now) is { } job)
         {
+            // A job that was kept through a change of leader comes again, and would otherwise be handled twice.
+            if (job.Calls > 1 && _consumer.ForgetIfLost(job.Record))
+            {
+                _jobs.Remove(job);
+                continue;
+            }
+
             CancellationToken aborted = _aborted.Token;
             _ = Task.Run(() => CallAsync(job, aborted), CancellationToken.None);
         }
@@ -226,7 +232,7 @@ internal sealed class QueuePump : IAsyncDisposable
     {
         try
         {
-            Exception? error = await TryHandleAsync(job.Record, aborted);
+            Exception? error = await TryHandleAsync(job, aborted);
             RecordErrorAction? chosen = error is null || job.IsLookAhead
                 ? null
                 : await _services.OnError(job.Record, error, job.Attempt, aborted);
@@ -258,12 +264,12 @@ internal sealed class QueuePump : IAsyncDisposable
         }
     }
 
-    private async ValueTask<Exception?> TryHandleAsync(ConsumerRecord record, CancellationToken aborted)
+    private async ValueTask<Exception?> TryHandleAsync(Job job, CancellationToken aborted)
     {
-        using CallWatch.Entry watched = _watch.Begin(record);
+        using CallWatch.Entry watched = _watch.Begin(job.Record);
         try
         {
-            await _services.Handle(record, aborted);
+            job.IsDuplicate = !await _services.Handle(job.Record, aborted);
             _metrics.RecordCall(watched);
             return null;
         }
@@ -285,7 +291,11 @@ internal sealed class QueuePump : IAsyncDisposable
         }
 
         _lookAhead.OnHandled(job);
-        QueueLogMessages.HandledAhead(_state.Logger, job.Record.TopicPartition, job.Record.Offset);
+        if (!job.IsDuplicate)
+        {
+            QueueLogMessages.HandledAhead(_state.Logger, job.Record.TopicPartition, job.Record.Offset);
+        }
+
         return null;
     }
 
@@ -366,12 +376,12 @@ internal sealed class QueuePump : IAsyncDisposable
     private void ShowObstacle()
     {
         TimeSpan now = Now;
-        bool wasOutage = _isOutage;
-        _isOutage = _jobs.IsOutage(now);
+        (bool wasOutage, bool isOutage) = (_monitor.IsOutage, _jobs.IsOutage(now));
+        _monitor.IsOutage = isOutage;
         if (_jobs.FindObstacle(now) is { Record: var record, Error: { } error })
         {
             _state.BeginWait(this, record, error);
-            if (_isOutage && !wasOutage)
+            if (isOutage && !wasOutage)
             {
                 QueueLogMessages.JobsWait(_state.Logger, record.TopicPartition, record.Offset, error);
             }
@@ -381,7 +391,7 @@ internal sealed class QueuePump : IAsyncDisposable
             _state.EndWait(this);
         }
 
-        if (wasOutage && !_isOutage)
+        if (wasOutage && !isOutage)
         {
             ServiceLogMessages.OutageEnded(_state.Logger);
         }

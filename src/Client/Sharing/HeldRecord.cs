@@ -20,4 +20,12 @@ internal sealed class HeldRecord(SharedPartition partition, ConsumerRecord recor
     public long NeededUntilMs { get; set; }
 
     public HeldState State { get; set; }
+
+    /// <summary>The count of the latest delivery. The application's copy of the record can be from an earlier one.
+    /// </summary>
+    public int DeliveryCount { get; set; }
+
+    /// <summary>Returns true if the lock has ended, and the broker is sure to deliver the record again. That holds only
+    /// after a first delivery: a member does not know the group's limit, only that it is at least two.</summary>
+    public bool WillComeAgain(long nowMs) => nowMs >= LockedUntilMs && DeliveryCount <= 1;
 }

@@ -55,7 +55,7 @@ internal sealed class HeldRecords
             _ready.AddLast(held);
         }
 
-        (held.NodeId, held.LockedUntilMs) = (nodeId, lockedUntilMs);
+        (held.NodeId, held.LockedUntilMs, held.DeliveryCount) = (nodeId, lockedUntilMs, record.DeliveryCount ?? 1);
     }
 
     /// <summary>Takes the next records for the application.</summary>
@@ -68,9 +68,8 @@ internal sealed class HeldRecords
             _ready.RemoveFirst();
             HeldRecord held = first.Value;
 
-            // The broker delivers an expired record again, unless that was its last attempt. A member does not know
-            // the group's limit, only that it is at least two. A repetition is better than a record that nobody sees.
-            if (nowMs >= held.LockedUntilMs && held.Record.DeliveryCount <= 1)
+            // If an expired record may be at its last attempt, a repetition is better than a record that nobody sees.
+            if (held.WillComeAgain(nowMs))
             {
                 _held.Remove((held.Partition.Name, held.Record.Offset));
                 continue;

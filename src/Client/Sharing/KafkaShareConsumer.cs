@@ -203,6 +203,24 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
         Acknowledge(record, type);
     }
 
+    /// <summary>Forgets an unacknowledged record if it has lost its lock, as at a change of its partition's leader, and
+    /// the broker is sure to deliver it again. Call it before you begin late work on a record.</summary>
+    /// <returns>True if the record is forgotten. Do not handle or acknowledge it then.</returns>
+    public bool ForgetIfLost(ConsumerRecord record)
+    {
+        lock (_gate)
+        {
+            HeldRecord? held = _exchange.Held.Find(record.TopicPartition, record.Offset);
+            if (held?.Record != record || !held.WillComeAgain(_runtime.NowMs))
+            {
+                return false;
+            }
+
+            _exchange.Held.Drop(held);
+            return true;
+        }
+    }
+
     /// <summary>Sends the pending acknowledgements and waits for their results. In implicit mode it first accepts all
     /// returned records.</summary>
     /// <returns>The results by partition. <see cref="OnAcknowledged"/> also receives them.</returns>

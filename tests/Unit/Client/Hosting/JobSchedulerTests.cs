@@ -132,6 +132,18 @@ public sealed class JobSchedulerTests
         Assert.Equal(0, queue.SuccessesAhead);
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 5)]
+    [InlineData(4, 12)]
+    public void BadJobs_TimeOutLaterThanThePauseEnds_DoNotTakeEachSlot(int concurrency, int count)
+    {
+        ModelQueue queue = new(concurrency) { End = 100, Call = (job, _) => Fails(job < count, isTimeout: true) };
+        queue.DurationMs = (job, _) => job < count ? 100_000 : 5;
+
+        Assert.True(queue.Run(45 * Minute, () => queue.Handled.Count == 100 - count));
+    }
+
     [Fact]
     public void BadJobs_AtTheEndOfAnIdleQueue_DoNotHoldBackEarlierOnes()
     {
@@ -347,6 +359,18 @@ public sealed class JobSchedulerTests
         history.Update(finished, window: 2000, hasRoom: true);
 
         Assert.Empty(history.Blocked);
+    }
+
+    [Fact]
+    public void Outage_AnInboxSkipsADuplicate_DoesNotEnd()
+    {
+        ModelQueue queue = new(8) { End = 60, Call = (job, _) => job == 60 ? Outcome.Duplicate : Outcome.Timeout };
+        queue.Run(5 * Minute);
+
+        queue.End++;
+        queue.Run(5 * Minute);
+
+        Assert.Equal((1, 0), (queue.Handled.Count, queue.GivenUp.Count));
     }
 
     [Fact]

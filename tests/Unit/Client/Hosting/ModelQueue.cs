@@ -32,6 +32,7 @@ internal sealed class ModelQueue
     public enum Outcome
     {
         Success,
+        Duplicate,
         Exception,
         Timeout,
         Crash,
@@ -158,7 +159,8 @@ internal sealed class ModelQueue
                 instance.HandledAhead.Add(offset);
                 SuccessesAhead++;
                 break;
-            case Outcome.Success:
+            case (Outcome.Success or Outcome.Duplicate) and var success:
+                job.IsDuplicate = success == Outcome.Duplicate;
                 instance.Jobs.Succeed(job, Now);
                 Finish(instance, offset);
                 break;

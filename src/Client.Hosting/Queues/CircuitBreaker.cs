@@ -19,6 +19,7 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     private TimeSpan? _suspectedAt;
     private TimeSpan _pause;
     private TimeSpan _roundAt;
+    private bool _hasSuccess;
 
     // The size of the next round. Each success lowers it by one, so a run of bad jobs that is longer than the broker's
     // window needs the small rounds only once.
@@ -44,6 +45,7 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     /// <param name="lastCall">The number of the latest call that has started.</param>
     public void Count(bool isTypicalOfOutage, long lastCall, TimeSpan now)
     {
+        ForgetSuccess();
         _lastCallBefore = _streak++ == 0 ? lastCall : _lastCallBefore;
         if (_streak == OpeningStreak || (!SuspectsOutage && (_streak > 1 || isTypicalOfOutage)))
         {
@@ -56,7 +58,9 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     public void Postpone(TimeSpan now) => _roundAt = now + _pause;
 
     /// <summary>Ends the streak after a success, unless that call can have done its work before the outage.</summary>
-    public bool TryClose(long call)
+    /// <param name="needsSecond">True if only two new jobs that succeed in a row end it. After the first one, the next
+    /// round begins at once.</param>
+    public bool TryClose(long call, bool needsSecond, TimeSpan now)
     {
         _admitted = Math.Max(0, _admitted - 1);
         if (!HasStreak || call <= _lastCallBefore)
@@ -64,9 +68,18 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
             return false;
         }
 
+        if (needsSecond && !_hasSuccess)
+        {
+            (_hasSuccess, _roundAt) = (true, now);
+            return false;
+        }
+
         (_streak, _suspectedAt) = (0, null);
         return true;
     }
+
+    /// <summary>Notes that a new job has failed, so that an earlier success is no longer the first of two.</summary>
+    public void ForgetSuccess() => _hasSuccess = false;
 
     public void Admit()
     {

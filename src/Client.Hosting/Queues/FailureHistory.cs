@@ -1,4 +1,3 @@
-using KRaftSharp.Client.Consumer;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Hosting;

@@ -207,7 +207,10 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         _history.AddSuccess(job);
         _failedCalls = 0;
         bool wasOutage = _breaker.IsOutage(now);
-        if (_breaker.TryClose(job.CallNumber))
+
+        // A new job can succeed without the server. If the exceptions point to an outage, one is not proof enough.
+        bool needsSecond = wasOutage && !job.IsKept && _lastFailed is { HasErrorOfOutage: true };
+        if (_breaker.TryClose(job.CallNumber, needsSecond, now))
         {
             (_wasOutageAtCheck, _isOutageLocal, _undelivered) = (false, false, null);
             CallAgain(wasOutage && !_isDraining ? [.. Streak()] : []);
@@ -219,8 +222,14 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     public void Fail(Job job, TimeSpan now)
     {
         EndCall(job);
+        if (job.IsLookAhead)
+        {
+            _breaker.ForgetSuccess(); // the job itself still has all its attempts
+            return;
+        }
+
         bool isInPlace = job.Action is RecordErrorAction.Retry or RecordErrorAction.Pause;
-        job.DueAt = now + (isInPlace ? RetryPause : DelayAfter(job.Attempt));
+        job.DueAt = isInPlace ? now + RetryPause : EndOfDelay(job, now);
         (_lastFailed, _failedCalls) = (job, _failedCalls + 1);
         if (job.Action == RecordErrorAction.Pause && !_isDraining)
         {
@@ -264,6 +273,14 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         _running.Remove(job);
         _late.OnEnded(job);
         _pausing = _pausing == job ? null : _pausing;
+    }
+
+    // A further call in the same attempt does not begin the delay again, or the rounds of an outage would extend it for
+    // ever. The job still waits for a moment, in which other failures can show an outage.
+    private TimeSpan EndOfDelay(Job job, TimeSpan now)
+    {
+        TimeSpan end = now + DelayAfter(job.Attempt);
+        return job.Calls == 1 ? end : new(Math.Min(end.Ticks, Math.Max(job.DueAt.Ticks, (now + RetryPause).Ticks)));
     }
 
     private bool IsDue(Job job, TimeSpan now) =>

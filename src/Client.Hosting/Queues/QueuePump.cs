@@ -304,7 +304,7 @@ internal sealed class QueuePump : IAsyncDisposable
     {
         if (job.IsLookAhead)
         {
-            _jobs.Remove(job); // it still has all its attempts
+            _jobs.Fail(job, Now);
             return null;
         }
 

@@ -12,7 +12,8 @@ public sealed class JobSchedulerTests
     public static TheoryData<int, bool> Workers => new() { { 1, false }, { 1, true }, { 8, false }, { 8, true } };
 
     /// <summary>Only a later success shows that a job is bad, so the queue gets a good job every ten seconds.
-    /// All jobs must be finished within 20 minutes more than the outage lasts.</summary>
+    /// All jobs must be finished within 20 minutes more than the outage lasts, or within 45 if a run of bad jobs fills
+    /// the window.</summary>
     [Fact]
     [Trait("Category", "Slow")]
     public void Queue_AnyMixOfBadJobsSlowJobsAndOutages_HandlesTheGoodAndGivesUpTheBad()
@@ -39,7 +40,8 @@ public sealed class JobSchedulerTests
                 return queue.NowMs < endMs || bad.Contains(job) ? failure : Outcome.Success;
             };
 
-            while (!queue.Run(10, () => queue.IsEmpty) && queue.NowMs < outageMs + (20 * Minute * 1000))
+            long limitMs = outageMs + ((runLength > 2000 ? 45 : 20) * Minute * 1000);
+            while (!queue.Run(10, () => queue.IsEmpty) && queue.NowMs < limitMs)
             {
                 queue.End++;
             }
@@ -371,6 +373,31 @@ public sealed class JobSchedulerTests
         queue.Run(5 * Minute);
 
         Assert.Equal((1, 0), (queue.Handled.Count, queue.GivenUp.Count));
+    }
+
+    [Theory]
+    [InlineData(61)]
+    [InlineData(5000)]
+    public void Outage_OneNewJobSucceedsWithoutTheServer_CostsNoJob(int jobs)
+    {
+        int successes = 0;
+        ModelQueue queue = new(8) { End = Math.Max(60, jobs - 1) };
+        queue.Call = (job, _) => Fails(job < Math.Min(jobs - 1, 2000) || successes-- <= 0, isTimeout: true);
+        queue.Run(6 * Minute);
+
+        (queue.End, successes) = (jobs, 1);
+        queue.Run(10 * Minute);
+
+        Assert.Equal((1, 0), (queue.Handled.Count + queue.SuccessesAhead, queue.GivenUp.Count));
+    }
+
+    [Fact]
+    public void BadJobs_HaveADelayAboveTheLongestPause_AreGivenUp()
+    {
+        ModelQueue queue = new(8, delays: [TimeSpan.FromMinutes(1)]) { End = 5000 };
+        queue.Call = (job, _) => Fails(job is 7 or 1999, isTimeout: true);
+
+        Assert.True(queue.Run(15 * Minute, () => queue.IsEmpty));
     }
 
     [Fact]

@@ -23,9 +23,15 @@ internal sealed class ModelQueue
     private int _lookAheads;
     private bool _hasAcknowledgements;
 
-    public ModelQueue(int concurrency, int instances = 1)
+    public ModelQueue(int concurrency, int instances = 1, TimeSpan[]? delays = null)
     {
-        _options = new() { ShareConsumer = new() { GroupId = "g" }, Topics = ["t"], MaxConcurrency = concurrency };
+        _options = new()
+        {
+            ShareConsumer = new() { GroupId = "g" },
+            Topics = ["t"],
+            MaxConcurrency = concurrency,
+            ConfiguredRetryDelays = delays,
+        };
         _instances = [.. Enumerable.Range(0, instances).Select(index => new Instance(index, new(_options)))];
     }
 
@@ -166,9 +172,6 @@ internal sealed class ModelQueue
                 break;
             case Outcome.Crash:
                 Restart(instance.Index);
-                break;
-            case not null when job.IsLookAhead:
-                instance.Jobs.Remove(job);
                 break;
             case { } failure:
                 (job.Action, job.Error) = (Action, failure == Outcome.Timeout ? new TimeoutException() : null);

@@ -6,6 +6,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
+using KRaftSharp.Client.Sharing;
 using KRaftSharp.Protocol;
 using KRaftSharp.Testing;
 using Microsoft.Extensions.Configuration;
@@ -277,6 +278,23 @@ public sealed class QueueWorkerTests : IAsyncLifetime
         await StartAsync("DrainTimeout=00:00:00");
 
         await Wait.UntilAsync(() => CountLines("refused to renew", "share.renew.acknowledge.enable") > 0);
+    }
+
+    [Fact]
+    public async Task ForgetIfLost_LockOfAFirstDeliveryHasEnded_RecordComesAgain()
+    {
+        await SetAsync("share.renew.acknowledge.enable", "false");
+        await SetAsync("share.record.lock.duration.ms", $"{ShortLock.TotalMilliseconds}");
+        await ProduceAsync("a");
+        await using KafkaShareConsumer consumer =
+            _cluster.CreateShareConsumer(new() { GroupId = "g", AcknowledgementMode = AcknowledgementMode.Explicit });
+        consumer.Subscribe("t");
+        ConsumerRecord first = Assert.Single(await consumer.AcquireAsync(1, Wait.Timeout));
+
+        await Wait.UntilAsync(() => consumer.ForgetIfLost(first));
+
+        ConsumerRecord second = Assert.Single(await consumer.AcquireAsync(1, Wait.Timeout));
+        Assert.Equal((2, false), (second.DeliveryCount, consumer.ForgetIfLost(second)));
     }
 
     [Fact]

@@ -76,8 +76,8 @@ public sealed class SearchWarningsTests
                     int at = offset == special ? place : -1;
                     RecordHeader[] headers = at switch
                     {
-                        2 => [new("__key_schema_id", framed[..5])],
-                        3 => [new("trace", Text()), new("__value_schema_id", framed[..5])],
+                        2 => [new("__key_schema_id", framed.AsMemory(..5))],
+                        3 => [new("trace", Text()), new("__value_schema_id", framed.AsMemory(..5))],
                         _ => [.. Enumerable.Range(0, random.Next(2)).Select(_ => new RecordHeader("trace", Text()))],
                     };
                     builder.Append(

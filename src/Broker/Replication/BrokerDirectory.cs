@@ -4,7 +4,8 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Replication;
 
-/// <summary>Looks up brokers in the latest metadata. Thread-safe.</summary>
+/// <summary>Looks up brokers in the latest metadata: whether one may join an ISR, and at which address its followers
+/// reach it. Thread-safe.</summary>
 internal sealed class BrokerDirectory(string interBrokerListener, Func<long> localBrokerEpoch) : IReplicaEligibility
 {
     private volatile ClusterImage _cluster = ClusterImage.Empty;

@@ -7,8 +7,11 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Replication;
 
-/// <summary>Reports the log directories of replicas to the controller (AssignReplicasToDirs, KIP-858). Batches
-/// assignments, keeps one request in flight, and retries until it succeeds.</summary>
+/// <summary>Tells the controller which log directory holds each replica of this broker (AssignReplicasToDirs,
+/// KIP-858).</summary>
+/// <remarks>When a disk fails, the broker's heartbeat names only the directory. The controller needs these reports to
+/// know which partitions must get another leader. The reports go in batches, with one request in flight, and are sent
+/// again until they succeed.</remarks>
 internal sealed class DirectoryAssigner(
     int brokerId, ControllerSend send, Func<long> brokerEpoch, TimeProvider time, ConditionBoard conditions,
     Action<Exception> onFatalError) : ControllerSender(send, time, onFatalError)

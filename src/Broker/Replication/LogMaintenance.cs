@@ -17,8 +17,10 @@ internal sealed class LogMaintenance : IDisposable
     private readonly ResumePoints _resumePoints = new();
     private readonly Dictionary<string, Task> _retentionByDisk = [];
 
-    /// <param name="retry">Runs with each checkpoint.</param>
-    /// <param name="expireCuts">Runs with each check of the retention.</param>
+    /// <param name="retry">Tries again to create the replicas that could not have their folder. It runs with each
+    /// checkpoint.</param>
+    /// <param name="expireCuts">Applies retention to the records that truncations have set aside. It runs with each
+    /// check of the retention.</param>
     public LogMaintenance(
         ReplicaManagerServices settings, Func<IEnumerable<Partition>> partitions, Action retry, Action expireCuts)
     {
@@ -98,7 +100,8 @@ internal sealed class LogMaintenance : IDisposable
         }
     }
 
-    /// <summary>Takes one log at a time, because each flush of a manifest holds a thread of the pool.</summary>
+    /// <summary>Applies retention to the logs of one disk. It takes one log at a time, because each deletion flushes
+    /// the log's list of segments, and so holds a thread of the pool.</summary>
     private async Task ApplyRetentionAsync(IEnumerable<Partition> partitions)
     {
         foreach (Partition partition in partitions.TakeWhile(static one => !one.Services.Flushes.IsClosed))
@@ -112,7 +115,8 @@ internal sealed class LogMaintenance : IDisposable
         }
     }
 
-    // This also forgets live producers whose records carry old timestamps, so it has its own, long interval.
+    // A producer's age comes from the timestamps of its records. So this also forgets an active producer that writes
+    // old timestamps, which is why it runs rarely, and not with the retention.
     private void ExpireProducers() => OnEach(log => log.RemoveExpiredProducers(_services.Time.ExpiryClockMs()));
 
     private void Flush() => OnEach(log =>

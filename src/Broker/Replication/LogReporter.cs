@@ -8,9 +8,14 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Tells the controller what this broker holds of each partition without a leader, so that the best log can be
-/// elected (KIP-966). Repeats that until there is a leader, because a new controller knows nothing of it.</summary>
-/// <remarks>The reports are a tagged field of an AssignReplicasToDirs request without directories, which has no effect
-/// on Apache Kafka.</remarks>
+/// elected (KIP-966).</summary>
+/// <remarks>
+/// <para>Say all three replicas of a partition have lost power, and come back with logs that end at 90, 100 and 100.
+/// The metadata does not say which log is the longest. So each broker reports its offsets and its last leader epochs.
+/// It repeats the report until there is a leader, because a new controller does not know the earlier reports.</para>
+/// <para>The reports are a tagged field of an AssignReplicasToDirs request without directories, which has no effect on
+/// Apache Kafka. See docs/internals/recovery.md.</para>
+/// </remarks>
 internal sealed class LogReporter : IDisposable
 {
     private const int MaxReportsPerRequest = 2000;
@@ -89,8 +94,8 @@ internal sealed class LogReporter : IDisposable
         }
     }
 
-    /// <summary>Reads a log's ends on its strand. With flush.messages it is flushed first, because an elected log
-    /// counts as complete on its disk.</summary>
+    /// <summary>Makes the report of one replica, on the replica's strand. With flush.messages the log is flushed first,
+    /// because the records of an elected log count as being on its disk.</summary>
     private void Read(Uuid topicId, int index)
     {
         if (_isClosed || _replicas.Get(topicId, index) is not { } partition || !_reading.Add(partition))

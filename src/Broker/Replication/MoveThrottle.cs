@@ -4,6 +4,8 @@ namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Keeps all moves between a broker's log directories together within the current
 /// replica.alter.log.dirs.io.max.bytes.per.second. The moves take turns. Thread-safe.</summary>
+/// <remarks>A move copies one slice of 1 MiB in each turn. Credit grows with the time at the configured rate, and each
+/// slice uses it up. At 10 MiB/s, two moves get five turns a second each.</remarks>
 internal sealed class MoveThrottle(TimeProvider time, Func<double> bytesPerSecond)
 {
     public const int SliceBytes = 1024 * 1024;

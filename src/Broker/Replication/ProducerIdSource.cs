@@ -6,6 +6,9 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Allocates producer ids from blocks that the controller reserves for this broker (KIP-730).</summary>
+/// <remarks>The controller grants blocks of 1,000 ids, so most producers get their id without a call to it. When nine
+/// tenths of a block are used, the source asks for a spare block. No id is given out twice: a restarted broker asks for
+/// a new block, and the rest of its old one stays unused.</remarks>
 public sealed class ProducerIdSource(ReplicaManager replicas)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);

@@ -10,13 +10,17 @@ namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Chooses log directories for replicas, reports them to the controller, and tracks replicas in failed
 /// directories (KIP-112, KIP-858).</summary>
+/// <remarks>A replica can be offline on this broker for two reasons. It is lost if its log directory has failed. It is
+/// then not created on another disk, where it would be an empty log in place of one with records. It is refused if its
+/// folder cannot be created now (see <see cref="FolderTakenException"/>), and <see cref="ReplicaManager"/> tries it
+/// again later.</remarks>
 internal sealed partial class ReplicaDirectories(
     LogManager logs, DirectoryAssigner assigner, Func<LogDirectory, bool> isCordoned, ILogger logger)
 {
     private readonly ConcurrentDictionary<TopicPartition, Uuid> _lost = new();
     private readonly ConcurrentDictionary<TopicPartition, Uuid> _refused = new();
 
-    /// <summary>The replicas that cannot have their folder, in order. Thread-safe.</summary>
+    /// <summary>The replicas whose folder could not be created, ordered by name. Thread-safe.</summary>
     public IEnumerable<TopicPartition> Refused => _refused.IsEmpty ? [] : _refused.Keys.Order();
 
     /// <summary>True when the replica's directory has failed, or its folder is taken. Thread-safe.</summary>

@@ -10,7 +10,8 @@ namespace KRaftSharp.Broker.Replication;
 /// <content>Handles log directory failures and replica moves.</content>
 public sealed partial class ReplicaManager
 {
-    /// <summary>The replicas whose logs are being swapped. <see cref="Attach"/> serves them again.</summary>
+    /// <summary>The replicas that are not served while a move or a repair replaces their files, each with the writes
+    /// that still wait for an acknowledgement. <see cref="Attach"/> serves them again.</summary>
     private readonly Dictionary<TopicPartition, KeptWrites> _detached = [];
 
     /// <summary>Takes the replicas of a failed log directory offline. Thread-safe.</summary>
@@ -84,8 +85,8 @@ public sealed partial class ReplicaManager
         }
     });
 
-    /// <summary>Tries the replicas again that could not have their folder. A name or inodes may be free now.
-    /// </summary>
+    /// <summary>Tries again to create the replicas that could not have their folder. The log that had the folder's name
+    /// may be gone by now, or the disk may have free inodes again.</summary>
     private void RetryRefused() => _strand.PostFlushing(() =>
     {
         foreach (TopicPartition name in _isClosed ? [] : _directories.Refused)

@@ -19,6 +19,17 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Keeps the replicas of this node in line with the metadata, and routes requests to them.</summary>
+/// <remarks>
+/// <para>Each change of the metadata arrives in <see cref="OnMetadataUpdate"/>. Say this is broker 2, and the
+/// controller has created orders-0 with the replicas 1, 2 and 3 and the leader 1. The manager creates a log and a
+/// <see cref="Partition"/>, and gives it this assignment. The partition becomes a follower, and a fetcher begins to
+/// copy from broker 1. If a later change names broker 2 as the leader, the same partition leads. If it takes broker 2
+/// off the replicas, the log is deleted.</para>
+/// <para>A log is deleted only when current metadata says so, which is metadata with this broker's own registration. A
+/// log that the metadata merely does not mention is set aside as a stray log.</para>
+/// <para>Partitions are created and removed on the manager's strand. Requests look them up from any thread. Start with
+/// src/Broker/Replication/README.md.</para>
+/// </remarks>
 public sealed partial class ReplicaManager : IMetadataSubscriber
 {
     private readonly ReplicaManagerServices _managerServices;
@@ -207,7 +218,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         return deletion;
     }
 
-    /// <summary>Passes the last contact with the voters to the lease of the leaders.</summary>
+    /// <summary>Passes the time of the last contact with the voters to the <see cref="LeaderLease"/>.</summary>
     internal void RenewLease(long? contactMs, int timeoutMs) =>
         _services.Lease.Renew(_services.NowMs, contactMs, timeoutMs);
 

@@ -10,7 +10,10 @@ namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Copies a replica's log to another log directory while it stays online, then swaps the logs
 /// (KIP-113).</summary>
-/// <remarks>Copies in slices, outside any strand. The replica is detached only for the last few records.</remarks>
+/// <remarks>The copy, which Kafka calls the future log, grows in slices of 1 MiB, outside any strand, while the replica
+/// goes on serving. When about one slice is left, the replica is detached, the rest is copied, and the copy takes the
+/// log's place. So clients wait only for that last step. If the source is truncated meanwhile, the copy starts again.
+/// See "Moves between directories" in docs/internals/log.md.</remarks>
 internal sealed class ReplicaMove(
     Partition partition, LogDirectory target, LogManager logs, ReplicaMoves moves, SlicePacer pacer)
 {
@@ -95,7 +98,7 @@ internal sealed class ReplicaMove(
         return 0;
     }
 
-    /// <summary>Returns false if the move is cancelled.</summary>
+    /// <summary>Waits while the target disk is full. Returns false if the move is cancelled.</summary>
     private async Task<bool> WaitForRoomAsync()
     {
         while (!pacer.IsStopped && moves.IsFull(target))
@@ -155,8 +158,9 @@ internal sealed class ReplicaMove(
         return result.IsSuccess && _source.Truncations == truncations ? read.Records.Length : 0;
     }
 
-    /// <summary>Empties the copy. That of a tiered log takes over the epochs and producers of the remote records.
-    /// </summary>
+    /// <summary>Empties the copy, so that it starts where the source does. If the source's oldest records are only in
+    /// tiered storage, the copy takes over the leader epochs and the state of the producers from before its first local
+    /// offset.</summary>
     private async Task<bool> TryRestartAsync(PartitionLog future)
     {
         long start = _source.LogStartOffset;

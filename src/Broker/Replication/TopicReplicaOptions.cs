@@ -7,8 +7,9 @@ namespace KRaftSharp.Broker.Replication;
 /// <param name="MinInsyncReplicas">min.insync.replicas.</param>
 public sealed record TopicReplicaOptions(LogOptions Log, int MinInsyncReplicas)
 {
-    /// <summary>Turns retention off for a copy, whose log start is that of its original. When the original is gone,
-    /// these may be the only records.</summary>
+    /// <summary>Turns retention off for a topic that only a mirror or a restore may write. Such a copy takes its log
+    /// start from the original. If the original is lost, the copy may have the only records, so it must not delete any
+    /// by itself.</summary>
     internal TopicReplicaOptions For(string topic, MetadataImage image) =>
         image.ClosedCopy(topic) is null
             ? this

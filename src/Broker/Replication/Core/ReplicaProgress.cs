@@ -1,6 +1,9 @@
 namespace KRaftSharp.Broker.Replication.Core;
 
-/// <summary>The leader's view of one follower. Owned by the partition's strand.</summary>
+/// <summary>A leader's knowledge of one follower: how far its log reaches, and when it was last caught up. Owned by the
+/// partition's strand.</summary>
+/// <remarks><see cref="ReplicationState"/> derives the high watermark and the ISR from it. A follower is caught up when
+/// it asks for the leader's log end, or for the end as it was at the follower's previous fetch.</remarks>
 internal sealed class ReplicaProgress(int id)
 {
     private const long Unknown = -1;
@@ -20,8 +23,9 @@ internal sealed class ReplicaProgress(int id)
     /// <summary>The broker epoch of the last fetch, or null if none came since this node became leader.</summary>
     public long? BrokerEpoch { get; private set; }
 
-    /// <summary>True if the replica asks again, after a pause, for the same records, as it does on a full disk.
-    /// Outside the ISR it is then not about to join, however recently it was caught up.</summary>
+    /// <summary>True if the follower is behind, and asks for the same offset again after at least two seconds, as it
+    /// does when its disk is full. If it is outside the ISR, the high watermark then stops waiting for it, however
+    /// recently it was caught up.</summary>
     public bool IsStuck { get; private set; }
 
     /// <summary>The time of the last fetch with a new offset.</summary>
@@ -30,7 +34,8 @@ internal sealed class ReplicaProgress(int id)
     /// <summary>The time at which the leader epoch began on this node.</summary>
     public long EpochStartMs { get; private set; }
 
-    /// <summary>The leader epoch of the last fetch that was ahead of this node. Written by any thread.</summary>
+    /// <summary>The last leader epoch that this follower has named in a fetch, if it was newer than this node's own. It
+    /// shows <c>LeaderLease</c> that there is a newer leader. Written by any thread.</summary>
     public int NamedEpoch { get; set; } = -1;
 
     /// <summary>Starts a new leader epoch. An ISR member counts as caught up until the lag time has passed.</summary>
@@ -62,7 +67,8 @@ internal sealed class ReplicaProgress(int id)
             return false;
         }
 
-        // A new process can have a backlog or an empty disk. In Kafka, producers wait for it until the lag time ends.
+        // The follower's broker has restarted, and can have a backlog or an empty disk. So it no longer counts as
+        // caught up. In Kafka it still does, and producers wait for it until the lag time ends.
         if (BrokerEpoch is >= 0 && fetch.BrokerEpoch > BrokerEpoch)
         {
             (_lastCaughtUpMs, _lastFetchMs) = (null, null);

@@ -6,9 +6,15 @@ namespace KRaftSharp.Broker.Replication.Core;
 /// <summary>The replication state of one partition on one node: role, ISR, follower progress and high watermark. It
 /// only makes decisions; the caller appends, truncates, contacts the controller and wakes waiters.</summary>
 /// <remarks>
-/// Uses no clock, file or lock. Follows KIP-392, 497, 841, 903 and 966. While an ISR change is pending, the high
-/// watermark is computed over the larger of the two sets, because the controller may have committed either. A caught-up
-/// replica that is about to join also counts; otherwise it might never reach a moving high watermark.
+/// <para>The high watermark is the lowest log end in the ISR. If the leader's log ends at 10, and its two in-sync
+/// followers have fetched from 9 and 8, it is 8, and the records below 8 are committed. It stands still while the ISR
+/// has fewer members than min.insync.replicas.</para>
+/// <para>The rule: every replica that the controller could elect has all committed records. So while a change of the
+/// ISR is pending, the high watermark waits for the larger of the old and the new set, because the controller may have
+/// committed either. It also waits for a caught-up replica that is about to join, which otherwise might never reach a
+/// moving high watermark.</para>
+/// <para>The class uses no clock, file or lock, and follows KIP-392, 497, 841, 903 and 966. See
+/// src/Broker/Replication/README.md.</para>
 /// </remarks>
 internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaEligibility eligibility)
 {
@@ -60,7 +66,8 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     /// <summary>The offset up to which appends with acks=all may be acknowledged.</summary>
     public long AcknowledgedEnd => HighWatermark;
 
-    /// <summary>The error code for such an append. The maximal ISR (KIP-497) may have shrunk since the write.</summary>
+    /// <summary>The error code for an acks=all append that the high watermark has passed. It is an error if the maximal
+    /// ISR (KIP-497) has become smaller than min.insync.replicas since the write.</summary>
     public ErrorCode Acknowledgement =>
         EffectiveMinIsr <= MaximalIsr.Count ? ErrorCode.None : ErrorCode.NotEnoughReplicasAfterAppend;
 
@@ -287,9 +294,9 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         return true;
     }
 
-    /// <summary>Forgets the progress of followers that the controller has taken out of the ISR although their broker
-    /// is active. Their disk hangs, and they would hold back the high watermark as replicas that are about to join.
-    /// </summary>
+    /// <summary>Forgets the progress of followers that the controller has taken out of the ISR although their broker is
+    /// active. Such a follower has asked to leave, for example because its disk hangs. It was caught up a moment ago,
+    /// so the high watermark would otherwise wait for it as for a replica that is about to join.</summary>
     private void ForgetWithdrawn(PartitionAssignment assignment, long nowMs)
     {
         foreach (ReplicaProgress replica in _others)

@@ -4,7 +4,9 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Reports the results of one fetcher to the node's board. On the fetcher's strand.</summary>
+/// <summary>Reports the failures of one fetcher as the health code replication-failing, and clears them when the
+/// fetcher succeeds. It keeps a leader that cannot be reached apart from a single partition that fails. On the
+/// fetcher's strand.</summary>
 internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Func<bool> isDisposed)
 {
     private const string Title = "A follower cannot copy from its leader";
@@ -39,7 +41,8 @@ internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Fun
         }
     }
 
-    /// <param name="refusal">See <see cref="FollowerStep.Refusal"/>. No failover explains it.</param>
+    /// <param name="refusal">The reason why this replica's own log has refused the records, or null. A change of leader
+    /// cannot cause that, so it is reported at once, without the usual time for a failover.</param>
     public void Failed(FetchedPartition fetched, ErrorCode error, string? refusal)
     {
         string name = $"{fetched.Partition.TopicPartition}";

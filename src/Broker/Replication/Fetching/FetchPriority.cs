@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>The state by which a node's fetchers of a backlog give way to those of the ISR. Thread-safe.</summary>
+/// <summary>Lets the fetchers that copy old records, a backlog, give way to the fetchers of in-sync replicas. One
+/// object serves all fetchers of a node. Thread-safe.</summary>
 /// <remarks>TCP shares a full link equally among connections. If live traffic needs 70 % of it, one moving partition
 /// would take half, and the live replicas would drop out of the ISR. So <see cref="InSyncPace"/> reports here when it
 /// falls behind, and <see cref="BacklogPace"/> then pauses. That holds across leaders, since they share this node's

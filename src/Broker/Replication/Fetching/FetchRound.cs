@@ -3,6 +3,9 @@ using KRaftSharp.Broker.Replication.Waiting;
 namespace KRaftSharp.Broker.Replication.Fetching;
 
 /// <summary>Applies one fetch response to its partitions, and ends when all of them are done.</summary>
+/// <remarks>The fetcher adds a <see cref="FollowerStep"/> for each partition. A step runs on its partition's strand,
+/// and so may end later on another thread. The steps read from the response's buffer, so the fetcher releases that
+/// buffer, and sends its next request, only after the last step.</remarks>
 internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response) : IDisposable
 {
     private readonly List<FollowerStep> _steps = [];

@@ -14,7 +14,8 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
 
     public ReplicaFetcher? Fetcher { private get; init; }
 
-    /// <summary>True if another fetcher may have changed the log since a response arrived. Any thread.</summary>
+    /// <summary>True if this fetcher no longer serves the partition. Another fetcher may then have changed the log, so
+    /// a response that is still on its way must not be applied. Any thread.</summary>
     public bool IsAbandoned => IsRemoved || Fetcher?.IsDisposed == true;
 
     /// <summary>False for a replica that catches up. It gets another fetcher when that changes.</summary>
@@ -38,12 +39,12 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// <summary>True from an error until the next response is applied.</summary>
     public bool HasFailed { get; set; }
 
-    /// <summary>The end of the log after its last cut, or null. All later records have come from this leader. On the
-    /// partition's strand.</summary>
+    /// <summary>The end of the log after its last truncation in this leader epoch, or null. All records after it have
+    /// come from this leader, so the leader should never ask to truncate them. On the partition's strand.</summary>
     public long? CutEnd { get; set; }
 
-    /// <summary>True if the replica has missed a removal. The next step empties it, on a thread that may wait for the
-    /// disk.</summary>
+    /// <summary>True if the leader has removed tombstones or markers that this replica never got (see
+    /// <see cref="ReplicaRemovals"/>). The next step empties the log, on a thread that may wait for the disk.</summary>
     public bool MustStartEmpty { get; set; }
 
     /// <summary>The last backoff after an error. It doubles within the epoch.</summary>

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>The number of fetchers for a leader that sends little, and for one that sends much.</summary>
+/// <summary>The number of fetchers for each leader: one number for a leader that sends little, and one for a leader
+/// that <see cref="LeaderLoad"/> finds busy.</summary>
 internal readonly record struct FetcherCount(int Quiet, int Busy)
 {
     private const int CoresPerFetcher = 4;

@@ -6,10 +6,15 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Keeps up to <see cref="FetcherCount"/> fetchers for each broker that this node follows, and as many for
-/// the replicas that catch up.</summary>
-/// <remarks>Producers wait for the first kind. On connections of their own, they never wait for old records to be read,
-/// sent or written.</remarks>
+/// <summary>Assigns each followed partition to a <see cref="ReplicaFetcher"/>, and creates the fetchers.</summary>
+/// <remarks>
+/// <para>For each leading broker there are two kinds of fetchers, each on its own connection: for replicas that are in
+/// sync, and for replicas that catch up. Producers with acks=all wait for the first kind. If a new replica with 100 GB
+/// to copy shared their requests, each write would wait until megabytes of old records were read, sent and written. A
+/// replica changes to the first kind when it reaches the high watermark.</para>
+/// <para><see cref="FetcherCount"/> says how many fetchers of each kind a leader gets. See "Replication" in
+/// docs/internals/broker.md.</para>
+/// </remarks>
 internal sealed class FetcherManager : IFollowedPartitions, IDisposable
 {
     private readonly FetcherServices _services;
@@ -100,8 +105,9 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
         _places.Clear();
     });
 
-    // Kafka adds the partition to the hash. With three brokers and three fetchers, one fetcher then gets all partitions
-    // of a topic that a broker leads. Steps of the golden ratio spread such strides.
+    // Kafka adds the partition's number to the hash of the topic. With three brokers, each leads every third partition,
+    // so one of three fetchers would get all of them. Multiplying the number by the golden ratio spreads such regular
+    // steps over all fetchers.
     internal static int IndexOf(TopicPartition partition, int count)
     {
         uint topic = Crc32C.Compute(MemoryMarshal.AsBytes(partition.Topic.AsSpan()));
@@ -131,8 +137,9 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
     }
 
     /// <summary>Distributes the partitions of a leader over its current number of fetchers.</summary>
-    /// <remarks>A request that waits at the leader would delay the partitions that it lacks. So a fetcher that gains
-    /// some is emptied first, which ends its request, and then gets all of its partitions at once.</remarks>
+    /// <remarks>A fetch that is parked at the leader does not name the partitions that its fetcher gains, and they
+    /// would have to wait until it returns. So a fetcher that gains partitions first loses all of its own, which ends
+    /// its request, and then gets the whole new set at once.</remarks>
     private void Regroup(int leaderId)
     {
         var groups = PartitionsOf(leaderId)

@@ -40,7 +40,8 @@ internal sealed class FollowerSession : FetchSessionState
         {
             partition.IsListed = false;
 
-            // The removal is still on its way to the fetcher. One more fetch could put the replica into the ISR.
+            // A replica that has stopped fetching is removed from this fetcher by a message that may still be queued.
+            // Pause it now: one more fetch could put it back into the ISR that it has just left.
             partition.IsPaused |= !partition.Partition.Fitness.IsFetching;
             if (partition.IsRemoved || partition.IsPaused)
             {

@@ -11,7 +11,16 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Applies one partition of a fetch response. Runs on the partition's strand.</summary>
+/// <summary>Applies one partition of a fetch response: it appends the records, or truncates the log. Runs on the
+/// partition's strand.</summary>
+/// <remarks>
+/// <para>Each fetch names the follower's log end and its last leader epoch. Say the follower has epoch 4 up to offset
+/// 120, but in the leader's log epoch 4 ends at 100. The leader then sends that point in place of records, and the
+/// follower truncates to 100. The 20 records came from a former leader, and were not committed unless the election was
+/// unclean.</para>
+/// <para>Otherwise the follower appends the bytes as they are, and takes over the leader's high watermark and log start
+/// as far as its own log reaches. See src/Broker/Replication/README.md.</para>
+/// </remarks>
 internal sealed class FollowerStep(
     FetchedPartition fetched, FetchResponse.PartitionData data, FetchRound round, ILogger logger) : IFollowerStep
 {
@@ -25,8 +34,9 @@ internal sealed class FollowerStep(
     /// <summary>The reason for which the log has refused the records, or null.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>True if the step cuts or restarts the log, or its records can end a loss. A backlog counts too, because
-    /// the system makes fast writers wait for the disk.</summary>
+    /// <summary>True if the step may wait for the disk, and so must not run on a socket thread. That is so if it
+    /// truncates or empties the log, or if its records may replace lost ones, which changes the note about the damage.
+    /// It is also so for a replica that catches up, because the operating system makes fast writers wait.</summary>
     public bool MayFlush => HasDiverged || StartsInBatch || HasUnprovenEnd || fetched.MustStartEmpty
         || (data.Records is { Length: > 0 } && (!fetched.IsInSync || fetched.Partition.Log.Damage.Count > 0));
 
@@ -34,6 +44,8 @@ internal sealed class FollowerStep(
 
     private bool HasDiverged => data.DivergingEpoch.EndOffset >= 0 || data.DivergingEpoch.Epoch >= 0;
 
+    // The log ends in records whose offsets may be corrupt. The fetcher has asked from before them, so they are
+    // truncated and copied again.
     private bool HasUnprovenEnd => fetched.Partition.Log.FetchOffset < fetched.Partition.Log.LogEndOffset;
 
     /// <summary>True if the leader's log starts at the requested offset, inside its first batch.</summary>
@@ -108,7 +120,9 @@ internal sealed class FollowerStep(
         long cut = TruncationPoint(leaders, log.EndOffsetForEpoch(leaders.Epoch), end, log.HighWatermark);
         if (cut < end && cut >= fetched.CutEnd)
         {
-            // It would send the same records again at once, and each cut would keep another copy.
+            // The leader asks to truncate records that it has sent itself since the last truncation. It would send them
+            // again at once, and each round would set aside another copy of them. So this counts as an error, which
+            // pauses the partition, and no copy is kept.
             (Error, Refusal) = (ErrorCode.OffsetOutOfRange, $"the leader disowns the records from offset {cut} on, "
                 + "which it has sent itself");
         }
@@ -123,7 +137,8 @@ internal sealed class FollowerStep(
         }
     }
 
-    // It lacks committed records, so no election can choose it, and no delayed fetch can put it into the ISR.
+    // Emptying the log is safe, because this replica lacks committed records: no election can choose it, and no delayed
+    // fetch can put it into the ISR. The records are kept as a stray log only if too few other replicas are in sync.
     private void StartEmpty(PartitionLog log, ReplicationState state)
     {
         long end = log.LogEndOffset;

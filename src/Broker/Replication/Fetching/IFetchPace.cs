@@ -2,7 +2,9 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>One fetcher's part in <see cref="FetchPriority"/>. On the fetcher's strand.</summary>
+/// <summary>Decides when one fetcher sends its next request, and how much it asks for. An <see cref="InSyncPace"/>
+/// reports to <see cref="FetchPriority"/> when it falls behind, and a <see cref="BacklogPace"/> then waits. On the
+/// fetcher's strand.</summary>
 internal interface IFetchPace
 {
     /// <summary>True if the fetcher must not send a request yet.</summary>

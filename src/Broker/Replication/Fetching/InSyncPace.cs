@@ -2,7 +2,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Finds out whether a fetcher of the ISR is behind while the node copies a backlog.</summary>
+/// <summary>Finds out whether a fetcher of in-sync replicas falls behind while the node copies a backlog, and reports
+/// that to <see cref="FetchPriority"/>.</summary>
 /// <remarks>A response does not tell the leader's log end. The signs of a queue are a response that is full, or one
 /// that is large and takes much longer than a round trip. But the leader may just have waited for one large batch. So
 /// the next request is a probe, which does not let the leader wait, and only its response counts.</remarks>

@@ -40,7 +40,9 @@ internal sealed class RangeLookup(
         }
     });
 
-    /// <summary>Finds an epoch that recovery has taken from a damaged batch. No leader would ever know it.</summary>
+    /// <summary>Returns the first offset of a leader epoch that is newer than the leader's own, or the maximum if the
+    /// log has none. Such an epoch can only come from a corrupt batch that recovery has read. No leader would ever know
+    /// it, so a replica outside the ISR truncates there.</summary>
     private long StartOfFutureEpoch() => fetched.Partition.View.Isr.Contains(services.Options.BrokerId)
         ? long.MaxValue
         : fetched.Partition.Log.Epochs.Entries.Where(entry => entry.Epoch > fetched.LeaderEpoch)
@@ -101,7 +103,8 @@ internal sealed class RangeLookup(
         }
         catch (StorageException error) when (error.Kind == StorageErrorKind.Postponed)
         {
-            // The fetcher has reported the leader's error, and meets it again.
+            // The log cannot be changed yet. The fetcher has already reported the leader's error. It gets that error
+            // again with its next fetch, and so tries again.
         }
         catch (StorageException error)
         {

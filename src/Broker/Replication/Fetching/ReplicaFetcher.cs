@@ -7,8 +7,16 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Fetches its share of the followed partitions from one leader. One request is in flight at a time; the next
-/// is sent as soon as the previous response is appended.</summary>
+/// <summary>Copies some of the followed partitions from one leader, in a loop of fetch requests.</summary>
+/// <remarks>
+/// <para>One request is in flight at a time. It names the log end of each partition, and the leader holds it until
+/// there are records. A <see cref="FetchRound"/> appends them, and the next request leaves at once. That request is
+/// also the acknowledgement: a fetch from offset 10 tells the leader that this replica has everything below 10. So with
+/// flush.messages, the logs are flushed before it is sent.</para>
+/// <para>An error of one partition pauses only that partition. The leader remembers the partitions in a
+/// <see cref="FollowerSession"/>, so a request lists only those that have changed. All state belongs to the fetcher's
+/// strand. See src/Broker/Replication/README.md.</para>
+/// </remarks>
 internal sealed class ReplicaFetcher : IDisposable
 {
     private const short MaxFetchVersion = 18;
@@ -32,6 +40,8 @@ internal sealed class ReplicaFetcher : IDisposable
     private bool _isBusy;
     private bool _isBackingOff;
     private bool _lastRequestFailed;
+
+    // True if this fetcher has closed the connection under its own request, so that the request's failure is no error.
     private bool _isAbandoned;
     private bool _isClosed;
     private volatile bool _isDisposed;
@@ -121,6 +131,7 @@ internal sealed class ReplicaFetcher : IDisposable
         }
     }
 
+    /// <summary>Marks a partition to be looked at for the next request.</summary>
     private void List(FetchedPartition partition)
     {
         if (!partition.IsListed && !partition.IsRemoved)
@@ -151,6 +162,7 @@ internal sealed class ReplicaFetcher : IDisposable
         }));
     }
 
+    /// <summary>Sends the next request, unless the last one is not done yet or the fetcher has to wait.</summary>
     private void Pump()
     {
         if (_isBusy || _isBackingOff || _isClosed || _partitions.Count == 0)

@@ -3,7 +3,10 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>The appends of one partition that wait for an offset, in its order. Owned by its strand.</summary>
+/// <summary>The appends of one partition that are written and wait for their acknowledgement, ordered by offset. Owned
+/// by the partition's strand.</summary>
+/// <remarks>An append of the offsets 5 to 7 with acks=all is released when the high watermark reaches 8. With
+/// flush.messages, a second queue holds the appends with acks=1 until the leader has flushed them.</remarks>
 internal sealed class AckQueue
 {
     private readonly List<PartitionAppend> _waiting = [];

@@ -8,7 +8,11 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>Combines the queued appends of one partition into one write.</summary>
-/// <remarks>Any thread may enqueue. Collect, write and finish run on the partition's strand.</remarks>
+/// <remarks>Ten produce requests that arrive together would otherwise cost ten writes to the same file. Any thread may
+/// call <see cref="Enqueue"/>. The partition then calls three methods in a row, on its strand: <see cref="Collect"/>
+/// takes the queued appends and asks the partition to admit each one, <see cref="Write"/> passes them to the log, and
+/// <see cref="Finish"/> responds to each or lets it wait. See "The path of a record" in
+/// src/Broker/Replication/README.md.</remarks>
 internal sealed class AppendBurst
 {
     private readonly List<Entry> _appends = [];

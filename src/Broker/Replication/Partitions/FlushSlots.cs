@@ -4,9 +4,15 @@ using KRaftSharp.Protocol.Scheduling;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>Schedules the flushes for flush.messages in each log directory. Thread-safe.</summary>
-/// <remarks>Concurrent flushes share the file system's journal commit, but each blocks a pool thread, so their number
-/// is limited. The other threads stay free for requests, timers and the metadata log. When many logs wait, they share
-/// one flush instead. A disk that hangs takes no slot of another.</remarks>
+/// <remarks>
+/// <para>With flush.messages=1 and a hundred busy partitions, a hundred logs want to flush all the time. Flushes that
+/// run together share the file system's journal commit, but each blocks a thread of the pool, and requests, timers and
+/// the metadata log need threads too. So a directory has one slot for each core, and at least eight, and a log flushes
+/// only while it holds a slot.</para>
+/// <para>When many logs wait, they share one flush instead (see <see cref="FlushShare"/>). The slots belong to one
+/// directory, so a disk that hangs does not stop the flushes of another. See "Shared flushes" in
+/// docs/internals/log.md.</para>
+/// </remarks>
 /// <param name="offload">Runs work on another thread. Null in a single-threaded environment.</param>
 internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? offload, Action<Exception> onError)
 {

@@ -5,14 +5,23 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>Tells a leader that it may have been replaced without its knowledge, so that it stops acknowledging
 /// records that it would truncate later. Thread-safe.</summary>
-/// <remarks>The voters replace a broker that they do not hear. When it does not hear them either, it is in doubt, and
-/// its in-sync followers decide: they stop fetching from a leader that has been replaced.</remarks>
+/// <remarks>
+/// <para>Say the network cuts broker 1 off. Within seconds the controllers miss its pulses (see <c>SilenceDetector</c>)
+/// and make broker 2 the leader. Broker 1 gets no metadata, so it would go on acknowledging writes with acks=1, and
+/// truncate all of them when it returns.</para>
+/// <para>So a broker that has not heard the voters for the timeout is in doubt. Doubt alone must not stop writes,
+/// because the controllers may simply be down. The in-sync followers decide: while they keep fetching, this broker
+/// still leads. If they have stopped, or name a newer leader epoch, the partition rejects writes. See "Unresponsive
+/// nodes" in docs/internals/quorum.md.</para>
+/// </remarks>
 internal sealed class LeaderLease
 {
-    // The voters respond before the metadata has caught up, so a doubt lasts about as long as Kafka's session.
+    // When the network returns, the voters respond before this broker's metadata has caught up. So the doubt goes on
+    // for nine more timeouts, which is about as long as Kafka's broker session.
     private const int DoubtTimeouts = 9;
 
-    // An early replacement takes a timeout, perhaps an election, and the way of the news to the followers.
+    // The followers of a replaced leader leave it within three timeouts: the voters must miss the leader, perhaps elect
+    // a controller, and tell the followers.
     private const int ReplacementTimeouts = 3;
 
     private readonly ConcurrentDictionary<int, Follower> _followers = new();
@@ -61,8 +70,9 @@ internal sealed class LeaderLease
     public bool MayBeReplaced(ReplicationState state, long nowMs) =>
         _term is { } term && term.IsInDoubt(nowMs) && HaveFollowersLeft(state, term, nowMs);
 
-    // One follower that leaves with the cut is enough, because the others may be on this side of it. One that leaves
-    // later has failed, or follows a leader that Kafka's timeouts would have elected too.
+    // One in-sync follower that stopped fetching at about the time when the voters fell silent is enough, because the
+    // others may be on this broker's side of the network partition. A follower that stops much later does not count by
+    // itself. It has failed, or it follows a leader that Kafka's longer timeouts would have elected too.
     private bool HaveFollowersLeft(ReplicationState state, Term term, long nowMs)
     {
         long cutAtMs = term.HasLapsed(nowMs) ? term.ContactMs : term.CutAtMs;
@@ -94,6 +104,8 @@ internal sealed class LeaderLease
         return !isOneHeard && state.Isr.Count > 1;
     }
 
+    /// <summary>The state of the contact with the voters. It has lapsed when the last contact is older than the
+    /// timeout.</summary>
     /// <param name="CutAtMs">The last contact before the latest lapse.</param>
     private sealed record Term(long ContactMs, int TimeoutMs, long CutAtMs, long DoubtUntilMs)
     {

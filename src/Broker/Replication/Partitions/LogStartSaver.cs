@@ -3,8 +3,10 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>Checkpoints log starts on demand, so that a replica confirms a deletion only when no crash can undo it.
-/// Requests that arrive during a write of their directory share the next one. Any thread.</summary>
+/// <summary>Writes the log start offsets of a directory to their checkpoint file on demand. Any thread.</summary>
+/// <remarks>DeleteRecords only moves the log start in memory. After a crash before the next periodic checkpoint, the
+/// deleted records would be back. So a replica confirms a deletion only after this write. Calls that arrive while their
+/// directory's file is being written share the next write.</remarks>
 internal sealed class LogStartSaver(LogManager logs, Action<Exception> onStorageError)
 {
     private readonly Strand _strand = new() { OnFatalError = onStorageError };

@@ -2,7 +2,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>The deletions of one partition that wait for the low watermark. Owned by its strand.</summary>
+/// <summary>The DeleteRecords requests of one partition that wait for the low watermark, which is the lowest log start
+/// offset of all live replicas. Owned by the partition's strand.</summary>
 internal sealed class LowWatermarkQueue
 {
     private readonly List<RecordDeletion> _waiting = [];

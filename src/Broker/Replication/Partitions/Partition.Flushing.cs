@@ -6,8 +6,10 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-// Group commit for flush.messages: appends and replication continue during a flush, and share the next one.
-// In the C benchmark, an extra journal with direct writes was 1.4 times as fast, but it would write all records twice.
+// The flushes for flush.messages. A record counts for an acknowledgement only when it is flushed, so the high watermark
+// stops at FlushLimit meanwhile. Appends and replication continue during a flush, and all of them share the next one
+// (group commit). An extra journal with direct writes was 1.4 times as fast in a benchmark in C, but it would write all
+// records twice.
 public sealed partial class Partition : IFlushWaiter
 {
     private AckQueue? _leaderAcks; // appends with acks=1
@@ -45,7 +47,8 @@ public sealed partial class Partition : IFlushWaiter
         OnFlushed();
     });
 
-    /// <summary>Must precede each computation of the high watermark for a longer log.</summary>
+    /// <summary>Starts a flush if flush.messages demands one, and keeps the high watermark below the records that wait
+    /// for it. After an append, call this before the high watermark is computed.</summary>
     private void FlushIfDue()
     {
         bool isDue = Log.IsFlushDue;

@@ -8,7 +8,8 @@ public sealed partial class Partition
     /// <summary>Runs an action that uses files without a flush, and so never on a socket thread.</summary>
     internal void Post(Action action) => _strand.PostSlow(action);
 
-    /// <summary>Runs an action that may flush. Appends wait for it, so it is not for a healthy leader.</summary>
+    /// <summary>Runs an action that may flush. Appends wait for it, so do not use it on a leader that takes
+    /// writes.</summary>
     internal void PostFlushing(Action action) => _strand.PostFlushing(action);
 
     /// <summary>Runs an action that does not use the disk.</summary>

@@ -2,7 +2,7 @@ using KRaftSharp.Broker.Replication.Core;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-// What other threads can learn and do while the strand waits for a disk that hangs.
+// The members that other threads use while the strand waits for a disk that hangs. DiskMonitor explains the mechanism.
 public sealed partial class Partition
 {
     private volatile int _flushSteps; // odd while a flush is at the disk
@@ -17,7 +17,8 @@ public sealed partial class Partition
     /// <summary>The number of the flush that acknowledgements wait for, or null.</summary>
     internal int? RunningFlush => _flushSteps is var steps && (steps & 1) == 1 ? steps : null;
 
-    /// <summary>True if a successor may lack the records that are written now. On the strand.</summary>
+    /// <summary>True if this replica has offered to give up its leadership. The next leader may lack the records that
+    /// are written now, so they must not be acknowledged. On the strand.</summary>
     internal bool HasResigned => _state.LeaderEpoch <= Fitness.ResignedEpoch;
 
     /// <summary>Shows a newer leader to requests, although the strand cannot apply the metadata yet.</summary>

@@ -10,8 +10,15 @@ using KRaftSharp.Protocol.Topics;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>The local replica of a partition: its log, its replication state and its parked requests.</summary>
-/// <remarks>All changes run on its strand. Other threads may read <see cref="View"/> and the log's offsets. A reader of
-/// records compares the view before and after the read, because a view change precedes every truncation.</remarks>
+/// <remarks>
+/// <para><see cref="ReplicationState"/> decides, and this class acts on the decisions. Three events drive it. New
+/// metadata makes it leader or follower (<see cref="OnAssigned"/>). A producer's records are written, and wake the
+/// followers' fetches (<see cref="OnWriteQueued"/>). A follower's next fetch shows how far it has copied, which can
+/// move the high watermark, and so releases producers and consumers (<see cref="OnFetched"/>).</para>
+/// <para>All changes run on its strand. Other threads may read <see cref="View"/> and the log's offsets. A reader of
+/// records compares the view before and after the read, because a view change precedes every truncation. See
+/// src/Broker/Replication/README.md.</para>
+/// </remarks>
 public sealed partial class Partition
 {
     private readonly Strand _strand;
@@ -90,7 +97,8 @@ public sealed partial class Partition
             MarkIfFlushed();
         });
 
-        // A post from the callback would give the strand of each partition a queue.
+        // This call stands outside the callback on purpose. A strand allocates its queue only when something is posted
+        // while it runs, and a change of a broker's config would make every partition's strand do so.
         CheckReplicas();
     }
 
@@ -413,6 +421,7 @@ public sealed partial class Partition
         SignalFollowers(wakes);
     }
 
+    /// <summary>Replaces the <see cref="View"/> that other threads read with the current state.</summary>
     private void Publish()
     {
         (ReplicaView before, _view) = (_view, ReplicaView.Of(_state));

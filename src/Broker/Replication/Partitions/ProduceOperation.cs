@@ -5,8 +5,13 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>One produce request: appended to its partitions, then parked until it can be acknowledged.</summary>
-/// <remarks>It is its own completion source, so that a small write allocates few objects. Its task completes when every
-/// append is complete, or at the deadline.</remarks>
+/// <remarks>
+/// <para>The order of calls is <see cref="Add"/> for each partition, <see cref="Start"/>, which only queues the
+/// appends, and <see cref="Run"/>, which has them written. Between the last two, the connection starts the other
+/// requests that have arrived with this one, so that they share one write (see <see cref="AppendBurst"/>).</para>
+/// <para>The task completes when every append is complete, or at the deadline. The operation is its own completion
+/// source, so that a small write allocates few objects.</para>
+/// </remarks>
 internal class ProduceOperation(short requiredAcks) : TaskCompletionSource<IApiMessage?>, IWaiter
 {
     private readonly List<PartitionAppend> _appends = new(1);
@@ -24,7 +29,7 @@ internal class ProduceOperation(short requiredAcks) : TaskCompletionSource<IApiM
     /// <summary>True when no append needs the request's bytes any longer.</summary>
     public bool IsWritten => _appends.TrueForAll(static append => append.IsAppended);
 
-    /// <summary>True when only the wake-up is missing.</summary>
+    /// <summary>True when every append has its result, even if the task has not been completed yet.</summary>
     public bool IsCompleting => Volatile.Read(ref _pendingCount) == 0;
 
     /// <summary>Adds an append, before <see cref="Start"/>.</summary>

@@ -12,7 +12,8 @@ internal sealed class RecordDeletion(long requestedOffset) : IWaiter
     /// <summary>The requested offset that means the high watermark.</summary>
     public const long HighWatermark = -1;
 
-    /// <summary>For a request without a timeout. It can succeed in Kafka, which writes no checkpoint first.</summary>
+    /// <summary>The wait for a request whose timeout is 0 or less. Such a request can succeed in Kafka, which responds
+    /// without writing a checkpoint, so here it gets the time for that write.</summary>
     public const long DefaultTimeoutMs = 1000;
 
     private readonly TaskCompletionSource _completion = new();

@@ -2,15 +2,18 @@ using KRaftSharp.Log;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>All that the attempts to repair a replica have left. Only the partition's strand replaces it.</summary>
+/// <summary>The state of one replica's repair between two attempts. <c>ReplicaRepairs</c> makes the attempts, and
+/// <see cref="ReplicaFitness"/> keeps this state. Only the partition's strand replaces it.</summary>
 internal sealed record RepairState
 {
     public static RepairState None { get; } = new();
 
-    /// <summary>Null if the replica may stay in the ISR, as when no other one could do better.</summary>
+    /// <summary>The reason why the replica should leave the ISR. Null if it may stay, as when no other replica has the
+    /// damaged records either.</summary>
     public StepBackCause? Cause { get; init; }
 
-    /// <summary>The replica that has sent the damaged records, if any has.</summary>
+    /// <summary>The broker that has sent intact copies of the damaged records, if any has. If this replica leads, that
+    /// broker becomes its successor.</summary>
     public int? Holder { get; init; }
 
     public RepairObstacle? Obstacle { get; init; }
@@ -21,8 +24,8 @@ internal sealed record RepairState
     /// <summary>The offsets that an accepted loss would give up, if no copy of them exists.</summary>
     public IReadOnlyList<(long First, long End)>? Unavailable { get; init; }
 
-    /// <summary>The high watermark before the copy was given up. Below it, the replica must not be in the ISR.
-    /// </summary>
+    /// <summary>The high watermark at the time when the replica gave up its log to copy it again. Until the new log
+    /// reaches this offset, the replica must not be in the ISR.</summary>
     public long CommittedEnd { get; init; }
 
     /// <summary>The pause after the last attempt, or 0 if that has met no obstacle.</summary>

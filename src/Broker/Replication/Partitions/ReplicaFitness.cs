@@ -5,6 +5,10 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>Knows why a replica must step back, and applies the rules of that <see cref="StepBackCause"/>: whether it
 /// fetches, and whether it may leave the ISR. Any thread, except where it steers the fetching.</summary>
+/// <remarks>A replica with a hanging, full or corrupt disk would hold up its partition. So it steps back: it asks the
+/// controller to take it out of the ISR, and to elect another leader if it leads. <c>Withdrawals</c> sends that
+/// request. A follower returns to the ISR by fetching, so this class also stops the fetching while the replica should
+/// stay out. See "A replica that steps back" in docs/internals/broker.md.</remarks>
 internal sealed class ReplicaFitness(Partition partition)
 {
     private static readonly TimeSpan FullDiskPause = TimeSpan.FromSeconds(3);
@@ -45,7 +49,8 @@ internal sealed class ReplicaFitness(Partition partition)
     public List<int> Successors(ReplicaView view) =>
         view.IsLeader && _repair.Holder is { } holder ? [holder] : [.. view.Isr.Where(id => id != BrokerId)];
 
-    /// <summary>True if it helps to leave the ISR to these replicas.</summary>
+    /// <summary>True if the replica may leave the ISR to these successors. Depending on the cause, enough of them must
+    /// be in sync for min.insync.replicas.</summary>
     public bool CanLeave(StepBackCause cause, ReplicaView view, IReadOnlyList<int> successors)
     {
         if (cause.KeepsMinIsr == MinIsrRule.LeftToController)
@@ -72,7 +77,8 @@ internal sealed class ReplicaFitness(Partition partition)
         SteerFetching(state);
         if (partition.Log.DurableStartOffset < partition.Log.LogStartOffset)
         {
-            // So that the fetch after the pause confirms a deletion.
+            // The leader may wait for this replica to confirm a DeleteRecords. Save the log start now, so that the
+            // first fetch after the pause can confirm it.
             partition.Services.LogStarts.Save(partition, static _ => { });
         }
     }
@@ -83,7 +89,8 @@ internal sealed class ReplicaFitness(Partition partition)
     {
         bool isInSync = state.Isr.Contains(BrokerId);
 
-        // All causes count, not only the gravest. The pause of a full disk outlasts its refusal.
+        // Every cause can forbid fetching, not only the gravest one. The rule for a full disk is always asked, because
+        // its pause goes on after the cause has ended.
         bool fetches = state is { Role: PartitionRole.Follower, LeaderId: >= 0 }
             && Allows(_isHanging ? StepBackCause.Hanging : null, state) && Allows(_repair.Cause, state)
             && Allows(StepBackCause.Full, state);

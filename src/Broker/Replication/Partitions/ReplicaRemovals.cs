@@ -6,13 +6,20 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>Keeps a replica from missing the tombstones and markers that cleaners remove.</summary>
-/// <remarks>A stopped replica has the value of a key, which is then deleted. If its leader removes the tombstone, the
-/// key is back when that replica leads. So the cleaners wait for it. If it comes too late all the same, its offsets
-/// show that, and it starts empty. See "Tombstones and replicas" in docs/internals/log.md.</remarks>
+/// <summary>Keeps a replica of a compacted topic from missing the tombstones and transaction markers that cleaners
+/// remove.</summary>
+/// <remarks>
+/// <para>Say a follower stops with key A at offset 5, and a tombstone deletes A at offset 9. If the leader's cleaner
+/// removes that tombstone before the follower has copied it, the follower keeps A, and the key is back when that
+/// replica leads. So the cleaners wait for a replica outside the ISR, but only for a limited time.</para>
+/// <para>For a follower that comes later, the leader sends the offset after its last removal, here 10. A follower whose
+/// log ends below that offset may have missed a tombstone, so it empties its log and copies it again. See "Tombstones
+/// and replicas" in docs/internals/log.md.</para>
+/// </remarks>
 internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
 {
-    // Under a throttle, a partition can wait minutes for its turn.
+    // A follower counts as still copying for ten minutes after its offset last moved. Under a throttle, a partition can
+    // wait minutes for its turn.
     private const int StuckMs = 600_000;
 
     private readonly PartitionLog _log = partition.Log;
@@ -28,8 +35,8 @@ internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
 
     private bool IsEmpty => _log.LogEndOffset <= _log.LocalStartOffset;
 
-    /// <summary>Returns the offset that a leader sends with the records that it has just read. A follower that is in
-    /// sync needs none.</summary>
+    /// <summary>Returns the offset after the leader's last removal, which it sends with the records that it has just
+    /// read. Returns null for a follower that is in sync, which needs none.</summary>
     public static long? ToTell(PartitionLog log, long fetchOffset) =>
         fetchOffset < log.RemovedTo || (log.Options.IsCompacted && fetchOffset < log.HighWatermark)
             ? log.RemovedTo
@@ -46,12 +53,16 @@ internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
 
         if (removedTo is null)
         {
-            // Kafka and older releases neither wait nor tell. A second copy would do no better than the first.
+            // The leader is Kafka or an old release, which neither waits for followers nor sends the offset. So guess:
+            // a gap in the offsets, after a stop longer than delete.retention.ms, can hide a tombstone. A log that is
+            // already being copied anew does not start again, because the next copy would meet the same gaps.
             return _log.Options.IsCompacted && !_isNewCopy && _log.LogEndOffset < highWatermark && HasGap(records)
                 && partition.Services.Time.WallClockMs() - _log.NewestMs() > _log.Options.DeleteRetentionMs;
         }
 
-        // A marker stays as long as a record of its transaction does, and so can be gone on another leader.
+        // The first case is a removal beyond all that this log has copied. The second is a marker that this log still
+        // waits for. A cleaner keeps a marker only while a record of its transaction is left, and that differs between
+        // replicas, so another leader may have removed it.
         return removedTo > _log.LogEndOffset
             && (removedTo > _log.RemovedTo || (partition.View.LeaderId != _lastLeaderId && _log.AwaitsMarker()));
     }

@@ -8,6 +8,10 @@ using KRaftSharp.Quorum.Topics;
 namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>Decides which writes of one replica its disk has room for. Any thread.</summary>
+/// <remarks>A disk that is completely full would also stop the metadata log, offset commits and the markers that end
+/// transactions. So a log directory keeps a reserve, and writes stop in the order of <see cref="SpaceUse"/>: producers
+/// first, then in-sync followers, and the brokers' own topics last. This class says of which kind a write is, and
+/// remembers a refusal, which makes the replica step back (see <see cref="ReplicaFitness"/>).</remarks>
 /// <param name="directory">Null on a node without a reserve.</param>
 internal sealed class ReplicaSpace(DirectorySpace? directory, string topic, int brokerId)
 {
@@ -18,7 +22,8 @@ internal sealed class ReplicaSpace(DirectorySpace? directory, string topic, int 
 
     public bool IsLow => directory?.IsLow == true;
 
-    /// <summary>True if the last write found no room. An idle replica holds up nobody, also on a full disk.</summary>
+    /// <summary>True if the disk is low and the last write found no room. A replica that nobody writes to delays
+    /// nobody, even on a full disk, so it need not leave the ISR.</summary>
     public bool IsBlocking => _hasRefused && IsLow;
 
     /// <summary>The reason for a refusal. It names no path, because any producer can read it.</summary>
@@ -49,11 +54,13 @@ internal sealed class ReplicaSpace(DirectorySpace? directory, string topic, int 
             return ErrorCode.None;
         }
 
-        // A coordinator takes a storage error for the loss of its partition.
+        // A coordinator would take a storage error to mean that it has lost its partition, so it gets another error.
         return isClient ? ErrorCode.KafkaStorageError : ErrorCode.NotEnoughReplicas;
     }
 
-    /// <summary>The reserve serves a replica that writes need, and one that fetches again what it had.</summary>
+    /// <summary>Tests if a follower may append these records. A follower may use a part of the reserve if it is in the
+    /// ISR, where producers wait for it, or if it copies records again that it has lost. One that only catches up may
+    /// not.</summary>
     public bool AdmitAsFollower(ReadOnlySpan<byte> records, ReplicaView view, PartitionLog log)
     {
         bool isUpkeep = IsLow

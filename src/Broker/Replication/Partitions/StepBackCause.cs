@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>A cause for which a replica leaves its work to the others, with all that follows from it.</summary>
+/// <summary>A reason why a replica leaves the ISR of its own accord, with the rules for that case.
+/// <see cref="ReplicaFitness"/> explains the mechanism, and applies the rules.</summary>
 /// <param name="Reason">Completes "left the ISR because".</param>
 /// <param name="Fetches">Whether it fetches as a follower. Fetching is also its way back into the ISR.</param>
 /// <param name="KeepsMinIsr">When it stays in the ISR because min.insync.replicas needs it.</param>
@@ -9,23 +10,26 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 /// </param>
 internal sealed record StepBackCause(string Reason, FetchRule Fetches, MinIsrRule KeepsMinIsr, bool BlocksWrites)
 {
-    /// <summary>It leaves after the stall timeout. For all other causes waiting does not help.</summary>
+    /// <summary>A write or a flush does not return. This is the only cause for which the replica first waits, for the
+    /// stall timeout, because the disk may recover.</summary>
     public static readonly StepBackCause Hanging =
         new("its writes hang", FetchRule.Never, MinIsrRule.LeftToController, BlocksWrites: true);
 
-    /// <summary>An in-sync replica has sent records that this one cannot read.</summary>
+    /// <summary>The log is corrupt, and an in-sync replica has sent the records that this one cannot read.</summary>
     public static readonly StepBackCause Damaged =
         new("its log is corrupt", FetchRule.IfNeeded, MinIsrRule.AsFollower, BlocksWrites: false);
 
-    /// <summary>It is about to give up its copy.</summary>
+    /// <summary>The replica is about to give up its log, and to copy it again from the leader.</summary>
     public static readonly StepBackCause Renewing =
         new("it must copy its log again", FetchRule.WhileInSync, MinIsrRule.LeftToController, BlocksWrites: false);
 
-    /// <summary>No follower can copy the end of the log. Under another leader it is truncated.</summary>
+    /// <summary>The leader cannot read the uncommitted end of its own log, so no follower can copy it. Under another
+    /// leader, that end is truncated.</summary>
     public static readonly StepBackCause UnreadableEnd =
         new("its log is corrupt", FetchRule.Always, MinIsrRule.AsFollower, BlocksWrites: false);
 
-    /// <summary>It still serves reads and counts towards min.insync.replicas.</summary>
+    /// <summary>The disk has no room for a write. Such a replica still serves reads and counts towards
+    /// min.insync.replicas, so it leaves only if the others are enough.</summary>
     public static readonly StepBackCause Full =
         new("its disk is full", FetchRule.WithPauses, MinIsrRule.Always, BlocksWrites: true);
 }
@@ -35,10 +39,12 @@ internal enum FetchRule
 {
     Always,
 
-    /// <summary>It pauses after each response that it cannot store. Their offsets keep retention going.</summary>
+    /// <summary>The follower pauses after each response that it cannot store. It does not stop, because the responses
+    /// also bring the leader's log start, which lets it delete old records.</summary>
     WithPauses,
 
-    /// <summary>While it is in the ISR, or writes need it there.</summary>
+    /// <summary>The follower fetches while it is in the ISR, or while the ISR is too small for min.insync.replicas
+    /// without it.</summary>
     IfNeeded,
 
     WhileInSync,
@@ -49,7 +55,8 @@ internal enum FetchRule
 /// <summary>The roles in which an unfit replica leaves the ISR only if acks=all is possible without it.</summary>
 internal enum MinIsrRule
 {
-    /// <summary>Only the controller can tell: the replica's view can be old, or it must leave the ELR too.</summary>
+    /// <summary>The replica always asks, and the controller decides. The replica's own view of the ISR can be old, or
+    /// it must also leave the eligible leader replicas (ELR).</summary>
     LeftToController,
 
     AsFollower,

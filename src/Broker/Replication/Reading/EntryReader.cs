@@ -7,7 +7,11 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Replication.Reading;
 
-/// <summary>Reads one partition for one fetch, on any thread, without its strand.</summary>
+/// <summary>Reads one partition of a fetch (a <see cref="FetchEntry"/>), on any thread, without the partition's
+/// strand.</summary>
+/// <remarks>Many consumers can therefore read while the partition appends. The price is that the replica can lose its
+/// role and truncate its log during the read. So the reader compares the partition's view before and after, and drops
+/// the records if the role or the epoch has changed.</remarks>
 internal static class EntryReader
 {
     /// <summary>The minimum size for sendfile. Below it, the system calls cost more than the copy.</summary>
@@ -175,9 +179,10 @@ internal static class EntryReader
         }
     }
 
-    /// <summary>True for a follower that copies old records or may have rejected these, for a repair, and for the
-    /// topics that nodes consume by fetching. These readers would also reject a wrong leader epoch or a damaged new
-    /// batch, but this node would never learn of it.</summary>
+    /// <summary>True if this node should verify each batch before it sends it. That holds for a follower that copies
+    /// old records, or asks for the same ones again because it may have rejected them. It also holds for a repair, and
+    /// for the topics that the nodes themselves fetch. Those readers would reject a corrupt batch, but without this
+    /// check the node that has it would never learn of the corruption.</summary>
     private static bool NeedsFullCheck(FetchEntry entry, in FetchParameters fetch, PartitionLog log) => fetch.IsFollower
         ? entry.FetchOffset < log.HighWatermark || entry.FetchOffset <= entry.LastReadOffset
         : fetch.ReplicaId == FetchParameters.DebuggingConsumer

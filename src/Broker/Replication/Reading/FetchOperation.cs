@@ -91,7 +91,8 @@ internal sealed class FetchOperation(
                 _gates[i] = (gate, gate?.Version ?? 0);
             }
 
-            // Followers are few, and never wait behind consumers.
+            // A read from the disk moves to another thread. Consumers take theirs from a limited set. Followers are
+            // few, and use the general pool, so that they never queue behind consumers.
             if (_reader.Prepare() && !mayBlock
                 && (fetch.IsFollower ? services.Offload : services.OffloadRead) is { } offload)
             {
@@ -148,8 +149,9 @@ internal sealed class FetchOperation(
         deadlines.Add(Waiter, receivedAtMs + (_reader.Remote?.MaxWaitMs ?? waitMs));
     }
 
-    /// <summary>Withdraws the last waiter, which is still parked at the gates that have not opened. Otherwise each wake
-    /// would double the number of the next.</summary>
+    /// <summary>Replaces a consumer's waiter before the fetch parks again. The last waiter is still parked at the gates
+    /// that have not been signaled. If it stayed alive, those gates would hold the fetch twice, and the number of wakes
+    /// would double with each round.</summary>
     private DetachableWaiter RenewWaiter()
     {
         _laterWaiter?.Operation = null;

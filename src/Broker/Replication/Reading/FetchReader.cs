@@ -8,10 +8,14 @@ namespace KRaftSharp.Broker.Replication.Reading;
 
 /// <summary>Reads the partitions of one fetch within its size limits and builds the response. Not thread-safe.
 /// </summary>
+/// <remarks>A <see cref="FetchOperation"/> uses it in each of its runs: <see cref="Prepare"/> chooses the partitions
+/// and their order, and <see cref="TryRead"/> reads them until the response is full. The first partition with records
+/// gets one whole batch even if that exceeds the limits, so a large batch cannot stop a client.</remarks>
 internal sealed class FetchReader(
     FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services)
 {
-    /// <summary>The most that a backlog adds to a response for which producers wait.</summary>
+    /// <summary>The most bytes of old records that go into a follower's response together with new ones. Producers with
+    /// acks=all wait for that response, so it must stay small.</summary>
     private const int BacklogShareBytes = 1024 * 1024;
 
     private long? _pauseMs;
@@ -128,8 +132,9 @@ internal sealed class FetchReader(
                 .ThenBy(static entry => entry.LookupError != ErrorCode.UnknownTopicId)]
             : entries;
 
-    /// <summary>Gives way to the partitions whose high watermark can wait for this follower. Ours have a fetcher of
-    /// their own once they are in the ISR, but those of Apache Kafka do not.</summary>
+    /// <summary>Moves the partitions in which the follower is behind the high watermark to the end, so that those for
+    /// which producers wait are read first. Our followers ask for the two kinds with separate fetchers, but those of
+    /// Apache Kafka ask for both at once.</summary>
     private void PutBacklogLast()
     {
         _backlogFrom = int.MaxValue;
@@ -147,7 +152,8 @@ internal sealed class FetchReader(
     private bool NeedsHighWatermark(FetchEntry entry) => services.Options.HasRackAwareReads && IsFollowerSession
         && entry.Partition!.HighWatermark != entry.Sent.HighWatermark;
 
-    /// <summary>Local records never wait for remote ones, and remote ones never wait for MinBytes.</summary>
+    /// <summary>Decides whether the fetch stays parked. With reads from tiered storage, a response that has local
+    /// records does not wait for the store, and one with remote records does not wait for MinBytes.</summary>
     private bool MustWait(FetchResult[] results, bool lacksBytes)
     {
         if (Remote is not { } remote || (remote.Gates.Count == 0 && !remote.HasResult))
@@ -216,7 +222,9 @@ internal sealed class FetchReader(
             bool minOneBatch = bytes == start;
             if (isThrottled)
             {
-                // A share can be smaller than a batch, and other partitions may always come first.
+                // The throttle's share can be smaller than one batch, and in-sync partitions may always come first in
+                // the response. So the first throttled partition gets a whole batch in any case, or it might never
+                // advance.
                 share ??= services.Throttle.TakeShare(services.NowMs, out _pauseMs);
                 maxBytes = (int)Math.Clamp(share.Value - throttledBytes, 0, maxBytes);
                 minOneBatch = share > 0 && throttledBytes == 0;

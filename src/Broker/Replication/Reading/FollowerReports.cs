@@ -8,6 +8,8 @@ namespace KRaftSharp.Broker.Replication.Reading;
 
 /// <summary>Reports the offsets of a follower's fetch to the partitions, which derive high watermark and ISR from them.
 /// </summary>
+/// <remarks>A fetch from offset 10 acknowledges all records below 10. The offset counts only if the follower's log
+/// agrees with the leader's up to there, so each entry is checked for its epoch and for divergence first.</remarks>
 internal static class FollowerReports
 {
     private const int ReportsPerLagTime = 4;

@@ -6,8 +6,12 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Broker.Replication.Reading;
 
-/// <summary>The remote reads of one fetch, which run side by side. It owns their records. Not thread-safe.</summary>
-/// <remarks>A parked fetch asks for each of its remote partitions again in every round.</remarks>
+/// <summary>The reads from tiered storage that one fetch has started or joined. They run side by side, and this object
+/// owns their records. Not thread-safe.</summary>
+/// <remarks>A read from an object store can take seconds, and no thread waits for it. The fetch starts a read for each
+/// remote partition, and parks at the gates of these reads. Each time that it wakes is a round, in which it asks for
+/// each partition again, and gets records, an error, or the gate once more. See "Reading" in
+/// docs/internals/tiering.md.</remarks>
 internal sealed class RemoteParts(IRemoteReads? reads) : IDisposable
 {
     private readonly Dictionary<RemoteFetchKey, RemoteFetch> _known = [];
@@ -22,8 +26,9 @@ internal sealed class RemoteParts(IRemoteReads? reads) : IDisposable
     /// <summary>True if this round has found records or an error.</summary>
     public bool HasResult { get; private set; }
 
-    /// <summary>True if the response should wait for the store. A fetch that began with nothing waits for all reads
-    /// that it has started. A read that has outlasted an earlier fetch delays no other partition.</summary>
+    /// <summary>True if the response should wait for the store. It waits while it has no result at all. If nothing was
+    /// ready in its first round, it also waits for the other reads that it has started itself. It never holds results
+    /// back for a slow read that an earlier fetch has left behind.</summary>
     public bool MustWait => Gates.Count > 0 && (!HasResult || (_startedCold && _hasOwnPending));
 
     /// <summary>The time to wait in place of the request's own. Null until a read has been pending. Any thread.

@@ -6,8 +6,15 @@ namespace KRaftSharp.Broker.Replication.Sessions;
 
 /// <summary>The leader side of an incremental fetch session (KIP-227): the client's partitions and their read
 /// order.</summary>
-/// <remarks>One request at a time holds it, from <see cref="TryEnter"/> until its response is built. A partition that
-/// returned records moves to the end of the order, so that the size limits starve no partition.</remarks>
+/// <remarks>
+/// <para>A follower of 10,000 partitions would otherwise name all of them in each request, and get all of them in each
+/// response. With a session, the leader remembers the list. A request names only the partitions whose offsets have
+/// changed, and a response has only those with news.</para>
+/// <para>For a follower, the leader does not even look at the idle partitions. It reads the active ones: those that the
+/// request names, and those in the follower's <see cref="RecentChanges"/>.</para>
+/// <para>One request at a time holds the session, from <see cref="TryEnter"/> until its response is built. A partition
+/// that returned records moves to the end of the order, so that the size limits starve no partition.</para>
+/// </remarks>
 internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
 {
     // Scans take about 1 % of a core at this rate.
@@ -111,7 +118,8 @@ internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
         return _active;
     }
 
-    /// <summary>Call this only after the offsets of the active entries have been reported.</summary>
+    /// <summary>Takes the idle entries off the active list. Call this only after their offsets have been reported to
+    /// the partitions.</summary>
     public void DeactivateIdle() => _active.RemoveAll(static entry => !(entry.IsActive = !entry.IsIdle));
 
     public void Advance() => Epoch = Epoch == int.MaxValue ? 1 : Epoch + 1;

@@ -6,20 +6,29 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>Finds the replicas whose disk hangs, and keeps them from stopping others; see docs/internals/threads.md.
-/// </summary>
-/// <remarks>Its strand must never block. A post to a partition or a fetcher may end up running its write, so all
-/// such calls are spawned.</remarks>
+/// <summary>Finds the replicas whose disk hangs, and keeps them from stopping other partitions.</summary>
+/// <remarks>
+/// <para>A write to a failing disk can block for minutes without an error. The broker still sends its heartbeats, so
+/// the controller does not replace it, and its partitions would stand still. So the monitor looks at every replica in
+/// each tick, twice a second. A replica whose write or flush has not returned for a second (<see cref="StallTable"/>)
+/// stops fetching. After the stall timeout, 5 s by default, it hands its place over to replicas that can write
+/// (<see cref="Withdrawals"/>). When the disk works again, it takes its leaderships back
+/// (<see cref="Reclaims"/>).</para>
+/// <para>The monitor's strand must never block. A post to a partition or a fetcher may end up running the write that
+/// hangs, so all such calls are spawned on other threads. See "A disk that hangs" in docs/internals/threads.md.</para>
+/// </remarks>
 internal sealed class DiskMonitor : IDisposable
 {
     public const int TickMs = 500;
 
     private const int MaxTestedFolders = 16;
 
-    // A request that began just before the leader moved counts as stuck two ticks later.
+    // After a leader has moved, connections whose requests wait for the disk are closed for this many ticks. A request
+    // that began just before the move counts as stuck only two ticks later.
     private const int ClosingTicks = 3;
 
-    // A busy disk can hold a write for a few seconds. This applies without a stall timeout.
+    // If the stall timeout is turned off, a hanging disk is reported after this time. A disk that is only busy can hold
+    // a write for a few seconds.
     private const int LastingMs = 10_000;
 
     private readonly StallServices _services;
@@ -171,6 +180,8 @@ internal sealed class DiskMonitor : IDisposable
         }
     }
 
+    /// <summary>Frees what waits for the hanging replicas. It tests the rest of their disk, replaces a fetcher that is
+    /// stuck in such a write, and lets requests see a new leader that the blocked strand cannot apply.</summary>
     private void Isolate()
     {
         SortedSet<int> heldFetchers = [];

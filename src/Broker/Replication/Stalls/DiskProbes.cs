@@ -4,8 +4,10 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>Test writes, which show whether a folder hangs although no record is written to it. Belongs to the
-/// monitor's strand.</summary>
+/// <summary>Test writes, which show whether a folder hangs although no record is written to it. Belongs to the strand
+/// of the <see cref="DiskMonitor"/>.</summary>
+/// <remarks>A test writes one byte to a file and deletes the file, on a thread of its own. It has no result: a test
+/// that has not returned after some ticks is the finding.</remarks>
 internal sealed class DiskProbes(IStorage storage, Strand strand, Action<Action> spawn)
 {
     private readonly Dictionary<(string Folder, bool Flushes), long> _startTicks = [];

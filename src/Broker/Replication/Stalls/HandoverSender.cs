@@ -6,7 +6,11 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>Sends handovers to the controller, one request at a time. Belongs to the monitor's strand.</summary>
+/// <summary>Sends handovers to the controller, one request at a time. Belongs to the strand of the
+/// <see cref="DiskMonitor"/>.</summary>
+/// <remarks>In a handover, a replica asks to leave the ISR and names the replicas that can take over
+/// (<see cref="Withdrawals"/>), or asks to get its leadership back (<see cref="Reclaims"/>). It travels as a tagged
+/// field of AlterPartition.</remarks>
 internal sealed class HandoverSender(StallServices services, Strand strand)
 {
     /// <summary>The controller writes the changes of a request as one batch, whose size is limited.</summary>
@@ -61,7 +65,8 @@ internal sealed class HandoverSender(StallServices services, Strand strand)
                 topic.Partitions.ForEach(data => results[(topic.TopicId, data.PartitionIndex)] = data);
             }
 
-            // Only a controller without handovers says this, and it logs an error each time.
+            // Only a controller that does not know handovers, such as Kafka's, responds with INVALID_REQUEST. It logs
+            // an error for each one, so the next attempt waits.
             if (results.Values.Any(static data => data.ErrorCode == ErrorCode.InvalidRequest))
             {
                 _pausedUntilMs = services.Time.MonotonicMs() + UnsupportedPauseMs;

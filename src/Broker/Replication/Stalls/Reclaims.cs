@@ -6,9 +6,11 @@ using static KRaftSharp.Broker.Replication.Stalls.HandoverSender;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>Takes back the leaderships that were handed over, once the disks have worked for a while. Belongs to the
-/// monitor's strand.</summary>
-/// <remarks>The wait doubles each time that a disk hangs again soon, so that a failing disk keeps no leader.</remarks>
+/// <summary>Takes back the leaderships that this broker has handed over because its disk hung or was full. Belongs to
+/// the strand of the <see cref="DiskMonitor"/>.</summary>
+/// <remarks>The broker asks when no replica has hung for 10 s, and its own replica is back in the ISR. If it has to
+/// hand over again soon afterwards, the wait doubles, up to 320 s, so that a failing disk does not keep taking
+/// leaderships back.</remarks>
 internal sealed class Reclaims(StallServices services, HandoverSender sender)
 {
     private const int FirstWaitTicks = 10_000 / DiskMonitor.TickMs;

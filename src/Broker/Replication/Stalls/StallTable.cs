@@ -3,9 +3,12 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>The replicas whose disk does not respond, and for how long. Belongs to the monitor's strand.</summary>
-/// <remarks>A stall is one call that lasts, not a queue: a slow disk ends its calls. Time is counted in ticks, so that
-/// a pause of the process is not blamed on the disk.</remarks>
+/// <summary>The replicas whose disk does not respond, and for how long. Belongs to the strand of the
+/// <see cref="DiskMonitor"/>.</summary>
+/// <remarks>Each callback of a partition's strand, and each flush, has a number. If the table finds the same number
+/// running at three ticks in a row, that call has lasted a second, and the replica hangs. A disk that is only slow ends
+/// its calls, so a long queue does not count. Time is counted in ticks, so that a pause of the whole process is not
+/// blamed on the disk.</remarks>
 /// <param name="longestCallMs">Returns how long some thread has been inside a call to a disk. No stall counts as
 /// longer: the rest was a wait for CPU time. Null for a simulated disk.</param>
 internal sealed class StallTable(DiskProbes probes, TimeProvider time, Func<long>? longestCallMs)
@@ -13,7 +16,8 @@ internal sealed class StallTable(DiskProbes probes, TimeProvider time, Func<long
     /// <summary>The ticks after which a call counts as hanging.</summary>
     public const int StalledTicks = 2;
 
-    // Disks that hang together do not return in the same millisecond.
+    // A replica is not offered as a successor for this many ticks after it hung. If several brokers share a storage
+    // system that hangs, the one that recovers first would otherwise take all leaderships from the others.
     private const int DistrustedTicks = 4;
 
     private readonly Dictionary<Partition, Entry> _entries = [];
@@ -78,7 +82,9 @@ internal sealed class StallTable(DiskProbes probes, TimeProvider time, Func<long
         }
     }
 
-    // A starved thread can rest inside a call for seconds, but then the ticks are as rare.
+    // Counts the ticks that have really run within the last milliseconds. On a machine without free cores, a thread can
+    // rest inside a call to a healthy disk for seconds. But the monitor's ticks are then just as rare, so few of them
+    // count.
     private int TicksWithin(long lastMs)
     {
         long nowMs = time.MonotonicMs();

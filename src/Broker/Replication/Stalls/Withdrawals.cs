@@ -7,7 +7,11 @@ using static KRaftSharp.Broker.Replication.Stalls.HandoverSender;
 namespace KRaftSharp.Broker.Replication.Stalls;
 
 /// <summary>Takes replicas with a <see cref="StepBackCause"/> out of their ISR, if others can take over. Belongs to the
-/// monitor's strand.</summary>
+/// strand of the <see cref="DiskMonitor"/>.</summary>
+/// <remarks>Say the disk of leader 1 hangs. The disks of brokers 2 and 3 may hang too, and a new leader would then help
+/// nobody. So broker 1 first sends them a <see cref="WriteCheck"/>. If only broker 2 can write, the handover to the
+/// controller names broker 2 as the successor. A replica with a corrupt log needs no such check. See "A replica that
+/// steps back" in docs/internals/broker.md.</remarks>
 /// <param name="withdrawn">Receives the handover, and the current leader with its epoch.</param>
 internal sealed class Withdrawals(
     StallServices services, Strand strand, StallTable table, HandoverSender sender,
@@ -45,7 +49,8 @@ internal sealed class Withdrawals(
         TrySend(unfit.Where(static one => one.TicksLeft <= 0), OnDecided);
     }
 
-    /// <summary>Does not wait for the next tick, unless the cause needs answers of other brokers first.</summary>
+    /// <summary>Sends the handover of one replica now, without waiting for the next tick. It does nothing for a hanging
+    /// or full disk, because those causes need the answers of other brokers first.</summary>
     /// <param name="done">Called once, with true if the replica has left.</param>
     public void WithdrawNow(Partition partition, Action<bool> done)
     {
@@ -91,8 +96,9 @@ internal sealed class Withdrawals(
             return false;
         }
 
-        // From here on, the controller may elect a successor that lacks what the hanging write brings. A leader that
-        // can write goes on until it has, or it would stop whenever the controller is out of reach.
+        // Once the request is sent, the controller may elect a successor that lacks the records of the hanging write.
+        // So a leader whose disk blocks writes stops acknowledging now. A leader that can still write goes on until the
+        // controller has agreed, or it would stop whenever the controller is out of reach.
         handovers.FindAll(static one => one is { View.IsLeader: true, Cause.BlocksWrites: true })
             .ForEach(static one => one.Partition.Fitness.ResignedEpoch = one.View.LeaderEpoch);
         sender.Send(handovers, decided);
@@ -147,11 +153,13 @@ internal sealed class Withdrawals(
         }
         else if (partition.View is { IsLeader: true } view && view.LeaderEpoch == partition.Fitness.ResignedEpoch)
         {
-            // Also without a result: a leader that cannot reach the controller continues, as in Kafka.
+            // The handover was rejected or got no response, so the leader acknowledges writes again. In Kafka too, a
+            // leader that cannot reach the controller continues.
             partition.Fitness.ResignedEpoch = -1;
         }
     }
 
-    /// <param name="TicksLeft">The time until it may leave.</param>
+    /// <summary>A replica that should leave the ISR.</summary>
+    /// <param name="TicksLeft">The ticks until it may leave.</param>
     private readonly record struct Unfit(Partition Partition, StepBackCause Cause, long TicksLeft = 0);
 }

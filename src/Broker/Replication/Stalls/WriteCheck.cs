@@ -4,7 +4,8 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Broker.Replication.Stalls;
 
-/// <summary>The question to which replicas a broker can write, or its answer.</summary>
+/// <summary>A question to another broker, "which of these replicas can you write?", or that broker's answer.
+/// <see cref="Withdrawals"/> asks it before a replica with a hanging or full disk hands over.</summary>
 /// <param name="Controller">The sender's active controller. A node whose metadata log hangs learns it no other way.
 /// </param>
 /// <param name="Replicas">The replicas in question; in an answer, those that can be written.</param>

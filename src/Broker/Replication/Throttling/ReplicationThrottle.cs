@@ -8,14 +8,18 @@ namespace KRaftSharp.Broker.Replication.Throttling;
 
 /// <summary>Limits the replication rate of the replicas listed in topic configs, on the leader or follower side
 /// (KIP-73). In-sync replicas are never delayed.</summary>
-/// <remarks>Thread-safe. Nothing is measured while no topic names a replica of this broker.</remarks>
+/// <remarks>A reassignment copies whole logs, and would take the network and the disks from clients. So an operator
+/// sets a rate, such as 10 MB/s, and lists the moving replicas. Their bytes are measured together. Above the rate, a
+/// leader sends them no records and a follower does not ask for them. Thread-safe. Nothing is measured while no topic
+/// names a replica of this broker.</remarks>
 /// <param name="rateKey">The broker config with the limit.</param>
 /// <param name="replicasKey">The topic config that names the replicas.</param>
 internal sealed class ReplicationThrottle(string rateKey, string replicasKey, int brokerId, QuotaWindows windows)
 {
     private const string All = "*";
 
-    // The credit and the debt of the shares. They only smooth: the limit itself is Kafka's, over its windows.
+    // TakeShare carries unused credit, or a debt, of at most this time over to the next response. The shares only
+    // spread the bytes evenly. The limit itself is checked as in Kafka, over the quota's windows.
     private const int MaxCarriedMs = 20;
 
     private readonly Lock _lock = new();

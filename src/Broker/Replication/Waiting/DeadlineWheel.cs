@@ -4,9 +4,14 @@ using KRaftSharp.Protocol.Scheduling;
 namespace KRaftSharp.Broker.Replication.Waiting;
 
 /// <summary>A timing wheel for the deadlines of parked requests. Its single timer runs only when needed.</summary>
-/// <remarks>Deadlines are rounded up to <see cref="SlotMs"/>. A new waiter stays in a queue while the timer is due
-/// before it, so most complete before they reach a slot. In a slot, they stay until it is next or the number of entries
-/// has doubled.</remarks>
+/// <remarks>
+/// <para>Almost every produce and fetch has a deadline, and almost none reaches it, so a timer for each would be
+/// wasted. The wheel is a ring of 1,024 slots of 5 ms. A deadline is rounded up to its slot, and the timer is set for
+/// the first slot that has a waiter.</para>
+/// <para>A completed waiter is never removed at once. A new waiter first stays in a queue if the timer is due before
+/// it, so most complete before they reach a slot. In a slot, completed waiters stay until that slot is next, or until
+/// the number of entries has doubled.</para>
+/// </remarks>
 internal sealed class DeadlineWheel : IDisposable
 {
     private const int SlotMs = 5;

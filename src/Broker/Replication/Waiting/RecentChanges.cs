@@ -2,7 +2,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Waiting;
 
-/// <summary>A ring of the partitions that changed last. Each reader keeps its own position. Thread-safe.</summary>
+/// <summary>A ring of the partitions that have changed last, of those that one follower replicates.
+/// Thread-safe.</summary>
+/// <remarks>If a follower's session has 10,000 partitions and two get new records, its fetch finds these two here, and
+/// need not look at the others. Each session keeps its own position in the ring. One that has fallen more than
+/// <see cref="Capacity"/> changes behind looks at all of its partitions.</remarks>
 internal sealed class RecentChanges
 {
     public const int Capacity = 2048;

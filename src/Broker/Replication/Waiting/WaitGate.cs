@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.Replication.Waiting;
 
-/// <summary>A lock-free stack of waiters for one advancing offset.</summary>
+/// <summary>The place where parked requests wait until one offset advances, such as a partition's high watermark. It is
+/// a lock-free stack of waiters.</summary>
 /// <remarks>A waiter reads <see cref="Version"/>, checks the offset, and parks with that version. A signal in between
 /// wakes it immediately, so no signal is lost. Completed waiters are dropped when they reach the top.</remarks>
 internal sealed class WaitGate

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.Replication.Waiting;
 
-/// <summary>Keeps a <see cref="WakeList"/> open until its owner disposes it, once.</summary>
+/// <summary>A handle through which an operation adds waiters to a <see cref="WakeList"/>. The waiters are woken when
+/// the last scope of that list is disposed, so each scope must be disposed exactly once.</summary>
 internal readonly struct WakeScope(WakeList list) : IDisposable
 {
     public void Add(IWaiter waiter) => list.Add(waiter);

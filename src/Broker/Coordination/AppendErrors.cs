@@ -3,6 +3,8 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Coordination;
 
 /// <summary>Maps the error of a failed coordinator write to the error that clients receive.</summary>
+/// <remarks>A coordinator's write fails with the errors of a partition, such as NOT_ENOUGH_REPLICAS, which a group's
+/// client does not expect. It gets one that makes it look for the coordinator and try again.</remarks>
 internal static class AppendErrors
 {
     public static ErrorCode ForClients(ErrorCode error) => error switch

@@ -4,8 +4,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>Builds the record batches of decisions. A batch is valid until the next call. One instance per
-/// shard.</summary>
+/// <summary>Encodes the records of one or several <see cref="CoordinatorDecision"/>s as a record batch. A batch is
+/// valid until the next call. Each shard has one writer.</summary>
 internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
 {
     private const int MaxKeptBytes = 256 * 1024;

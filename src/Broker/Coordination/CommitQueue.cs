@@ -3,7 +3,8 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>A shard's decisions that wait for the high watermark, in offset order. Strand-owned.</summary>
+/// <summary>The decisions of a shard whose records are appended but not yet replicated, in offset order. Each waits
+/// until the high watermark has passed its records, or until the write timeout. Owned by the shard's strand.</summary>
 internal sealed class CommitQueue : IDisposable
 {
     private readonly Queue<Entry> _waiting = [];

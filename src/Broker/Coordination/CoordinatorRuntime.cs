@@ -4,8 +4,18 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>Runs a coordinator, with one shard of state for each partition of its topic that this node leads. A shard
-/// is loaded when the node becomes leader and unloaded when the leadership ends.</summary>
+/// <summary>Runs one coordinator (of groups, transactions or share state) on this node. It has a shard of state for
+/// each partition of the coordinator's topic that this node leads.</summary>
+/// <remarks>
+/// <para>The state of a group must survive the loss of its broker. So each change is a record in an internal topic, and
+/// the leader of the group's partition is its coordinator. Say a group's id hashes to partition 7 of
+/// __consumer_offsets. The broker that begins to lead partition 7 creates a <see cref="CoordinatorShard{TState}"/>,
+/// which replays that log into a new state and then serves the group. When the leadership ends, the state is dropped,
+/// and requests get NOT_COORDINATOR.</para>
+/// <para>An operation looks at the state and returns a <see cref="CoordinatorDecision"/>: the records to write, and
+/// what to do when they are committed. A response waits for the high watermark, so that a client never learns of a
+/// change that the next coordinator could lack. See "The coordinator runtime" in docs/internals/groups.md.</para>
+/// </remarks>
 internal sealed class CoordinatorRuntime<TState>(CoordinatorOptions<TState> options) : IPartitionObserver
     where TState : class, ICoordinatorState
 {
@@ -54,9 +64,10 @@ internal sealed class CoordinatorRuntime<TState>(CoordinatorOptions<TState> opti
         return deferred.Task;
     }
 
-    /// <summary>Joins a list from each shard, in partition order. Returns null if one is loading or has just closed,
-    /// because the others alone would look complete.</summary>
-    /// <param name="read">Does not wait for replication, and so must allow for uncommitted records.</param>
+    /// <summary>Joins a list from each shard, in partition order. Returns null if a shard is loading or has just
+    /// closed, because the lists of the others would look like the complete answer.</summary>
+    /// <param name="read">Lists one state. The result does not wait for replication, so this function must itself leave
+    /// out the effects of uncommitted records (see <see cref="ReplacedValues{T}"/>).</param>
     public async Task<List<T>?> ListAsync<T>(Func<TState, IEnumerable<T>> read)
     {
         List<T> all = [];

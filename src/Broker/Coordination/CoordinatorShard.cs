@@ -7,10 +7,18 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>Holds the state of one partition while this node leads it, and runs operations on that state.</summary>
-/// <remarks>Runs on one strand. An operation's records are appended and replayed before the next operation runs.
-/// Decisions therefore see all earlier writes, and responses reflect only committed state. The exception is a run
-/// of queued operations that are independent of each other: all are decided first, and then share a batch.</remarks>
+/// <summary>Holds the coordinator's state for one partition while this node leads it, and runs operations on that
+/// state. <see cref="CoordinatorRuntime{TState}"/> explains the mechanism.</summary>
+/// <remarks>
+/// <para>Everything runs on one strand. Take an offset commit. The operation decides on one record
+/// (<see cref="Decide"/>). The shard appends it, say at offset 41, and replays it into the state
+/// (<see cref="OnAppended"/>). Only then does the next operation run, so each decision sees all earlier writes. The
+/// client gets its response when the high watermark reaches 42 (<see cref="ReleaseCommits"/>).</para>
+/// <para>The state is therefore ahead of what is committed, but it never has to be rolled back: appended records are
+/// lost only with the leadership, and then the whole shard is dropped.</para>
+/// <para>Queued operations that are independent of each other are the exception to the order. All of them are decided
+/// first, and then share one batch.</para>
+/// </remarks>
 internal sealed class CoordinatorShard<TState>
     where TState : class, ICoordinatorState
 {
@@ -107,8 +115,10 @@ internal sealed class CoordinatorShard<TState>
         _strand.Post(() => OnClosed(error));
     }
 
-    // One callback can complete all pending responses, as at the end of a rebalance. The posting thread would then
-    // keep producers or replication waiting. Offloading every callback would cost each heartbeat a wake-up.
+    // Chooses the thread for the strand's callbacks. One callback can complete all pending responses, as at the end of
+    // a rebalance, and the thread that posted it would keep producers or replication waiting meanwhile. So a shard with
+    // many pending responses runs on another thread. Doing that always would cost each heartbeat the wake-up of a
+    // thread.
     private void Dispatch(Action drain)
     {
         if (_responses.Count > MaxInlineResponses)
@@ -344,7 +354,8 @@ internal sealed class CoordinatorShard<TState>
         (CoordinatorDecision decision, IDeferredResponse? deferred) = write;
         if (deferred is null && decision.HasWrites && error != ErrorCode.NotLeaderOrFollower)
         {
-            // No client gets this error. After a change of the leader, the new one does the work.
+            // The write came from a timer or a cleanup, so no client gets this error, and it is reported to the
+            // operator. The loss of the leadership is not reported, because the new leader does the work.
             _failures.WriteFailed(decision.Records.Count, error);
         }
 

@@ -2,8 +2,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>The state of one partition of a coordinator's topic: persisted state and in-memory state.</summary>
-/// <remarks>All methods run on the shard's strand. Only replay changes the persisted state.</remarks>
+/// <summary>The state that a <see cref="CoordinatorShard{TState}"/> keeps for one partition of a coordinator's topic,
+/// such as the groups of that partition.</summary>
+/// <remarks>All methods run on the shard's strand. The part of the state that is stored in the log changes only by
+/// replay, so the same code builds it during a load and after each append. Timers and parked requests exist only in
+/// memory.</remarks>
 internal interface ICoordinatorState
 {
     /// <summary>Applies a record, during loading and after each append.</summary>
@@ -22,7 +25,8 @@ internal interface ICoordinatorState
     /// <summary>Called after the whole log is replayed. Operations and timers may run from now on.</summary>
     void Loaded();
 
-    /// <summary>Called before each operation, for a state that tells committed records from others.</summary>
+    /// <summary>Passes the high watermark before each operation. A state needs it only if it keeps committed records
+    /// apart from the others.</summary>
     void Committed(long highWatermark)
     {
     }

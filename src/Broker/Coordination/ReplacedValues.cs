@@ -1,8 +1,13 @@
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>The values that uncommitted records have replaced, so that a list needs not wait for replication.
-/// Strand-owned.</summary>
-/// <remarks>As in Kafka, all that a shard loads counts as committed: a new leader's high watermark can be behind.
+/// <summary>The values that uncommitted records have replaced, so that a list can show the committed state without
+/// waiting for replication. Owned by the shard's strand.</summary>
+/// <remarks>
+/// <para>Operators need lists most while replicas are missing, which is when nothing commits. Say the record at offset
+/// 41 deletes a group, and the high watermark is 40. The state no longer has the group, but a list still finds it here,
+/// until the high watermark reaches 42.</para>
+/// <para>As in Kafka, all records that a shard has loaded count as committed, because a new leader's high watermark can
+/// be behind.</para>
 /// </remarks>
 internal sealed class ReplacedValues<T>
 {

@@ -2,7 +2,10 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>The keyed timers of one shard. Strand-owned and disposed with the shard.</summary>
+/// <summary>The timers of one shard, each under a key such as a member's session. Owned by the shard's strand, and
+/// disposed with the shard.</summary>
+/// <remarks>A timer that fires only queues an operation, like a request. That operation does nothing if the timer was
+/// cancelled or replaced while it waited in the queue.</remarks>
 internal sealed class ShardTimers(TimeProvider time, Action<Func<CoordinatorDecision>> run) : IDisposable
 {
     private const int RetryBackoffMs = 500;

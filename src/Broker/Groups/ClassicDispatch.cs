@@ -8,7 +8,10 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Groups;
 
-/// <summary>Routes requests of the classic protocol by the type of their group.</summary>
+/// <summary>Routes the requests of the classic protocol (JoinGroup, SyncGroup, Heartbeat, LeaveGroup) by the type of
+/// their group.</summary>
+/// <remarks>A consumer group can have classic members while an application changes from one protocol to the other.
+/// Their requests go to <see cref="ClassicMemberRequests"/>.</remarks>
 internal static class ClassicDispatch
 {
     public static CoordinatorDecision Join(

@@ -1,7 +1,9 @@
 namespace KRaftSharp.Broker.Groups;
 
-/// <summary>The time from which the expiry must visit each group of a shard. Strand-owned.</summary>
-/// <remarks>Consumers with random group ids leave many empty groups, which wait for a week.</remarks>
+/// <summary>The earliest time at which <see cref="OffsetExpiry"/> must look at each group of a shard again. Owned by
+/// the shard's strand.</summary>
+/// <remarks>Consumers with random group ids leave thousands of empty groups behind, whose offsets are kept for a week
+/// by default. Without this schedule, every round of the expiry would read all of them.</remarks>
 internal sealed class ExpirySchedule
 {
     private readonly Dictionary<string, long> _times = new(StringComparer.Ordinal);
@@ -10,7 +12,8 @@ internal sealed class ExpirySchedule
 
     public string[] Due(long nowMs) => [.. _order.TakeWhile(one => one.AtMs <= nowMs).Select(one => one.Id)];
 
-    /// <summary>Lets each round visit a group that is new or has changed.</summary>
+    /// <summary>Makes a new or changed group due in every round, until <see cref="Set"/> gives it a later
+    /// time.</summary>
     public void Wake(string groupId) => Set(groupId, long.MinValue);
 
     public void Set(string groupId, long atMs)

@@ -11,7 +11,18 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Groups;
 
-/// <summary>Routes group requests to the shard that owns the group. Any thread.</summary>
+/// <summary>The entry to the group coordinator. It routes each request of a group to the shard that owns the group. Any
+/// thread.</summary>
+/// <remarks>
+/// <para>A group lets several consumers divide the partitions of their topics, and remembers how far they have read.
+/// The hash of the group's id chooses a partition of __consumer_offsets, and the <see cref="GroupShard"/> on that
+/// partition's leader keeps the group. <see cref="CoordinatorRuntime{TState}"/> stores and replicates its
+/// changes.</para>
+/// <para>There are four types of group. In a classic group, one member computes the assignment
+/// (<see cref="ClassicRebalances"/>). In a consumer group (<see cref="ConsumerHeartbeats"/>), a share group
+/// (<c>ShareHeartbeats</c>) and a streams group (<c>StreamsHeartbeats</c>), the coordinator does. See
+/// docs/internals/groups.md.</para>
+/// </remarks>
 internal sealed class GroupCoordinator(
     CoordinatorRuntime<GroupShard> runtime, GroupCoordinatorOptions options, int configuredPartitions,
     Func<MetadataImage> image) : IMetadataSubscriber
@@ -46,7 +57,8 @@ internal sealed class GroupCoordinator(
             : new CoordinatorResult<T>(AppendErrors.ForClients(result.Error), null);
     }
 
-    /// <summary>Runs an operation for a heartbeat, by which a member can also join or leave.</summary>
+    /// <summary>Runs the operation of a heartbeat. A member can also join or leave by a heartbeat, so this notes the
+    /// sender for the group's events.</summary>
     public Task<CoordinatorResult<T>> RunFor<T>(
         GroupClient client, string groupId, Func<GroupShard, DeferredResponse<T>, CoordinatorDecision> operation)
         where T : class => Run<T>(groupId, (shard, deferred) =>
@@ -150,7 +162,8 @@ internal sealed class GroupCoordinator(
         string groupId, CommitOrigin origin, IReadOnlyList<PartitionCommit> commits, long retentionMs,
         CommitTransaction? transaction)
     {
-        // A copy and a reset look at the offsets before them, and a transaction needs a batch with its producer id.
+        // Ordinary commits may share a batch. A mirror's commit (a copy) and a reset may not, because they read the
+        // offsets that earlier commits have left. A transaction needs a batch of its own, with its producer id.
         bool isIndependent = transaction is null && !origin.IsCopy && !origin.IsReset;
         var result = await runtime.Run<OffsetWriteResult>(PartitionOf(groupId), Decide, isIndependent);
         return result.Value is { } value
@@ -159,7 +172,8 @@ internal sealed class GroupCoordinator(
 
         CoordinatorDecision Decide(GroupShard shard, DeferredResponse<OffsetWriteResult> deferred)
         {
-            // A group has moved for each topic on which it has committed here. The source's offsets are outdated.
+            // A mirror copies a group's offsets from another cluster. Once the group has itself committed on one of
+            // these topics here, it has moved to this cluster, and the mirror's offsets are outdated.
             bool hasMoved = origin.IsCopy
                 && shard.Offsets.HasOwn(groupId, [.. commits.Select(static commit => commit.Partition.Topic)]);
             ErrorCode groupError = hasMoved ? ErrorCode.PolicyViolation : shard.CheckCommit(groupId, origin, commits);

@@ -11,7 +11,11 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Groups;
 
-/// <summary>The groups and offsets of one partition of the offsets topic.</summary>
+/// <summary>The groups and offsets of one partition of __consumer_offsets: the state of one shard of the
+/// <see cref="GroupCoordinator"/>.</summary>
+/// <remarks>It holds the objects that handle each protocol, and <see cref="Replay"/> passes each record of the log to
+/// the group or the offset that it belongs to. After a load, <see cref="Loaded"/> gives every member a new session, so
+/// the members have time to find the new coordinator.</remarks>
 internal sealed class GroupShard : ICoordinatorState
 {
     /// <summary>The first OffsetCommit version with GROUP_ID_NOT_FOUND.</summary>
@@ -269,7 +273,8 @@ internal sealed class GroupShard : ICoordinatorState
     {
         Expiry.Wake(key.Group);
 
-        // Only members can commit for a group that has members, and a leader epoch comes from a fetched record.
+        // Tell a consumer's commit from an operator's reset, for OffsetProgress. Only members can commit for a group
+        // that has members, and a leader epoch comes from a fetched record.
         bool isOfConsumer = value?.LeaderEpoch >= 0 || producer is not null || Find(key.Group) is { IsEmpty: false };
         CommittedOffset? committed = value is null
             ? null

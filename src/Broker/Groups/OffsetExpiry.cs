@@ -8,6 +8,9 @@ using KRaftSharp.Protocol.Topics;
 namespace KRaftSharp.Broker.Groups;
 
 /// <summary>Finds expired offsets and the groups that expire with them (KIP-211).</summary>
+/// <remarks>An offset expires offsets.retention.minutes after its group became empty, which is seven days by default.
+/// In a group with members, only the offsets of topics that nobody subscribes to expire, counted from their commit. An
+/// empty group is deleted with its last offset. See "Offsets" in docs/internals/groups.md.</remarks>
 internal static class OffsetExpiry
 {
     /// <summary>The record limit of one round. The next round handles the rest.</summary>
@@ -61,7 +64,8 @@ internal static class OffsetExpiry
         return records;
     }
 
-    /// <summary>Holds also if members join the empty group, after which the time of the commit counts.</summary>
+    /// <summary>Returns a time before which the offset of an empty group cannot expire. It stays valid if members join
+    /// the group later, although the retention then counts from the commit.</summary>
     private static long EarliestExpiry(Group group, TopicPartition partition, CommittedOffset offset, long retentionMs)
     {
         long from = group.RetentionBase(partition.Topic, offset.TimestampMs) ?? offset.TimestampMs;

@@ -5,11 +5,13 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Groups;
 
-/// <summary>Derives the story of a consumer, share or streams group from the records that its coordinator writes. So
-/// no way to change such a group can forget to tell it.</summary>
+/// <summary>Derives the events of a consumer, share or streams group from the records that its coordinator writes, and
+/// passes them to the <see cref="GroupStories"/>.</summary>
+/// <remarks>These groups change only by the replay of records. A new member's record becomes "joined", and the record
+/// of a new epoch begins a rebalance. So no code that changes such a group can forget its event.</remarks>
 internal static class RecordStories
 {
-    /// <summary>Applies one record, and tells what it has changed.</summary>
+    /// <summary>Applies one record, and reports what it has changed.</summary>
     public static void Replay<T>(
         GroupStories stories, T group, ICoordinatorRecord key, ICoordinatorRecord? value,
         Action<T, ICoordinatorRecord, ICoordinatorRecord?> replay)

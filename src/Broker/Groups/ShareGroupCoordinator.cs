@@ -10,6 +10,11 @@ namespace KRaftSharp.Broker.Groups;
 
 /// <summary>Routes share group requests to their shards, and initializes and deletes share partitions. Any
 /// thread.</summary>
+/// <remarks>A share partition is one partition as one share group reads it. Its state, which says which records are
+/// done, is kept by the share coordinator, often on another broker. A member may get a partition only after that state
+/// exists. So a heartbeat first records the partitions as initializing (<see cref="StateTopics"/>), this class asks the
+/// share coordinator and records the result, and a later heartbeat assigns them. See "Share groups" in
+/// docs/internals/groups.md.</remarks>
 /// <param name="observe">Observes background tasks for failures.</param>
 internal sealed class ShareGroupCoordinator(
     GroupCoordinator groups, IShareState state, Action<Task> observe) : IMetadataSubscriber

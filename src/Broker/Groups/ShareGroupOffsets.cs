@@ -170,7 +170,8 @@ internal sealed class ShareGroupOffsets(
         return response;
     }
 
-    // The new epoch fences the writes for the old state, and tells this reset from a repeat of the last.
+    // A reset starts a new group epoch, which becomes the state epoch. It fences the writes that leaders still make for
+    // the old state, and lets the share coordinator tell this reset from a retry of the previous one.
     private static CoordinatorRecord[] Reset(ShareGroup group, IReadOnlyDictionary<Uuid, StateTopic> topics) =>
     [
         ShareRecords.Epoch(group.Id, group.Epoch + 1, group.MetadataHash),

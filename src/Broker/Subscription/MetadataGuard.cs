@@ -4,10 +4,12 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Subscription;
 
-/// <summary>
-/// Ends the broker before its replicas act on metadata that needs one of the <see cref="UnsupportedFeatures"/>,
-/// which Apache Kafka can have written, on a tiered topic while tiering is off, or on a config whose value is unknown.
-/// </summary>
+/// <summary>Stands between the metadata and the replicas, and ends the broker before they act on metadata that this
+/// node cannot honor.</summary>
+/// <remarks>Say a topic uses tiered storage, but this broker has it turned off. The broker would treat the topic as a
+/// local one, and could damage it. A broker also refuses to start on metadata that needs one of the
+/// <see cref="UnsupportedFeatures"/>, which Apache Kafka can have written, or that has a config whose variable this
+/// node cannot resolve.</remarks>
 internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber replicas, Action<Exception> abort)
     : IMetadataSubscriber
 {
@@ -74,7 +76,7 @@ internal sealed class MetadataGuard(NodeConfig config, IMetadataSubscriber repli
                 + "Provide its file or environment variable on this node."
             : null;
 
-    // A running broker stops only for a topic that it could damage.
+    // A broker that is already running stops only if it has a replica of such a topic, which it could damage.
     private string? CheckOwnReplicas(MetadataImage image) => _topicErrors.FirstOrDefault(entry =>
         image.Topics.TryGet(entry.Key, out TopicImage? topic)
         && topic.Partitions.Values.Any(partition => partition.Replicas.Contains(config.NodeId))).Value;

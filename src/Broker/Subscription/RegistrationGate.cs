@@ -3,8 +3,11 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Subscription;
 
-/// <summary>Withholds metadata from the replicas until it contains the registration of this incarnation. Older metadata
-/// may still name this broker as a leader, although a power failure has removed the end of its log.</summary>
+/// <summary>Withholds metadata from the replicas until it contains the registration of this process.</summary>
+/// <remarks>Say a leader loses power, and with it the unflushed end of its log. After the restart, it first replays old
+/// metadata, which still names it as the leader. If it acted on that, it would lead with records missing. The
+/// controller has dealt with the restart by the time that it writes the new registration, so the replicas begin there,
+/// with the whole image as one change.</remarks>
 internal sealed class RegistrationGate(int brokerId, Uuid incarnationId, IMetadataSubscriber replicas)
     : IMetadataSubscriber
 {

@@ -7,8 +7,11 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Subscription;
 
-/// <summary>Adds this node's values of the dynamic broker configs to images: with <see cref="DynamicVariables"/>
-/// resolved, and without invalid values. Runs on the loader's strand.</summary>
+/// <summary>Adds this node's own values of the dynamic broker configs to each metadata image. Runs on the loader's
+/// strand.</summary>
+/// <remarks>The metadata has the configs as an operator wrote them. A value can name a variable, such as a password in
+/// a file, which each node must resolve itself (see <see cref="DynamicVariables"/>). A value can also be invalid on
+/// this node. In both cases of failure the node keeps the previous value, and reports config-not-applied.</remarks>
 internal sealed class VariableResolver(NodeConfig config, DynamicVariables variables, ConditionBoard conditions)
 {
     private static readonly ConditionKind NotApplied = new(
@@ -72,7 +75,7 @@ internal sealed class VariableResolver(NodeConfig config, DynamicVariables varia
             return values;
         }
 
-        // A fallback to the defaults could shorten the retention.
+        // Keep the previous values. A fallback to the defaults could shorten the retention, and so delete records.
         causes[string.Join(", ", keys)] = $"keeps its previous value, because a variable cannot be resolved: {error}";
         return values.RemoveRange(keys).SetItems(_previous.For(resource).Where(entry => keys.Contains(entry.Key)));
     }
@@ -82,7 +85,8 @@ internal sealed class VariableResolver(NodeConfig config, DynamicVariables varia
     {
         ImmutableSortedDictionary<string, string> values = configs.Written(resource);
 
-        // A disk that has left log.dirs must not lift the cordon of the others.
+        // The list of cordoned directories can name one that has since been removed from log.dirs. Drop only that
+        // entry. Rejecting the whole value would let the other listed directories take new replicas again.
         if (values.GetValueOrDefault(BalanceConfigs.Cordon) is { } cordoned
             && !ConfigVariables.ContainsVariable(cordoned) && LogPaths.UnknownIn(config, cordoned) is [_, ..] gone)
         {

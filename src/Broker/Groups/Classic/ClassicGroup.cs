@@ -7,14 +7,19 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Groups.Classic;
 
-/// <summary>A classic group: members, generation and request validation. <see cref="ClassicRebalances"/> drives its
-/// state transitions.</summary>
+/// <summary>A group of the classic protocol: its members, its generation, and the checks of their requests.
+/// <see cref="ClassicRebalances"/> explains the protocol and drives the states.</summary>
 internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
 {
     public const string ConsumerType = "consumer";
 
     private readonly OrderedDictionary<string, ClassicMember> _members = new(StringComparer.Ordinal);
+
+    // The member id of each static member, by its instance id. A static member (KIP-345) keeps its place across a
+    // restart.
     private readonly Dictionary<string, string> _static = new(StringComparer.Ordinal);
+
+    // The ids that were handed out with MEMBER_ID_REQUIRED, and have not joined with them yet (KIP-394).
     private readonly HashSet<string> _pending = new(StringComparer.Ordinal);
     private readonly HashSet<string> _pendingSync = new(StringComparer.Ordinal);
     private readonly WaitingJoins _waiting = new();
@@ -200,8 +205,8 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
         TransitionTo(_members.Count == 0 ? ClassicState.Empty : ClassicState.CompletingRebalance, now);
     }
 
-    /// <summary>Creates the group that replaces a consumer group. It has no leader, so each coordinator that loads it
-    /// starts a rebalance.</summary>
+    /// <summary>Creates the classic group that replaces a consumer group. It has no leader among its members, so each
+    /// coordinator that loads it starts a rebalance.</summary>
     public static ClassicGroup Downgraded(string id, int generation, IEnumerable<ClassicMember> members, long now)
     {
         ClassicGroup group = new(id, now) { State = ClassicState.Stable, Generation = generation };

@@ -6,7 +6,10 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Groups.Classic;
 
-/// <summary>JoinGroup of the classic protocol (KIP-62, 229, 345, 394, 814).</summary>
+/// <summary>Handles JoinGroup of the classic protocol (KIP-62, 229, 345, 394, 814).</summary>
+/// <remarks>A new member first gets an id, and joins again with it. A join that changes nothing gets the current
+/// generation at once. Any other is parked, and starts or advances a rebalance (see <see cref="ClassicRebalances"/>). A
+/// static member that returns after a restart takes over its old assignment, usually without a rebalance.</remarks>
 internal sealed class ClassicJoins(GroupServices services, ClassicRebalances rebalances)
 {
     private const short MemberIdRequiredVersion = 4;

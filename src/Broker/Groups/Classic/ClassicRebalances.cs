@@ -6,6 +6,18 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Broker.Groups.Classic;
 
 /// <summary>Starts and completes rebalances of classic groups, and expires their members.</summary>
+/// <remarks>
+/// <para>Say members A and B read six partitions in generation 4, and C sends JoinGroup. The group goes to
+/// PreparingRebalance, and parks C's request. The next heartbeats of A and B get REBALANCE_IN_PROGRESS, so they join
+/// again too. When all have joined, or the rebalance timeout has removed those that have not, generation 5 begins
+/// (CompletingRebalance), and all joins get their response.</para>
+/// <para>One member is the group's leader. It gets all subscriptions, computes the assignment, and sends it with
+/// SyncGroup. When the record with that assignment is committed, the group is Stable, and each member's SyncGroup
+/// returns its two partitions. From generation 5 on, a commit with generation 4 is rejected, so a member that has
+/// missed the rebalance cannot overwrite the new owner's offsets.</para>
+/// <para>Unlike the other types, a classic group is changed directly, and its record only stores the result. See
+/// "Classic and consumer groups" in docs/internals/groups.md.</para>
+/// </remarks>
 internal sealed class ClassicRebalances(GroupServices services, ShardTimers timers, GroupStories stories)
 {
     /// <summary>The session timeout of a new member while its first JoinGroup is parked.</summary>
@@ -179,7 +191,9 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
 
         if (group.Count > services.Options.MaxSize || group is { Count: > 0, LeaderId: null })
         {
-            // Above a lowered size limit, the rebalance lets members commit before some are removed.
+            // The group is larger than a lowered group.max.size allows, or was converted from a consumer group and has
+            // no leader. Both need a rebalance. In the first case, that lets the members commit before some are
+            // removed.
             timers.Set(RetryKey(group.Id), 0, () => group.State == ClassicState.Stable
                 ? Prepare(group, RebalanceCause.Coordinator)
                 : CoordinatorDecision.Nothing);

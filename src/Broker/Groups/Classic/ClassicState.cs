@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.Groups.Classic;
 
-/// <summary>The states of a classic group. Clients see these names.</summary>
+/// <summary>The states of a classic group, which <see cref="ClassicRebalances"/> explains. Clients see these
+/// names.</summary>
 internal enum ClassicState
 {
     Empty,

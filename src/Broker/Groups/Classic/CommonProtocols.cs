@@ -3,8 +3,8 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Groups.Classic;
 
-/// <summary>The protocols that all members of a group support. Cached, because every join reads the set and it rarely
-/// changes.</summary>
+/// <summary>The protocols that all members of a classic group support. For consumers, a protocol is an assignor, such
+/// as "range". The set is cached, because every join reads it and it rarely changes.</summary>
 internal sealed class CommonProtocols
 {
     private HashSet<string>? _names;
@@ -13,7 +13,8 @@ internal sealed class CommonProtocols
     public bool ContainsAny(IList<ClassicMember> members, IReadOnlyList<ClassicProtocol> offered) =>
         offered.Any(protocol => Names(members).Contains(protocol.Name));
 
-    /// <summary>Returns the common protocol with the most votes. Ties are broken in Kafka's iteration order.</summary>
+    /// <summary>Returns the common protocol with the most votes. Each member votes for the first common protocol in its
+    /// own list. Ties are broken in Kafka's iteration order.</summary>
     public string Select(IList<ClassicMember> members)
     {
         HashSet<string> names = Names(members);

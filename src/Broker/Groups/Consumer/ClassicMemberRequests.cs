@@ -8,8 +8,12 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Groups.Consumer;
 
-/// <summary>Handles JoinGroup, SyncGroup, Heartbeat and LeaveGroup of classic members in a consumer group (KIP-848
-/// online migration). The coordinator assigns, and each join is one reconciliation step.</summary>
+/// <summary>Handles JoinGroup, SyncGroup, Heartbeat and LeaveGroup of classic members in a consumer group (the online
+/// migration of KIP-848).</summary>
+/// <remarks>While an application is upgraded one instance at a time, its group has members of both protocols. The
+/// coordinator assigns for all of them, and translates for the old ones. When such a member has a step of its
+/// <see cref="Reconciliation"/> to take, its Heartbeat gets REBALANCE_IN_PROGRESS. Its JoinGroup takes the step, and
+/// its SyncGroup returns the partitions. Its member epoch serves as the generation.</remarks>
 internal sealed class ClassicMemberRequests(
     GroupServices services, ConsumerEpochs epochs, ConsumerTimers timers, ConsumerRemovals removals)
 {

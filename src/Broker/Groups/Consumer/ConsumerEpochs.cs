@@ -6,7 +6,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Groups.Consumer;
 
-/// <summary>Bumps the epochs of consumer groups and computes their target assignments (KIP-848).</summary>
+/// <summary>Takes the three steps by which a consumer group follows a change: a new group epoch, a new target
+/// assignment, and each member's move to its target. <see cref="ConsumerHeartbeats"/> has an example.</summary>
 /// <param name="find">Looks up the persisted group.</param>
 internal sealed class ConsumerEpochs(GroupServices services, Func<string, ConsumerGroup?> find)
 {

@@ -7,7 +7,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Groups.Consumer;
 
-/// <summary>A consumer group (KIP-848). Only replay changes it, except for the Checked properties.</summary>
+/// <summary>A group of the consumer protocol (KIP-848), which <see cref="ConsumerHeartbeats"/> explains. Only the
+/// replay of records changes it, except for the caches whose names begin with Checked.</summary>
 internal sealed class ConsumerGroup(string id) : AssignedGroup(id)
 {
     private const short FirstCommitVersion = 9;
@@ -48,7 +49,7 @@ internal sealed class ConsumerGroup(string id) : AssignedGroup(id)
 
     public override int MemberCount => _members.Count;
 
-    // The others wait for the partitions that such a member still holds.
+    // A member that has not revoked its partitions comes first, because the others wait for those partitions.
     public override MemberFacts? Awaited => (
         _members.Values.FirstOrDefault(static member => member.State == MemberState.UnrevokedPartitions)
         ?? _members.Values.FirstOrDefault(member => member.Epoch != TargetEpoch)) is { } late

@@ -7,6 +7,16 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Broker.Groups.Consumer;
 
 /// <summary>Handles ConsumerGroupHeartbeat, including joins and leaves (KIP-848).</summary>
+/// <remarks>
+/// <para>In this protocol the coordinator assigns, and no rebalance stops the whole group. Say member A reads the
+/// partitions 0 to 3 in epoch 5, and B joins. The group epoch becomes 6, and the assignor computes a target for it: A
+/// keeps 0 and 1, and B gets 2 and 3. A's next heartbeat tells it to revoke 2 and 3. When A reports that it has, A
+/// moves to epoch 6, and B's next heartbeat brings it these partitions. A reads 0 and 1 all the time.</para>
+/// <para>The rule: a member gets a partition only after its previous owner has released it, or was removed.</para>
+/// <para>Each heartbeat finds its member, takes the steps of <see cref="ConsumerEpochs"/> on a
+/// <see cref="ConsumerDraft"/>, and writes the resulting records as one batch. See "Classic and consumer groups" in
+/// docs/internals/groups.md.</para>
+/// </remarks>
 internal sealed class ConsumerHeartbeats(
     GroupServices services, ConsumerEpochs epochs, ConsumerTimers timers, ConsumerRemovals removals)
 {

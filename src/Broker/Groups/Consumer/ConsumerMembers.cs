@@ -61,7 +61,7 @@ internal static class ConsumerMembers
         before = group.Members[owner];
         if (owner == memberId && before.Epoch != ConsumerMember.LeftEpoch)
         {
-            // The owner itself has lost a response, or was fenced.
+            // The member that has this instance id joins again itself, because it has lost a response or was fenced.
             known = before;
             return null;
         }

@@ -8,6 +8,9 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Groups.Consumer;
 
 /// <summary>Converts non-empty groups between the classic and consumer protocols (KIP-848).</summary>
+/// <remarks>This lets an application change its protocol by a rolling restart. The first member with the consumer
+/// protocol upgrades a classic group. When the last such member has left and classic ones remain, the group is
+/// downgraded. One batch deletes the old group and writes the new one, and the members keep their partitions.</remarks>
 internal static class GroupConversion
 {
     /// <summary>Returns Kafka's error message if the classic group cannot be upgraded, otherwise null.</summary>
@@ -47,7 +50,8 @@ internal static class GroupConversion
         List<CoordinatorRecord> made = [];
         Add([.. members.Select(member => ConsumerRecords.Member(group.Id, member))]);
 
-        // Without the hash of the topics, the heartbeat starts a new epoch in place of the rebalance that was due.
+        // If the classic group needed a rebalance, store 0 in place of the hash of its topics. The heartbeat then finds
+        // the hash changed and starts a new epoch, which takes the place of that rebalance.
         bool isDue = classic is not { State: ClassicState.Stable, LeaderId: not null }
             || classic.HasUnassigned(image.Topics);
         Add([ConsumerRecords.Epoch(

@@ -1,11 +1,11 @@
 namespace KRaftSharp.Broker.Groups.Consumer;
 
-/// <summary>Selects the subscribers of a topic that gain and lose the next partition.</summary>
-/// <remarks>
-/// Subscribers are sorted by load. The least loaded form a level at one end, the most loaded at the other. Members of a
-/// level take turns. After a full round the level moves by one partition and absorbs the members with that load. The
-/// caller owns the loads and updates them after each move.
-/// </remarks>
+/// <summary>Chooses, for <see cref="HeterogeneousAssignment"/>, which subscriber of a topic gains the next partition
+/// and which loses one.</summary>
+/// <remarks>A member's load is its number of partitions, of all topics. The members with the lowest load form a level,
+/// and take turns. With the loads 1, 1 and 2, the first two members gain a partition each. The level is then 2, and all
+/// three take turns. The members with the highest load lose partitions in the same way. The caller owns the loads, and
+/// updates them after each move.</remarks>
 internal sealed class LoadLevels(int[] loads)
 {
     private int[] _members = [];

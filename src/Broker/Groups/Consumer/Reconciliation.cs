@@ -4,8 +4,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Groups.Consumer;
 
-/// <summary>Moves a member toward its target assignment: first revoke, then take released partitions
-/// (KIP-848).</summary>
+/// <summary>Moves a member one step toward its target assignment (KIP-848). <see cref="ConsumerHeartbeats"/> has an
+/// example.</summary>
+/// <remarks>A member that must give partitions up stays in its epoch until it reports that it no longer owns them. It
+/// then moves to the target's epoch, and gets those of its new partitions that nobody holds. It gets the others with
+/// later heartbeats, as their owners release them.</remarks>
 internal static class Reconciliation
 {
     /// <param name="owned">The partitions that the member reports as owned, or null if not reported.</param>

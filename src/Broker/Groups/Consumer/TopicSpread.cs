@@ -6,6 +6,10 @@ namespace KRaftSharp.Broker.Groups.Consumer;
 
 /// <summary>Brings members with equal subscriptions to their quotas with the fewest moves, and chooses those moves so
 /// that each topic is spread about evenly. A member that has its quota keeps its partitions.</summary>
+/// <remarks>A quota is the number of partitions that a member should have. Members above theirs are givers, and those
+/// below are takers. Say one member has all four partitions of a busy topic and all four of a quiet one, and a second
+/// member joins. Any four partitions would satisfy the quotas, also the whole busy topic. This class moves two of
+/// each.</remarks>
 internal static class TopicSpread
 {
     /// <param name="quotas">The number of partitions for each member. They add up to all partitions.</param>
@@ -31,7 +35,8 @@ internal static class TopicSpread
             StringComparer.Ordinal);
     }
 
-    /// <summary>Lowers the givers' counts one by one, where a giver is furthest ahead of the average taker.</summary>
+    /// <summary>Decides how many partitions of each topic each giver releases. It takes one at a time, from the giver
+    /// and topic whose count is furthest above that of the average taker.</summary>
     private static void ChooseReleases(Holder[] givers, Holder[] takers, HashSet<TopicIdPartition> unowned)
     {
         Dictionary<Uuid, int> ofTakers = CountByTopic(unowned.Concat(takers.SelectMany(taker => taker.Partitions)));
@@ -94,7 +99,7 @@ internal static class TopicSpread
         /// <summary>The number of partitions that it is to have of each topic.</summary>
         public Dictionary<Uuid, int> Counts { get; } = CountByTopic(held);
 
-        /// <summary>The quota minus the counts.</summary>
+        /// <summary>The number of partitions that the member lacks of its quota. Negative if it has too many.</summary>
         public int Room { get; private set; } = quota - held.Count;
 
         public void Change(Uuid topic, int by)

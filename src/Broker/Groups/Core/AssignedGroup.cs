@@ -13,9 +13,12 @@ internal abstract class AssignedGroup(string id) : Group(id)
     /// <summary>The group epoch. Starts at 1 and grows with each change of members, subscriptions or topics.</summary>
     public int Epoch { get; set; } = 1;
 
+    /// <summary>A hash of the subscribed topics, with their partitions and racks. A new hash starts a new
+    /// epoch.</summary>
     public long MetadataHash { get; set; }
 
-    /// <summary>The group epoch of the target assignment.</summary>
+    /// <summary>The group epoch for which the target assignment was computed. The target is the assignment that the
+    /// members are moving toward. It is outdated while this is below <see cref="Epoch"/>.</summary>
     public int TargetEpoch { get; set; } = 1;
 
     public long TargetTimestampMs { get; set; }

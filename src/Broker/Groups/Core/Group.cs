@@ -3,7 +3,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Groups.Core;
 
-/// <summary>The base class of all group types.</summary>
+/// <summary>The base class of the four types of group. <see cref="GroupCoordinator"/> introduces them.</summary>
 internal abstract class Group(string id)
 {
     public string Id => id;
@@ -36,8 +36,8 @@ internal abstract class Group(string id)
     /// classic group has no such record, and keeps the time of the group that it has replaced.</summary>
     public long EpochTimestampMs { get; set; }
 
-    /// <summary>True if no member subscribes to a topic. That says nothing about which offsets the group still needs.
-    /// </summary>
+    /// <summary>True if no member subscribes to a topic. The subscriptions then do not show which offsets the group
+    /// still needs, so all of its offsets are kept as long as those of an empty group.</summary>
     protected virtual bool IsIdle => IsEmpty;
 
     public abstract MemberFacts? FactsOf(string memberId);

@@ -4,15 +4,24 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Groups.Core;
 
-/// <summary>Tells what happens to the members of a shard's groups, and each rebalance with its cause, its duration and
-/// the member for which it has waited. It changes no group. Runs on the shard's strand.</summary>
+/// <summary>Writes the events that show an operator why a group rebalances: who joined or left, how long each rebalance
+/// took, and for which member it waited. It changes no group. Runs on the shard's strand.</summary>
+/// <remarks>
+/// <para>A group that keeps rebalancing usually has one bad member, and the protocol does not say which. So each change
+/// gets an event such as "billing-1 was removed, because it sent no heartbeat within its session timeout". The
+/// rebalance that follows ends with "rebalanced to 3 members", its duration and its cause.</para>
+/// <para>The code that removes a member often does not know why. So an operation first notes its circumstances
+/// (<see cref="Hear"/>, <see cref="ExpectLate"/>), and they hold until the shard's next operation. Classic groups call
+/// this class directly, and the other types through <see cref="RecordStories"/>.</para>
+/// </remarks>
 internal sealed class GroupStories(GroupServices services, ShardTimers timers)
 {
-    // Longer than the two heartbeats that a rebalance of the consumer protocol takes.
+    // A rebalance that lasts longer than this gets an event while it still runs. The time is longer than the two
+    // heartbeats that a rebalance of the consumer protocol takes.
     private const int SlowMs = 15_000;
     private const int NoticeableMs = 100;
 
-    // Java's reason when max.poll.interval.ms has passed.
+    // A part of the reason that Java's consumer sends when it leaves because max.poll.interval.ms has passed.
     private const string PollTimeoutReason = "poll timeout";
 
     private static readonly EventPace MemberPace = new(perPeriod: 10, maxKeys: 300);
@@ -30,7 +39,7 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
     /// <summary>Forgets what was noted for the previous operation of the shard.</summary>
     public void NextOperation() => _now = default;
 
-    /// <summary>Notes that the operation serves a member's request, and is no timer.</summary>
+    /// <summary>Notes that the current operation serves a member's request, and is not that of a timer.</summary>
     /// <param name="reason">The reason that the client has sent (KIP-800).</param>
     public void Hear(string? user, string? reason = null) =>
         _now = _now with { IsRequest = true, User = user, Reason = string.IsNullOrEmpty(reason) ? null : reason };
@@ -58,7 +67,7 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
         return Tell(group, member, GroupCauses.Joined, "joined");
     }
 
-    /// <summary>Tells that a static member has come back under a new id.</summary>
+    /// <summary>Reports that a static member has come back under a new id.</summary>
     public RebalanceCause Replaced(Group group, MemberFacts old, MemberFacts member)
     {
         _users.Remove((group.Id, old.Id));
@@ -96,7 +105,8 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
     /// <summary>Begins the rebalance of a consumer, share or streams group at the record of its new epoch.</summary>
     public void BeginEpoch(Group group)
     {
-        // A conversion writes the present epoch again, before the member that causes it.
+        // The conversion from a classic group writes the current epoch once more, before the record of the member that
+        // causes it. That is no rebalance.
         if (_now is not { IsConversion: true, Cause: null })
         {
             Begin(group, NotedCause ?? new(GroupCauses.Topics, $"the partitions to assign have changed{Quoted()}"));
@@ -149,7 +159,7 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
         timers.Cancel(TimerOf(group.Id));
         Count(group, isEnd: true);
 
-        // Whatever has begun it, the last removal ends it.
+        // If the group is empty now, the event names the removal of the last member, whatever began the rebalance.
         done = group.MemberCount == 0 && NotedCause is { } last ? new Rebalance(last, done.StartMs) : done;
         NodeEvent told = done.EventOf(group, "became empty") with { Cause = done.Trigger.Code };
         if (group.MemberCount > 0)

@@ -12,7 +12,8 @@ internal sealed record CommittedOffset(
     long Offset, int LeaderEpoch, string Metadata, long TimestampMs, long ExpireTimestampMs, bool IsOfConsumer,
     Uuid TopicId, long LogOffset)
 {
-    /// <summary>The steps up to this offset. They are not in the log, and no decision depends on them.</summary>
+    /// <summary>The consumption up to this offset, for the rate that operators see. It is not stored in the log, and no
+    /// decision depends on it.</summary>
     public OffsetProgress Progress { get; set; } = new(0, TimestampMs);
 
     /// <summary>True if a mirror has committed it, and not a client of this cluster.</summary>

@@ -1,8 +1,14 @@
 namespace KRaftSharp.Broker.Groups.Offsets;
 
-/// <summary>Separates the consumption of a partition from resets of its offset. It only informs operators.</summary>
-/// <remarks>A consumer that assigns its partitions commits as an admin client does. Without other evidence, only a
-/// series of steps forward shows it.</remarks>
+/// <summary>Counts how many records a group has consumed of one partition, without the jumps of resets. It only informs
+/// operators.</summary>
+/// <remarks>
+/// <para>The console shows how fast a group reads. A reset from offset 100 to 1,000,000 is the same request as a
+/// commit, but must not look like a million consumed records. So a step forward counts if it is known to come from a
+/// consumer, and never if it is known to be a reset.</para>
+/// <para>A consumer that assigns its partitions itself commits just as an admin client does. Such steps count from the
+/// third in a row, if they are at most a minute apart. See "The rate of a group" in docs/internals/groups.md.</para>
+/// </remarks>
 /// <param name="Consumed">The sum of the steps that count as consumption.</param>
 /// <param name="MovedMs">The time of the last step in either direction.</param>
 /// <param name="Series">The number of recent steps forward whose origin is unknown.</param>

@@ -5,7 +5,11 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Groups.Offsets;
 
-/// <summary>The committed and pending transactional offsets of one shard. Only replay changes them.</summary>
+/// <summary>The committed offsets of one shard's groups, and those that open transactions have written. Only replay
+/// changes them.</summary>
+/// <remarks>An offset that is committed in a transaction stays pending, and fetches do not see it. The transaction's
+/// commit marker makes it the group's offset, unless a later record has replaced or deleted that offset meanwhile. An
+/// abort marker drops it. See "Offsets" in docs/internals/groups.md.</remarks>
 internal sealed class OffsetStore
 {
     private readonly SortedDictionary<string, SortedDictionary<TopicPartition, CommittedOffset>> _groups =

@@ -6,7 +6,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Groups.Share;
 
-/// <summary>A share group (KIP-932). Only replay changes it, except for CheckedTopics.</summary>
+/// <summary>A share group (KIP-932), which <see cref="ShareHeartbeats"/> explains. Only the replay of records changes
+/// it, except for CheckedTopics.</summary>
 internal sealed class ShareGroup(string id) : AssignedGroup(id)
 {
     public const string Kind = "share";

@@ -10,6 +10,13 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Groups.Share;
 
 /// <summary>Handles ShareGroupHeartbeat: membership and assignment (KIP-932).</summary>
+/// <remarks>
+/// <para>The members of a share group read a topic as a queue. Several of them can read the same partition, so a topic
+/// with two partitions can keep six members busy. The partition's leader makes sure that only one member holds a record
+/// at a time (see <c>SharePartition</c>).</para>
+/// <para>A heartbeat takes the same steps as in <see cref="ConsumerHeartbeats"/>, but nobody has to revoke a partition
+/// first: a member gets its target at once. See "Share groups" in docs/internals/groups.md.</para>
+/// </remarks>
 internal sealed class ShareHeartbeats(GroupServices services, ShardTimers timers, Func<string, Group?> find)
 {
     /// <summary>Assigns only partitions with initialized state. The result lists those that still need it.</summary>

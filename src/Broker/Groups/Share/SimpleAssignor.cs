@@ -26,7 +26,8 @@ internal static class SimpleAssignor
             List<TopicIdPartition> partitions = PartitionsOf(topics, assignable);
             if (topics.Length > 1 && partitions.Count >= members.Count)
             {
-                // No partition is shared, so a busy topic could otherwise end up with few members.
+                // With at least as many partitions as members, each partition gets only one member. Spread each topic
+                // evenly, or all partitions of a busy topic could go to few members.
                 return TopicSpread.Assign(members, partitions, Quotas(partitions.Count, members.Count));
             }
 
@@ -61,7 +62,8 @@ internal static class SimpleAssignor
             return;
         }
 
-        // Members per partition, then partitions per member.
+        // First compute how many members share each partition, and from that how many partitions each member gets. Six
+        // members and four partitions give two members for each partition, and eight places to divide.
         int sharing = partitions.Count == 0 ? 0 : (members.Count + partitions.Count - 1) / partitions.Count;
         int[] quotas = Quotas(sharing * partitions.Count, members.Count);
         Dictionary<TopicIdPartition, List<int>> holders = [];

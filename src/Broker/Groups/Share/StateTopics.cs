@@ -5,6 +5,9 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Groups.Share;
 
 /// <summary>Tracks the partitions for which a share group has state in the share coordinator (KIP-932).</summary>
+/// <remarks>The group stores its intention here before it calls the share coordinator, and the result afterwards. So a
+/// call that fails, or is cut off by a change of the coordinator, can be repeated. <see cref="ShareGroupCoordinator"/>
+/// makes the calls.</remarks>
 internal sealed record StateTopics
 {
     public static StateTopics None { get; } = new();

@@ -5,7 +5,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Groups.Streams;
 
-/// <summary>Computes the partition count of each internal topic of a topology.</summary>
+/// <summary>Computes the partition count of each internal topic of a <see cref="StreamsTopology"/>, which explains the
+/// terms.</summary>
 /// <remarks>A repartition topic without a fixed count matches the largest source of the subtopology that writes it.
 /// Copartitioned topics get equal counts. A changelog has one partition per task.</remarks>
 internal sealed class PartitionCounts(StreamsTopology topology, TopicsImage topics)

@@ -3,8 +3,11 @@ using KRaftSharp.Broker.Groups.Core;
 
 namespace KRaftSharp.Broker.Groups.Streams;
 
-/// <summary>Kafka's "sticky" task assignor. A task stays with its owner or its state if the balance allows. Other tasks
-/// go to the least loaded process. No process gets a task twice.</summary>
+/// <summary>Kafka's "sticky" task assignor, for streams groups.</summary>
+/// <remarks>A task that moves must rebuild its state from the changelog, which can take long. So a task stays with its
+/// owner if the balance allows, or else goes to a member that has a copy of its state. Other tasks go to the least
+/// loaded process. No process gets a task twice, because a standby beside its active task would protect
+/// nothing.</remarks>
 internal sealed class StickyTaskAssignor
 {
     public const string Name = "sticky";

@@ -6,8 +6,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Groups.Streams;
 
-/// <summary>A streams group (KIP-1071). Only replay changes it, except for the in-memory state in
-/// <see cref="Soft"/>.</summary>
+/// <summary>A streams group (KIP-1071), which <see cref="StreamsHeartbeats"/> explains. Only the replay of records
+/// changes it, except for the in-memory state in <see cref="Soft"/>.</summary>
 internal sealed class StreamsGroup(string id) : Group(id)
 {
     private const short FirstCommitVersion = 9;
@@ -48,7 +48,7 @@ internal sealed class StreamsGroup(string id) : Group(id)
 
     public override int MemberCount => _members.Count;
 
-    // Also while it is not ready, with an empty assignment.
+    // A group whose topics are not ready counts as settled too, once all members have their empty assignment.
     public override bool IsSettled =>
         Epoch <= TargetEpoch && _members.Values.All(member => member.IsReconciledTo(TargetEpoch));
 

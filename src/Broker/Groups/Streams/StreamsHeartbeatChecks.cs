@@ -8,7 +8,8 @@ namespace KRaftSharp.Broker.Groups.Streams;
 /// <summary>Validates streams heartbeats. Null means valid.</summary>
 internal static class StreamsHeartbeatChecks
 {
-    /// <summary>Kafka's error for malformed input that its own clients never send.</summary>
+    /// <summary>The error for malformed input that Kafka's own clients never send. Kafka responds to it with
+    /// UNKNOWN_SERVER_ERROR.</summary>
     public static GroupError Unexpected { get; } = new(ErrorCode.UnknownServerError, null);
 
     /// <summary>Validates the topic names in a topology.</summary>

@@ -8,6 +8,15 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Groups.Streams;
 
 /// <summary>Handles StreamsGroupHeartbeat: membership, assignment and reconciliation (KIP-1071).</summary>
+/// <remarks>
+/// <para>The members are the threads of a Kafka Streams application, and they get tasks in place of partitions. The
+/// first member sends the application's <see cref="StreamsTopology"/>. If one of its subtopologies reads two topics
+/// with four partitions each, it has four tasks, and task 2 reads partition 2 of both topics.</para>
+/// <para>One member runs a task as active. Members in other processes can keep a copy of its state, as a standby task,
+/// or as a warm-up task before they take it over. The steps are those of <c>ConsumerHeartbeats</c>, and so is the rule:
+/// a member gets an active task only after its previous owner has released it. No task is assigned until all topics of
+/// the topology exist. See "Streams groups" in docs/internals/groups.md.</para>
+/// </remarks>
 internal sealed class StreamsHeartbeats(
     GroupServices services, ShardTimers timers, Func<string, StreamsGroup?> find, GroupStories stories)
 {

@@ -3,7 +3,12 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Groups.Streams;
 
-/// <summary>The topology that a group's members run: its subtopologies and the topics between them.</summary>
+/// <summary>The topology that the members of a streams group run: its subtopologies and the topics between
+/// them.</summary>
+/// <remarks>A subtopology is a part of the application that reads some topics, and runs as one task for each partition.
+/// Its results reach the next subtopology through a repartition topic. Each of its state stores is backed up in a
+/// changelog topic. These two kinds are the internal topics, which the broker creates. Topics that are joined must have
+/// the same number of partitions, and form a copartition group.</remarks>
 internal sealed class StreamsTopology
 {
     private readonly byte[] _bytes;

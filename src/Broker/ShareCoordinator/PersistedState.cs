@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.ShareCoordinator;
 
-/// <summary>The state of one share partition as stored in the state topic.</summary>
+/// <summary>The state of one share partition as stored in the state topic. <see cref="ShareStateShard"/> explains
+/// it.</summary>
 internal sealed record PersistedState
 {
     /// <summary>An unknown start offset. The group's configs then choose it.</summary>

@@ -6,7 +6,9 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.ShareCoordinator;
 
-/// <summary>Calls the local or remote coordinator of a share partition, and retries while it is unavailable.</summary>
+/// <summary>Calls the share coordinator for a partition's leader or a group's coordinator. It finds the broker that
+/// keeps the share partition's state, which may be this one, and retries for up to 30 s while that coordinator is
+/// unavailable.</summary>
 internal sealed class ShareStateClient(
     ShareStateCoordinator local, BrokerRequests brokers, ShareStateClientOptions options)
     : IShareState, IDisposable

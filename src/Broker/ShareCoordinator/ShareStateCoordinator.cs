@@ -5,7 +5,8 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.ShareCoordinator;
 
-/// <summary>Routes share state requests to the shard that owns the share partition. Any thread.</summary>
+/// <summary>The entry to the share coordinator, which stores how far each share group has got in each partition. It
+/// routes a request to the <see cref="ShareStateShard"/> that keeps the share partition. Any thread.</summary>
 internal sealed class ShareStateCoordinator(
     CoordinatorRuntime<ShareStateShard> runtime, int configuredPartitions, Func<MetadataImage> image)
     : IMetadataSubscriber

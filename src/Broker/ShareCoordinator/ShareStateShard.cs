@@ -5,7 +5,18 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.ShareCoordinator;
 
-/// <summary>The share partitions of one partition of the state topic (KIP-932).</summary>
+/// <summary>The stored states of the share partitions that belong to one partition of __share_group_state
+/// (KIP-932).</summary>
+/// <remarks>
+/// <para>A partition's leader knows which records a share group has finished, and its successor must know that too. So
+/// the leader writes each change here. A state is a start offset, below which all records are finished, and the ranges
+/// above it, such as "10 to 19 are acknowledged".</para>
+/// <para>The log has a snapshot of each state, followed by updates, and a new snapshot after 500 updates by default.
+/// The topic is not compacted: the shard deletes the log below the oldest snapshot in use. An idle (cold) partition
+/// gets a new snapshot now and then, so that it does not keep the old log.</para>
+/// <para>Two epochs fence writers. The leader epoch keeps a replaced leader out, and the state epoch a leader that has
+/// not seen a reset of the group. See "Share groups" in docs/internals/groups.md.</para>
+/// </remarks>
 internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareStateServices services)
     : ICoordinatorState
 {
@@ -15,7 +26,8 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
     private readonly Dictionary<SharePartitionKey, Entry> _known = [];
     private long _lastTombstone;
 
-    // The timers' findings hold until the next record, so an idle shard visits no state.
+    // The results of the timers' last look at all states. They stay valid until the next record, so the timers of an
+    // idle shard cost nothing.
     private bool? _isAllCold;
     private long? _neededOffset;
 
@@ -40,8 +52,10 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
             return deferred.AfterPendingWrites(error);
         }
 
-        // A repeat must not erase acknowledgements. The epoch alone does not show one: Kafka 4.4 keeps it between two
-        // resets, but only while no member has joined.
+        // A repeated request must not erase the acknowledgements that were stored since the first one. But an equal
+        // epoch does not prove a repeat: Kafka 4.4 uses the same epoch for two resets if no member has joined in
+        // between. So a request with another start offset is a new reset, unless a leader has already stored
+        // deliveries.
         if (known?.StateEpoch == stateEpoch && (known.HasProgress || known.State.StartOffset == startOffset))
         {
             return deferred.AfterPendingWrites(ShareStateResult.Done);

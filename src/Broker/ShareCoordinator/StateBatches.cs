@@ -4,7 +4,8 @@ namespace KRaftSharp.Broker.ShareCoordinator;
 internal static class StateBatches
 {
     /// <summary>Merges two lists and drops everything below <paramref name="startOffset"/>. In an overlap, the higher
-    /// delivery count wins, then the later state.</summary>
+    /// delivery count wins, then the later state. The result does not depend on the order of the lists, so a leader's
+    /// writes may be repeated or reordered.</summary>
     /// <param name="startOffset">-1 keeps everything.</param>
     public static IReadOnlyList<StateBatch> Merge(
         IReadOnlyList<StateBatch> older, IReadOnlyList<StateBatch> newer, long startOffset)

@@ -15,8 +15,9 @@ internal sealed class DeadLetterBatch(SharePartitionKey from, string topic, Stat
     // Upper bound on a record's size without its key, value and headers.
     private const int RecordOverhead = 64;
 
-    /// <summary>Builds one record batch with as many dead letters as fit, and at least one. A single one that is too
-    /// large is compressed, as its original can have been; if that is not enough, it has no copy.</summary>
+    /// <summary>Builds one record batch with as many dead letters as fit, and at least one. If a single dead letter is
+    /// too large, it is compressed, because its original may have fitted only that way. If it is still too large, it
+    /// gets only the headers, without key and value.</summary>
     /// <param name="originals">The records that are copied, by offset.</param>
     /// <param name="nextOffset">The first offset that did not fit.</param>
     public byte[] Write(

@@ -13,8 +13,11 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
-/// <summary>Writes undeliverable records to dead letter queues (KIP-1191), which are ordinary topics that opt in by
-/// config. Dead letters that cannot be written are logged and dropped.</summary>
+/// <summary>Writes the records that a share group has given up to its dead letter queue (KIP-1191).</summary>
+/// <remarks>A record is given up when a member rejects it, or when it has been delivered too often. Without a queue it
+/// would just be skipped. A dead letter is a record in an ordinary topic that has opted in by its config. Its headers
+/// name the origin, and it can carry a copy of the key and the value. A dead letter that cannot be written after five
+/// attempts is logged and dropped, so that it does not hold up the share partition.</remarks>
 internal sealed class DeadLetters(
     DeadLetterTopics topics, ReplicaManager replicas, BrokerRequests brokers, TimeProvider time, ILogger logger)
     : IDeadLetters

@@ -8,9 +8,10 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
-/// <summary>One share group on one broker: its sessions, the share partitions that the broker leads, and the fetches
-/// that wait for records.</summary>
-/// <remarks>Runs on one strand, so a fetch reads and acquires atomically.</remarks>
+/// <summary>One share group on one broker: its sessions, the <see cref="SharePartition"/>s that this broker leads, and
+/// the fetches that wait for records.</summary>
+/// <remarks>All of it runs on one strand, so a fetch reads and acquires records in one step, and two members cannot get
+/// the same ones. The group's members and their assignment are not here, but in its coordinator.</remarks>
 internal sealed class GroupShares
 {
     private const string VersionFeature = "share.version";

@@ -5,9 +5,13 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.SharePartitions;
 
 /// <summary>Processes one share request: session, acknowledgements and fetch. Owned by the group's strand.</summary>
+/// <remarks>It first checks the request against the member's <see cref="ShareSession"/>. It then starts the
+/// acknowledgements and the fetch together, and responds when the acknowledgements are stored and the fetch has
+/// ended.</remarks>
 internal sealed class ShareExchange(GroupShares group, ShareRequest request, Action<ShareResult> respond)
 {
-    // A session with more is closed after the response: invented partitions must not stay in memory.
+    // A session that names more unknown partitions than this is closed after the response. Otherwise a client could
+    // fill the memory with partitions that do not exist.
     private const int MaxUnknownPartitions = 500;
 
     private readonly List<(TopicIdPartition Partition, ShareError? Error)> _acknowledgeResults = [];

@@ -4,10 +4,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
-/// <summary>Reports the failures of share partitions to the node's board.</summary>
+/// <summary>Reports the failures of share partitions as health conditions of the node.</summary>
 internal static class ShareFailures
 {
-    // No attempt follows a loss, so it stays for long enough to be noticed.
+    // A dead letter that was dropped is not tried again, so its failure does not repeat. The condition therefore stays
+    // for ten minutes, which is long enough to be noticed.
     private static readonly ConditionKind DeadLetters = new(
         "dead-letters-failing", "Dead letters of a share group do not reach their queue",
         "Create or repair that topic. The server log names the dropped offsets.")

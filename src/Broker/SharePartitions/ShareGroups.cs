@@ -5,7 +5,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
-/// <summary>The share groups that fetch from this broker. Any thread.</summary>
+/// <summary>The entry for ShareFetch and ShareAcknowledge on this broker. It keeps a <see cref="GroupShares"/> for each
+/// share group that fetches from here. Any thread.</summary>
 internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
 {
     private const string VersionFeature = "share.version";

@@ -16,7 +16,8 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// <summary>Reads a partition's log for a share group.</summary>
 internal static class ShareLogReader
 {
-    // A member acquires a few hundred records at a time, and the rest of a read is thrown away.
+    // Limits a read from tiered storage. A member acquires only a few hundred records at a time, and the rest of a read
+    // is thrown away.
     private const int MaxRemoteBytes = 1024 * 1024;
 
     /// <summary>Finds the start offset for a group that has never read the partition. Fails while a new leader's high

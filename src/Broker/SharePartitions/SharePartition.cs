@@ -6,10 +6,18 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
-/// <summary>A share partition that this node leads. Its state is in memory, and the share coordinator persists
-/// it.</summary>
-/// <remarks>Owned by the group's strand. One write is in flight at a time. Later changes are batched into the next
-/// write.</remarks>
+/// <summary>One partition as one share group reads it, on the partition's leader (KIP-932).</summary>
+/// <remarks>
+/// <para>A consumer group needs one offset for a partition. The members of a share group take records from the same
+/// partition and finish them in any order, so each record has a state. <see cref="SharePartitionState"/> has these
+/// states and their rules. This class loads them from the share coordinator (<see cref="ShareStateShard"/>), and stores
+/// each change there, so that the next leader continues with them.</para>
+/// <para>A member's acknowledgement succeeds only after it is stored. Locks are not stored, so after a change of the
+/// leader the unfinished records are delivered again. An instance lives for one leader epoch, and its load fences the
+/// writes of earlier leaders.</para>
+/// <para>Owned by the group's strand. One write is in flight at a time, and later changes go together into the next.
+/// See "Share groups" in docs/internals/groups.md.</para>
+/// </remarks>
 internal sealed class SharePartition : IDisposable
 {
     private readonly GroupShares _group;
@@ -160,7 +168,8 @@ internal sealed class SharePartition : IDisposable
         Status = SharePartitionStatus.Active;
         if (response.State!.StartOffset == PersistedState.NoOffset && !_group.Options.ResetsToEarliest)
         {
-            // The next load would choose a later start, and skip the records in between.
+            // Store a start offset that depends on the time, such as "latest", at once. Otherwise the next load would
+            // choose a later start, and skip the records in between.
             Persist([], static _ => { });
         }
 
@@ -266,7 +275,8 @@ internal sealed class SharePartition : IDisposable
         }
     }
 
-    // Takes the time before the wait for the strand: an acknowledgement that waits behind this call may be on time.
+    // Takes the time before the wait for the strand. Say the strand is busy, and an acknowledgement that arrived in
+    // time is queued behind this call. With a later time, the call could expire its lock.
     private void PostLockTimer()
     {
         long firedMs = Services.NowMs;

@@ -1,5 +1,7 @@
 namespace KRaftSharp.Broker.SharePartitions;
 
+/// <summary>The stages in the life of a <see cref="SharePartition"/>. A failed or fenced one is dropped, and the next
+/// request loads a new one.</summary>
 internal enum SharePartitionStatus
 {
     /// <summary>Its state is being read.</summary>

@@ -9,7 +9,8 @@ namespace KRaftSharp.Broker.Transactions;
 /// <param name="LongestName">The length in bytes of the longest topic name or transactional id.</param>
 internal readonly record struct CallSize(int Entries, int LongestName)
 {
-    /// <summary>The counted memory. One long name raises that of all entries of its request.</summary>
+    /// <summary>The memory that the receiver counts for these calls. It counts every entry of a request by the longest
+    /// name in it, so one long name makes all entries more expensive.</summary>
     public long Bytes => (long)Entries * WireReader.ElementBytesAfter(LongestName);
 
     /// <summary>Returns the size of the call of one transaction.</summary>
@@ -18,7 +19,8 @@ internal readonly record struct CallSize(int Entries, int LongestName)
         (int entries, int longest) = (1, Encoding.UTF8.GetByteCount(transactionalId));
         for (int i = 0; i < partitions.Count; i++)
         {
-            // A topic whose partitions do not follow each other counts more than once, which is the safe side.
+            // A topic whose partitions are not adjacent in the list is counted more than once. That only overestimates
+            // the size.
             bool isNewTopic = i == 0 || partitions[i - 1].Topic != partitions[i].Topic;
             entries += isNewTopic ? 2 : 1;
             longest = Math.Max(longest, partitions[i].Topic.Length);

@@ -2,7 +2,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>What the error of a partition in a WriteTxnMarkers response means to the coordinator.</summary>
+/// <summary>The rules for the error codes in a WriteTxnMarkers response: which of them end a marker's retries, and
+/// which a leader may send.</summary>
 /// <remarks>The coordinator of Apache Kafka knows only a few errors. After any other one, such as NOT_COORDINATOR from
 /// a partition of <c>__consumer_offsets</c> whose leader has just changed, it never sends the marker again. The
 /// transaction then stays open, and its producer and all read_committed consumers of that partition wait.</remarks>

@@ -7,8 +7,17 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>Sends markers to partition leaders, batching many transactions into one request.</summary>
-/// <remarks>A failed marker is retried with the current leader.</remarks>
+/// <summary>The coordinator's side of ending a transaction: it sends the markers to the leaders of the transaction's
+/// partitions.</summary>
+/// <remarks>
+/// <para>A marker is a control record that says whether the producer's records before it are committed or aborted.
+/// Until it is there, read_committed consumers of that partition wait. For a transaction with three partitions on two
+/// brokers, the sender makes one part for each broker, and <see cref="CallBatches{TCall,TKey}"/> puts it into a request
+/// with the parts of other transactions. <see cref="MarkerWriter"/> is the receiving side.</para>
+/// <para>The decision is already committed, so the sender never gives up: it retries a failed marker with the current
+/// leader. It stops only if a newer coordinator or producer has taken over, or the job is cancelled. See "Decisions and
+/// markers" in docs/internals/transactions.md.</para>
+/// </remarks>
 internal sealed class MarkerSender : ITransactionMarkers, IDisposable
 {
     private const int RetryBackoffMs = 50;

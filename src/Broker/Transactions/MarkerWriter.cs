@@ -11,7 +11,8 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>Writes markers to the partitions that this node leads, and responds when they are replicated.</summary>
+/// <summary>The leader's side of WriteTxnMarkers: it writes the markers that a <see cref="MarkerSender"/> sends to the
+/// partitions that this node leads, and responds when they are replicated.</summary>
 internal sealed class MarkerWriter(
     ReplicaManager replicas, TransactionOptions options, OffsetsMarkerWriter writeOffsetsMarker)
 {

@@ -5,7 +5,18 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>Verifies with the coordinator that a write belongs to an open transaction (KIP-890).</summary>
+/// <summary>Verifies with the coordinator that a transactional write belongs to an open transaction
+/// (KIP-890).</summary>
+/// <remarks>
+/// <para>Say a producer's batch is delayed in the network, and its transaction times out and is aborted meanwhile. If
+/// the leader appended that batch after the abort marker, it would open a transaction that no coordinator knows or ever
+/// ends. The partition's read_committed consumers would wait forever.</para>
+/// <para>So at a producer's first batch of a transaction, the leader asks the coordinator. An old client has added the
+/// partition itself, and the coordinator only confirms that. For a new client (transactions v2), this call adds it. A
+/// marker can still arrive between the answer and the append, so the leader first takes a token
+/// (<see cref="StartAsync"/>). The marker invalidates the token, and the append then fails. See "Late requests" in
+/// docs/internals/transactions.md.</para>
+/// </remarks>
 internal sealed class PartitionVerifier(
     TransactionCoordinator coordinator, RemoteCoordinators remote, int brokerId, TimeProvider time,
     Func<bool> isConfigured)

@@ -7,8 +7,9 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>Sends the AddPartitionsToTxn requests of a leader to the coordinators on other brokers, with all waiting
-/// transactions in one request. Thread-safe.</summary>
+/// <summary>Sends the AddPartitionsToTxn requests of a <see cref="PartitionVerifier"/> to the coordinators on other
+/// brokers. Calls that wait for the same broker share a request (see <see cref="CallBatches{TCall,TKey}"/>).
+/// Thread-safe.</summary>
 internal sealed class RemoteCoordinators(BrokerRequests brokers, Action<Exception> onFatalError)
 {
     private const short RequestVersion = 5;

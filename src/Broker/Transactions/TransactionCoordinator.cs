@@ -8,7 +8,18 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>Coordinates the transactional ids in the transaction log partitions that this node leads.</summary>
+/// <summary>The entry to the transaction coordinator. It routes each request to the shard that keeps its transactional
+/// id, which is one for each partition of __transaction_state that this node leads. Any thread.</summary>
+/// <remarks>
+/// <para>A transaction writes to partitions on several brokers, and any of them can fail before the end. So the result
+/// is first stored in one place, and then passed on until every partition has it. Say a producer has written to
+/// orders-0 and payments-3, and commits. The coordinator writes PrepareCommit with these two partitions to its own log.
+/// Once that record is replicated, the result is final, and the producer gets its response. The
+/// <see cref="MarkerSender"/> then writes a commit marker to both partitions, and CompleteCommit follows.</para>
+/// <para>If the coordinator fails in between, its successor finds PrepareCommit in the log and sends the markers again.
+/// <see cref="TransactionRules"/> decides, and <see cref="TransactionState"/> stores the decisions. See
+/// docs/internals/transactions.md.</para>
+/// </remarks>
 internal sealed class TransactionCoordinator(
     CoordinatorRuntime<TransactionState> runtime, Func<MetadataImage> image, ProducerIdSource ids,
     TransactionOptions options)

@@ -20,7 +20,8 @@ internal sealed record TransactionMetadata
 
     public required long ProducerId { get; init; }
 
-    /// <summary>The producer id before the last rotation, used to recognize retries.</summary>
+    /// <summary>The producer id that was replaced when its epochs ran out. It identifies a retry that still carries the
+    /// old id.</summary>
     public long PreviousProducerId { get; init; } = NoProducerId;
 
     /// <summary>The producer id to use after this transaction, because the current id has no epochs left.</summary>
@@ -28,7 +29,8 @@ internal sealed record TransactionMetadata
 
     public short ProducerEpoch { get; init; } = NoEpoch;
 
-    /// <summary>The epoch before the last bump that the producer requested (KIP-360).</summary>
+    /// <summary>The epoch before the last increase, with which the same producer may still retry or recover (KIP-360).
+    /// It is <see cref="NoEpoch"/> if a new producer has taken the id.</summary>
     public short LastProducerEpoch { get; init; } = NoEpoch;
 
     public required int TimeoutMs { get; init; }

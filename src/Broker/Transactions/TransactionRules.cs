@@ -5,10 +5,18 @@ namespace KRaftSharp.Broker.Transactions;
 
 /// <summary>The state machine of one transactional id (KIP-98, KIP-360, KIP-890).</summary>
 /// <remarks>
-/// Pure: takes the state, the request and the time, and returns an error code and the state to write. While markers are
-/// in flight, the producer may already use its next id and epoch. Requests that begin or end a transaction then get
-/// CONCURRENT_TRANSACTIONS before id and epoch are checked. Only requests without per-transaction epochs are checked
-/// first.
+/// <para>A transaction goes from Empty to Ongoing with its first partition, to PrepareCommit or PrepareAbort with its
+/// end, and to CompleteCommit or CompleteAbort when all markers are written. <see cref="TransactionCoordinator"/> has
+/// an example.</para>
+/// <para>Only one producer may use an id at a time. If a producer has epoch 7 and a second one initializes, the second
+/// gets a higher epoch, and every later request of the first is fenced. With transactions v2, each commit or abort also
+/// raises the epoch, so a late write of the ended transaction is fenced too. An epoch has 16 bits, so after 32,766 the
+/// transactional id gets a new producer id.</para>
+/// <para>While markers are in flight, the producer may already use its next id and epoch. So a request that begins or
+/// ends a transaction then gets CONCURRENT_TRANSACTIONS, before its id and epoch are checked. Only the EndTxn of older
+/// clients, whose epoch stays, is checked first.</para>
+/// <para>The class is pure: it takes the state, the request and the time, and returns an error code and the state to
+/// write. See "Versions and epochs" in docs/internals/transactions.md.</para>
 /// </remarks>
 internal static class TransactionRules
 {
@@ -253,7 +261,9 @@ internal static class TransactionRules
 
         if (isRetry)
         {
-            // A commit that finds an abort is no retry: the coordinator has taken the epoch (KAFKA-20785).
+            // The epoch is one ahead of the producer's, as after a lost response. But if the producer commits and the
+            // state says aborted, it is no retry: the coordinator has aborted the transaction and raised the epoch
+            // itself, so the producer is fenced (KAFKA-20785).
             ErrorCode conflict = isCommit ? ErrorCode.ProducerFenced : ErrorCode.InvalidTxnState;
             return known.Status == TransactionStatus.CompleteCommit == isCommit
                 ? Repeat(known, newProducerId, nowMs)

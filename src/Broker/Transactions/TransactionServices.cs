@@ -10,7 +10,7 @@ internal sealed record TransactionServices
 
     public required ITransactionMarkers Markers { get; init; }
 
-    /// <summary>Null where nobody reads them.</summary>
+    /// <summary>Receives the events for operators. Null if they are not wanted.</summary>
     public EventLog? Events { get; init; }
 
     public required Func<long> WallClockMs { get; init; }

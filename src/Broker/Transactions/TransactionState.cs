@@ -6,9 +6,12 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>The transactional ids of one partition of the transaction log.</summary>
-/// <remarks><see cref="TransactionRules"/> decides. Markers are sent only after the decision is committed, because a
-/// leader change can lose an uncommitted decision.</remarks>
+/// <summary>The transactional ids of one partition of __transaction_state: the state of one shard of the
+/// <see cref="TransactionCoordinator"/>.</summary>
+/// <remarks><see cref="TransactionRules"/> decides, and this class turns the decisions into records. Markers are sent
+/// only after the decision is committed, because a leader change can lose an uncommitted decision. Three timers abort
+/// transactions that are open for too long, remove unused ids, and resume the markers of prepared
+/// transactions.</remarks>
 internal sealed class TransactionState(int partition, ShardTimers timers, TransactionServices services)
     : ICoordinatorState
 {
@@ -19,7 +22,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     private const int ResumeDelayMs = 20;
     private const int ResumeIntervalMs = 500;
 
-    // Requests wait for a round of the expiry, so a long one is divided.
+    // Requests wait while a round of the expiry runs, so many ids are removed in several rounds.
     private const int MaxExpiredPerRound = 5_000;
     private const int ExpirePauseMs = 100;
 
@@ -45,7 +48,8 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
             transition = TransactionTransition.Change(begun with { ProducerEpoch = services.Options.FirstEpoch });
         }
 
-        // A producer that names its id recovers from an error, and takes nothing from another one.
+        // Report a takeover only for a new producer. One that sends its producer id is recovering from an error, and
+        // takes the transactional id from nobody.
         CoordinatorDecision decision = Apply(transition, producer, deferred);
         return transition.Next is not null && sender is not null
             && producer.ProducerId == TransactionMetadata.NoProducerId

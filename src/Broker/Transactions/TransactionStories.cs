@@ -2,16 +2,16 @@ using KRaftSharp.Broker.Events;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>Tells what the coordinator of one shard does to transactions against the will of their producer. Runs on
-/// the shard's strand.</summary>
+/// <summary>Writes the events that tell an operator why a producer has lost its transaction: another producer took its
+/// id, the transaction timed out, or the id expired. Each shard has one, on its strand.</summary>
 internal sealed class TransactionStories(EventLog events)
 {
     private const string Expired = "expired";
 
     private static readonly EventPace Pace = new(perPeriod: 10, maxKeys: 100);
 
-    /// <summary>The producer that has asked for each id last. Kafka's records do not name it, so a new coordinator
-    /// does not know it.</summary>
+    /// <summary>The client that has initialized each id last. Kafka's records do not name the client, so a new
+    /// coordinator does not know it.</summary>
     private readonly Dictionary<string, Owner> _owners = new(StringComparer.Ordinal);
 
     /// <summary>Notes that a new producer has got the id, or has begun to take it.</summary>
@@ -22,7 +22,8 @@ internal sealed class TransactionStories(EventLog events)
         bool isAborting = known?.Status == TransactionStatus.Ongoing;
         _owners[id] = new Owner(producer, isAborting);
 
-        // After an abort, the same producer asks again.
+        // A new producer whose first request has aborted an open transaction asks a second time. That is one takeover,
+        // and gets one event.
         if (known is not null && before != new Owner(producer, IsAborting: true))
         {
             string earlier = before.Actor is { } actor ? $"the earlier one, '{actor.Client}'," : "the earlier one";

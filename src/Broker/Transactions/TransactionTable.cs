@@ -3,7 +3,8 @@ using KRaftSharp.Broker.Coordination;
 namespace KRaftSharp.Broker.Transactions;
 
 /// <summary>The transactional ids of one shard, indexed so that a timer visits only those that it may change.</summary>
-/// <remarks>Flink takes a new id for each checkpoint, so nearly all ids can be ended ones.</remarks>
+/// <remarks>Flink takes a new transactional id for each checkpoint, so nearly all ids of a shard can belong to ended
+/// transactions. The frequent timers look only at the open ones.</remarks>
 internal sealed class TransactionTable
 {
     private static readonly Comparer<TransactionMetadata> ByAge = Comparer<TransactionMetadata>.Create(

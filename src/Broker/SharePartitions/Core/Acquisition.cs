@@ -3,6 +3,14 @@ using KRaftSharp.Broker.ShareCoordinator;
 namespace KRaftSharp.Broker.SharePartitions.Core;
 
 /// <summary>Acquires the available records of one log read for a member.</summary>
+/// <remarks>
+/// <para>It goes through the offsets of the read in order. First it takes the records that were delivered before and
+/// are available again, and then new ones, up to the member's count and the limit of locks.</para>
+/// <para>A record that crashes its consumer would use up the delivery attempts of all records that come with it. So
+/// from half of the delivery limit on, a batch is delivered in shrinking portions, which the code calls throttling.
+/// With a limit of 5, a batch of 100 records is delivered whole three times, then in portions of 50, and at the last
+/// attempt one record at a time.</para>
+/// </remarks>
 internal sealed class Acquisition(InFlightRecords records, ShareLimits limits, AcquireRequest request, long nowMs)
 {
     private readonly List<AcquiredRange> _acquired = [];

@@ -3,7 +3,10 @@ using KRaftSharp.Broker.ShareCoordinator;
 namespace KRaftSharp.Broker.SharePartitions.Core;
 
 /// <summary>The records of a share partition from the first incomplete one to the last delivered one.</summary>
-/// <remarks>Batches do not overlap, and gaps between them contain no records. No I/O; not thread-safe.</remarks>
+/// <remarks>This is the window of <see cref="SharePartitionState"/>. A record is complete when it is acknowledged or
+/// archived. The window is a list of <see cref="InFlightBatch"/>es, each of which consists of
+/// <see cref="InFlightRun"/>s of records with the same state. Batches do not overlap, and the gaps between them contain
+/// no records. No I/O; not thread-safe.</remarks>
 internal sealed class InFlightRecords
 {
     private readonly List<InFlightBatch> _batches = [];

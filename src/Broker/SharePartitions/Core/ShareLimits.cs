@@ -13,7 +13,7 @@ internal sealed record ShareLimits(
     private const int MinThrottledCount = 2;
 
     /// <summary>The delivery count from which records are delivered in shrinking portions, to isolate a record that
-    /// crashes its consumers.</summary>
+    /// crashes its consumers (see <see cref="Acquisition"/>).</summary>
     public int ThrottledCount => Math.Max(MinThrottledCount, (MaxDeliveryCount + 1) / 2);
 
     /// <summary>True if a record is delivered alone on its last attempt.</summary>

@@ -5,9 +5,14 @@ namespace KRaftSharp.Broker.SharePartitions.Core;
 
 /// <summary>The leader's in-memory state of a share partition: record locks and delivery states (KIP-932).</summary>
 /// <remarks>
-/// Pure: takes requests and the time, returns results and changes to persist. A member's change takes effect on
-/// <see cref="Commit"/> or is undone by <see cref="RollBack"/>. Until then its records have no owner. Lock expiry takes
-/// effect immediately.
+/// <para>Say member A acquires the offsets 0 to 9, and B 10 to 19. Each has a lock on its records, for 30 s by default.
+/// B accepts its records, but the start offset stays at 0, because A's are not finished. If A's lock expires, its
+/// records become available again, and the next member gets them with the delivery count 2. When they are accepted, the
+/// start offset moves to 20. A record that reaches the delivery limit is archived: it is never delivered again.</para>
+/// <para>The rule: a record has at most one owner, and only that owner can acknowledge it.</para>
+/// <para>The class is pure. It takes requests and the time, and returns results and the changes to persist. A member's
+/// change takes effect on <see cref="Commit"/>, or is undone by <see cref="RollBack"/>. Until then its records have no
+/// owner and are not delivered. The expiry of a lock takes effect at once.</para>
 /// </remarks>
 internal sealed class SharePartitionState(InFlightRecords records)
 {
@@ -36,7 +41,9 @@ internal sealed class SharePartitionState(InFlightRecords records)
             records.Archive(batch.BaseOffset, batch.LastOffset, RecordState.Acquired);
             if (batch.BaseOffset <= StartOffset)
             {
-                // One fetch passes all aborted batches that it has read, however few records it asked for.
+                // Move the start past every aborted batch that the fetch has read, also beyond the acquired records.
+                // Otherwise a member that asks for few records would need many fetches to get past a long aborted
+                // transaction.
                 records.MoveStart(batch.LastOffset + 1);
             }
         }

@@ -8,12 +8,19 @@ using KRaftSharp.Quorum.Acls;
 namespace KRaftSharp.Broker.Apis;
 
 /// <summary>The authorization rule of every API on both kinds of listener.</summary>
-/// <remarks>The table has no default row, so an API without a rule is a compiler error (CS8509). It is static, because
-/// <see cref="UserRequests"/> needs the brokers' rules on a dedicated controller too.</remarks>
+/// <remarks>
+/// <para>Handlers do not check ACLs. <see cref="Guard"/> puts each one behind its rule, and the rule calls it only with
+/// what the caller may use. If a Produce names the topics orders and audit, and the user may write only to orders, the
+/// handler sees only orders. The rule adds TOPIC_AUTHORIZATION_FAILED for audit to the response.
+/// <see cref="RequestAccess"/> has the steps from which rules are built.</para>
+/// <para>The table has no default row, so an API without a rule is a compiler error (CS8509). It is static, because
+/// <see cref="UserRequests"/> needs the brokers' rules on a dedicated controller too. See "Authorization" in
+/// docs/internals/broker.md.</para>
+/// </remarks>
 internal static class AccessTable
 {
-    /// <summary>The rule on a broker of a request that goes to the controller in an Envelope, with its principal. The
-    /// controller applies the real rule.</summary>
+    /// <summary>A broker's rule for a request that it forwards to the controller in an Envelope. The broker checks
+    /// nothing. The Envelope names the client's principal, and the controller applies the real rule.</summary>
     private static readonly AccessRule Forwarded = static access => access.Pass();
 
     /// <summary>No ACL applies, and the request is served before the ACLs are loaded.</summary>

@@ -10,14 +10,17 @@ namespace KRaftSharp.Broker.ControllerClient;
 
 /// <summary>Forwards client requests to the active controller in an Envelope with the client's principal
 /// (KIP-590).</summary>
-/// <remarks>The response waits until this node's metadata has the change, so that the client's next request here sees
-/// it. Kafka responds at once.</remarks>
+/// <remarks>Clients send requests such as CreateTopics to any broker, but only the controller can decide them. The
+/// response then waits, for at most a second, until this node's metadata has the change. So a client that creates a
+/// topic and then asks the same broker for it finds the topic. Kafka responds at once.</remarks>
 public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, TimeSpan timeout)
 {
-    /// <summary>The change is committed, so a node whose metadata lags must not turn it into a timeout.</summary>
+    /// <summary>The longest wait for this node's metadata. The change is already committed, so a node whose metadata
+    /// lags must not make the client time out.</summary>
     private static readonly TimeSpan MaxMetadataWait = TimeSpan.FromSeconds(1);
 
-    /// <summary>The end offset of the last wait. It is beyond this node's metadata if that wait was in vain.</summary>
+    /// <summary>The metadata offset for which the last request has waited. If this node has still not reached it, its
+    /// metadata is stuck.</summary>
     private long _awaitedOffset;
 
     /// <summary>Returns the controller's response, or REQUEST_TIMED_OUT for every item after the timeout.</summary>
@@ -93,8 +96,8 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
             : (ErrorCode.UnsupportedVersion, wanted);
     }
 
-    /// <summary>Does not wait while the metadata stands still, because each request would then take the whole
-    /// limit.</summary>
+    /// <summary>Waits until this node's metadata has reached an offset. It does not wait if the last wait was in vain
+    /// and its offset is still not reached, because every request would then take the whole limit.</summary>
     private async Task WaitForChangeAsync(long endOffset)
     {
         if (loader.Current.Provenance.EndOffset >= Volatile.Read(ref _awaitedOffset))

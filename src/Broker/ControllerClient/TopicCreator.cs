@@ -10,12 +10,16 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.ControllerClient;
 
-/// <summary>Creates topics on demand. In the background, a name is in one request at a time. Thread-safe.</summary>
+/// <summary>Creates the topics that are needed on demand: the cluster's own, those that a client's first use creates,
+/// and the internal topics of streams groups. Thread-safe.</summary>
+/// <remarks>Many clients ask for the same missing topic at once. So a name that is already being created in the
+/// background is not requested again.</remarks>
 internal sealed class TopicCreator(
     ControllerChannel controller, Forwarder forwarder, TopicDefaults defaults, TimeProvider time,
     ConditionBoard conditions, ChangeWatch changes) : IDisposable
 {
-    // The brokers of a new cluster start a few seconds apart.
+    // A refusal is reported as a health condition only after this time. The brokers of a new cluster start a few
+    // seconds apart, so at first there are too few for the replicas.
     private const long RefusedMs = 10_000;
     private const long RetryMs = 2000;
     private const short RequestVersion = 7;
@@ -59,8 +63,8 @@ internal sealed class TopicCreator(
         return await forwarder.ForwardAsync(context, request);
     }
 
-    /// <summary>Starts creating an internal topic as the broker, so that a client needs no CREATE permission. The
-    /// attempts go on without the client, so that the health follows the cause.</summary>
+    /// <summary>Starts creating an internal topic as the broker, so that a client needs no CREATE permission. After a
+    /// refusal the attempts go on without the client, so that the health condition ends when its cause does.</summary>
     public void Start(string name)
     {
         if (_inFlight.TryAdd(name, true))

@@ -3,7 +3,8 @@ namespace KRaftSharp.Broker.Network;
 /// <summary>One connection's share of the <see cref="RequestMemory"/>. Thread-safe.</summary>
 internal sealed class ConnectionMemory(RequestMemory total, Action<string> evict)
 {
-    // Far below any real count, so that one atomic operation both counts and detects a closed connection.
+    // The count of a closed connection. It is so far below any real count that later additions leave it negative. So
+    // one atomic addition both counts bytes and shows whether the connection is closed.
     private const long Closed = long.MinValue / 2;
 
     private long _heldBytes;
@@ -26,7 +27,8 @@ internal sealed class ConnectionMemory(RequestMemory total, Action<string> evict
         }
     }
 
-    /// <summary>Returns all bytes at once, so that no other connection is evicted while they are being freed.</summary>
+    /// <summary>Returns all bytes of a closed connection at once. Its buffers are freed only later, and if they still
+    /// counted, another connection could be evicted for them.</summary>
     public void Close() => total.Remove(this);
 
     internal long Detach() => Interlocked.Exchange(ref _heldBytes, Closed);

@@ -2,14 +2,15 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Network;
 
-/// <summary>The memory of all requests and responses in flight on one kind of listener. Thread-safe.</summary>
+/// <summary>Limits the memory of all requests and responses in flight on one kind of listener. Thread-safe.</summary>
 /// <remarks>
-/// <list type="number">
-/// <item>Small requests never wait for memory, so no client can shut out the others by holding it.</item>
-/// <item>At the soft limit, connections stop reading ahead, and large frames wait, the smallest first.</item>
-/// <item>While a frame waits, a connection that stalls inside an admitted frame is closed.</item>
-/// <item>Above the hard limit, the connection that holds the most is closed.</item>
-/// </list>
+/// <para>A hundred clients that each send 100 MB, or never read their responses, must not end the node for lack of
+/// memory. So each connection counts its bytes here (<see cref="ConnectionMemory"/>). With a heap of 1 GiB, the broker
+/// listeners have a hard limit of 384 MiB, and a soft limit of half of that.</para>
+/// <para>At the soft limit, connections stop reading ahead, and large frames wait for a reservation, the smallest
+/// first. While a frame waits, a connection that has a reservation but hardly sends is closed. Above the hard limit,
+/// the connection that holds the most is closed. Small requests never wait for memory, so no client can shut out the
+/// others by holding it. See "Memory" in docs/reference/limits.md.</para>
 /// </remarks>
 internal sealed class RequestMemory
 {
@@ -152,8 +153,9 @@ internal sealed class RequestMemory
 
     private void Admit()
     {
-        // A frame of at most half the size of every admitted one passes anyway. So one frame is always read, an
-        // ordinary one never waits for a huge one, and the excess stays below twice the largest.
+        // Beyond the soft limit, a frame is still admitted if it is at most half as large as every admitted one. So one
+        // frame is always being read, and an ordinary frame never waits for a huge one. The sizes halve each time, so
+        // the excess stays below twice the largest frame.
         while (_waiting is [var next, ..]
             && (UsedBytes + _admitted.Sum(static other => other.Bytes) + next.Bytes <= SoftLimitBytes
                 || _admitted.TrueForAll(other => next.Bytes <= other.Bytes / 2)))

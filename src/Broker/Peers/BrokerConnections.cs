@@ -5,9 +5,12 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Peers;
 
-/// <summary>The connections of a node to brokers. Closes them when the metadata shows that they may be dead. A cut or
-/// a power loss closes none, and TCP's retries are soon many seconds apart. Thread-safe.</summary>
-/// <remarks>The requests in flight fail, and their senders repeat them on new connections.</remarks>
+/// <summary>The connections of a node to brokers, one for each broker and purpose. Thread-safe.</summary>
+/// <remarks>When a broker loses power or the network is cut, no connection is closed, and TCP's retries are soon many
+/// seconds apart. Requests would wait on such a connection long after the broker is back. So this class closes the
+/// connections to a broker that was fenced or has registered again, and all of them if this broker was fenced. The
+/// requests in flight fail, and their senders repeat them on new connections. See "Calls to other brokers" in
+/// docs/internals/broker.md.</remarks>
 /// <param name="listener">The listener for connections between brokers.</param>
 internal sealed class BrokerConnections(int brokerId, string listener, ITransport transport, Func<MetadataImage> image)
     : IMetadataSubscriber
@@ -83,7 +86,8 @@ internal sealed class BrokerConnections(int brokerId, string listener, ITranspor
         _cluster = image.Cluster;
     }
 
-    // A change without a difference is a fencing that has already been lifted.
+    // One update of the metadata can cover both a fencing and its end. The broker is then listed as changed, although
+    // its registration is the same.
     private static bool WasFenced(BrokerRegistration before, BrokerRegistration after) =>
         before.IsActive && (after.IsFenced || after == before);
 

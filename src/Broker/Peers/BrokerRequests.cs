@@ -6,8 +6,9 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Broker.Peers;
 
 /// <summary>Sends the requests of one purpose to brokers. Thread-safe.</summary>
-/// <remarks>Responses arrive in order, so a request that can wait needs another purpose than one that must not.
-/// </remarks>
+/// <remarks>Each purpose, such as transactions or share state, has its own connection to a broker (see
+/// <see cref="BrokerConnections"/>). Responses arrive in order, so a request that can be slow would otherwise delay one
+/// that must be fast.</remarks>
 internal sealed class BrokerRequests(BrokerConnections connections, string purpose, TimeSpan timeout)
 {
     public TimeSpan Timeout => timeout;

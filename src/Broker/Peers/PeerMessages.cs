@@ -103,6 +103,7 @@ internal static class PeerMessages
         ListOffsetsResponse? response) => (response?.Topics ?? []).SelectMany(
             topic => topic.Partitions, (topic, one) => (topic.Name, one.PartitionIndex, one.ErrorCode, one.Offset));
 
-    // The receiver gives up first, because a late response closes the connection.
+    // The timeout inside a request is a second shorter than the sender's own. So the receiver gives up first and
+    // responds with an error. If the sender gave up first, it would close the connection.
     private static int ServerTimeoutMs(TimeSpan timeout) => (int)(timeout - TimeSpan.FromSeconds(1)).TotalMilliseconds;
 }

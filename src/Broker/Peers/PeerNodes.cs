@@ -5,8 +5,11 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Peers;
 
-/// <summary>Lists the other nodes that a node can ask. A voter is asked at its controller listener, which also serves
-/// while its broker waits for the quorum. A dedicated controller may have no login for brokers.</summary>
+/// <summary>Lists the other nodes that the <see cref="PeerWatch"/> polls, each with its address and
+/// transport.</summary>
+/// <remarks>A voter is asked at its controller listener, which serves even while the broker in the same process waits
+/// for the quorum. A dedicated controller polls no brokers, because it may have no credentials for their
+/// listeners.</remarks>
 internal sealed class PeerNodes(NodeConfig config, ITransport toControllers, ITransport toBrokers)
 {
     public Dictionary<int, (PeerEndpoint Endpoint, ITransport Transport)> In(ClusterImage cluster, VoterSet voters)

@@ -6,7 +6,8 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Peers;
 
-/// <summary>Asks one node for its time, and remembers when it last responded. Thread-safe.</summary>
+/// <summary>Asks one node for its time on behalf of the <see cref="PeerWatch"/>, and remembers when it last responded.
+/// Thread-safe.</summary>
 /// <remarks>Callers share the request in flight, so their number does not matter to the other node.</remarks>
 internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDisposable
 {
@@ -50,7 +51,8 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
         }
     }
 
-    /// <summary>Words the result of a request, to follow the name of its target.</summary>
+    /// <summary>Returns the result of a request as words that follow the node's name in a message, such as "does not
+    /// respond".</summary>
     public static string Describe(RpcStatus status) => status switch
     {
         RpcStatus.Ok => "responds",
@@ -61,7 +63,8 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
     };
 
     /// <summary>Sends a request, unless one is in flight.</summary>
-    /// <param name="countsRound">True to add a silent round, until the node responds.</param>
+    /// <param name="countsRound">True to count this round as one without a response. The next response resets the
+    /// count.</param>
     public void Poll(bool countsRound)
     {
         lock (_lock)

@@ -2,10 +2,12 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Peers;
 
-/// <summary>A node's view of another's clock: one row of the table of <see cref="PeerWatch"/>.</summary>
+/// <summary>The last reading of another node's clock: one row of the table that <see cref="PeerWatch"/>
+/// publishes.</summary>
 internal sealed record PeerState(int Node)
 {
-    /// <summary>The node's time minus this node's monotonic time, or null if it has not told its time.</summary>
+    /// <summary>The other node's wall-clock time minus this node's monotonic time, or null if it has not told its time.
+    /// Adding the monotonic time to it gives that node's present time.</summary>
     public long? ClockBaseMs { get; init; }
 
     /// <summary>True for Apache Kafka, an older release, and a node that compares no clocks.</summary>

@@ -4,10 +4,14 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Peers;
 
-/// <summary>The one poll of the other voters and brokers: who responds, and with which time. It needs no controller.
+/// <summary>Asks each other voter and broker for its time every two seconds, and so knows which of them respond.
 /// Thread-safe.</summary>
-/// <remarks>No fencing and no election depends on it. Pulses cannot replace it: they reach only voters, and some of
-/// Kafka's keys turn them off.</remarks>
+/// <remarks>
+/// <para>The health checks use it to name the nodes that are unreachable, also while there is no controller.
+/// <c>ClockCheck</c> uses the times to find a wrong clock. No fencing and no election depends on it.</para>
+/// <para>The pulses of <c>SilenceDetector</c> cannot replace this poll: they go only to voters, and some of Kafka's
+/// settings turn them off. See "Polling other nodes" in docs/internals/conditions.md.</para>
+/// </remarks>
 internal sealed class PeerWatch(PeerNodes nodes, IQuorum quorum, TimeProvider time) : IMetadataSubscriber, IDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
@@ -110,7 +114,8 @@ internal sealed class PeerWatch(PeerNodes nodes, IQuorum quorum, TimeProvider ti
 
             foreach (Peer peer in _peers.Values)
             {
-                // A node that is cut off itself keeps its readings, or it would become its own majority.
+                // Missed polls count only while this node has a quorum leader. A node that is cut off would otherwise
+                // drop the readings of all others as outdated, and its own clock would then be the majority.
                 peer.Probe.Poll(countsRound: quorum.HasWorkingLeader);
             }
 
@@ -148,7 +153,8 @@ internal sealed class PeerWatch(PeerNodes nodes, IQuorum quorum, TimeProvider ti
     {
         lock (_lock)
         {
-            // Without the voters, the table would lack nodes that count.
+            // Publish only when the brokers and the voters are known. An incomplete table would let too few clocks form
+            // a majority.
             if (!_isDisposed && _cluster is not null && _voters is { Count: > 0 })
             {
                 Changed?.Invoke([.. _peers.Values.Select(static peer => peer.Probe.State)]);

@@ -121,7 +121,8 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
     public int SchemaReplicasFor(int ofController) =>
         Math.Max(ofController, Of(SchemasTopic.Name, config, peers.Image.Cluster.Brokers.Count)!.ReplicationFactor);
 
-    /// <summary>Returns the controller's default replicas, or this node's if no topic can be created now.</summary>
+    /// <summary>Returns the default replication factor of the controller, which can differ from this node's. It is
+    /// found by validating the creation of a topic. If that fails, returns this node's own setting.</summary>
     public async Task<int> ReplicasAsync()
     {
         CreateTopicsRequest trial =

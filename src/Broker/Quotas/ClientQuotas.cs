@@ -8,7 +8,13 @@ namespace KRaftSharp.Broker.Quotas;
 
 /// <summary>A broker's produce, fetch and request-time quotas per user and client id. Changes apply
 /// immediately.</summary>
-/// <remarks>Thread-safe. Without quotas, a request costs only three field reads.</remarks>
+/// <remarks>
+/// <para>A quota does not reject requests, but slows the client down. If a producer with a quota of 1 MB/s has sent
+/// more, its next response carries a throttle time, and its connection is not read for that long
+/// (<see cref="PipelineThrottle"/>). The time is chosen so that the average falls back to the quota. A fetch above its
+/// quota gets the throttle time and no records.</para>
+/// <para>Thread-safe. Without quotas, a request costs only three field reads. See docs/operate/quotas.md.</para>
+/// </remarks>
 internal sealed class ClientQuotas(QuotaWindows windows, TimeProvider time) : IMetadataSubscriber, IRequestQuotas
 {
     private const double PercentPerSecond = 100;

@@ -5,7 +5,9 @@ using KRaftSharp.Quorum.Quotas;
 namespace KRaftSharp.Broker.Quotas;
 
 /// <summary>Measures client usage for one quota key and computes throttle times.</summary>
-/// <remarks>Thread-safe. A bucket that is idle for all windows has no usage left and is removed.</remarks>
+/// <remarks>A bucket is the user, the client id or the pair of both whose usage is added up. A bucket that has been
+/// idle for all windows has no usage left, and is removed. Clients choose their own ids, so above
+/// <see cref="MaxBytes"/> all new buckets share one. Thread-safe.</remarks>
 /// <param name="key">The quota's key, such as producer_byte_rate.</param>
 /// <param name="maxThrottleMs">The maximum throttle time. The remainder applies to the next request.</param>
 internal sealed class RateQuota(string key, QuotaWindows windows, long maxThrottleMs = int.MaxValue)

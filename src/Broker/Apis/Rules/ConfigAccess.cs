@@ -39,7 +39,8 @@ internal static class ConfigAccess
             bool isLogger = resource.Type == ConfigResourceType.BrokerLogger;
             AclOperation operation = isController && isLogger ? AclOperation.ClusterAction : AclOperation.AlterConfigs;
 
-            // Kafka reports a malformed item first, and has no text for a denial that the node itself decides.
+            // The errors follow Kafka's. A denied item that is also malformed gets the error for its form. A broker's
+            // denial for a broker or a logger has no message.
             return Check(access, operation, resource) switch
             {
                 null => CheckBalancer(access, alteration),
@@ -54,7 +55,8 @@ internal static class ConfigAccess
         };
     }
 
-    // The controller moves replicas and throttles topics by these keys, so they need the right of a reassignment too.
+    // The balancer's settings make the controller move replicas and throttle topics. So they also need the permission
+    // that a reassignment needs.
     private static Denial? CheckBalancer(RequestAccess access, ConfigAlteration alteration) =>
         alteration.Resource.Type == ConfigResourceType.Broker
         && alteration.Changes.Any(change => BalanceConfigs.IsOwnKey(change.Name))

@@ -60,7 +60,8 @@ internal static class GroupAccess
 
     public static ValueTask<IApiMessage?> Heartbeat(RequestAccess access, StreamsGroupHeartbeatRequest request)
     {
-        // For the missing internal topics, which the handler creates.
+        // The handler creates the topology's missing internal topics, and asks this filter for the permission to create
+        // each.
         access.Context.TopicFilter = (topic, _) => access.CreateTopic(topic) is null;
         return access.PassUnless(access.Group(AclOperation.Read, request.GroupId)
             ?? (StreamsHeartbeatChecks.CheckTopics(request) is { } bad ? new Denial(bad.Error, bad.Message) : null)

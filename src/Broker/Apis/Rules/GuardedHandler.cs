@@ -6,7 +6,8 @@ using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Broker.Apis.Rules;
 
-/// <summary>A handler behind its rule, and behind the rights of the own messages that its API carries.</summary>
+/// <summary>A handler behind its rule from the <see cref="AccessTable"/>. If the request carries one of our
+/// <see cref="OwnMessages"/>, the permission of that message is checked first.</summary>
 internal sealed class GuardedHandler(ApiKey key, AccessRule rule, IRequestHandler handler, AccessServices services)
     : IRequestHandler
 {

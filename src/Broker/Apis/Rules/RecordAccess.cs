@@ -36,7 +36,8 @@ internal static class RecordAccess
             return access.Cluster(AclOperation.ClusterAction) is null ? access.Pass() : DenyAll(access, request);
         }
 
-        // A repair needs no more rights than a follower.
+        // A repair fetches as the debugging consumer. With ClusterAction, the permission of a follower, it needs no
+        // READ on the topic.
         if (request.ReplicaState.ReplicaId != FetchParameters.DebuggingConsumer
             || access.Silent.Cluster(AclOperation.ClusterAction) is not null)
         {

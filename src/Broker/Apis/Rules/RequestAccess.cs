@@ -8,7 +8,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Apis.Rules;
 
-/// <summary>A request in front of its handler, with the checks and steps that rules are made of.</summary>
+/// <summary>A request on its way to its handler, with the checks and steps from which the rules of the
+/// <see cref="AccessTable"/> are built.</summary>
 /// <remarks>A check returns null if the operation is allowed. Every step calls the handler before its first await,
 /// so requests still start in the order of their connection.</remarks>
 internal readonly struct RequestAccess(
@@ -27,7 +28,8 @@ internal readonly struct RequestAccess(
 
     public TopicsImage Topics => services.Image().Topics;
 
-    /// <summary>Checks that are logged at TRACE only, because a denial is no error.</summary>
+    /// <summary>The same checks, but logged only at TRACE. Use it where a denial is no error, as when a list omits the
+    /// topics that the caller may not see.</summary>
     public RequestAccess Silent => new(permissions.Silent, context, request, handler, services);
 
     /// <summary>Removes the denied items from a list of the request, and returns them; null if there are none.

@@ -10,14 +10,20 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Network.Listeners;
 
-/// <summary>One accepted connection: a receive loop that splits frames, and a sender that combines queued
-/// responses.</summary>
+/// <summary>One accepted connection. Its receive loop cuts the bytes into frames for the <see cref="RequestPipeline"/>,
+/// and a <see cref="ResponseSender"/> sends the responses.</summary>
+/// <remarks>A client can send faster than the node works, or read slower than it responds. Neither may fill the memory.
+/// So the loop stops reading while queued.max.requests or 32 MiB of requests are pending, and TCP then slows the client
+/// down. While 1 MiB of responses is unsent, the connection is congested, and starts no request. On a secured listener,
+/// the frames of a login go to the <see cref="ConnectionLogin"/> instead. See "Requests" in
+/// docs/internals/broker.md.</remarks>
 internal sealed class SocketConnection : IResponseSink, IDisposable
 {
     private const long CongestedBytes = 1024 * 1024;
     private const long MaxBacklogBytes = 32 * 1024 * 1024;
 
-    // Only Produce requests overlap. Reading others far ahead gains nothing and lengthens garbage collections.
+    // The limit for reading ahead if the last request was no Produce. Most other requests start one after the other, so
+    // reading them far ahead gains nothing and lengthens garbage collections.
     private const long MaxSerialBacklogBytes = 64 * 1024;
 
     private static readonly TimeSpan RejectDelay = TimeSpan.FromMilliseconds(100);
@@ -228,7 +234,8 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
 
         if (!_isClosed)
         {
-            // The client resends a rejected frame as soon as it sees the close.
+            // The frame was rejected for its size. Wait before the close, because the client sends the same frame again
+            // as soon as it sees the close.
             await Task.Delay(RejectDelay, _time);
         }
     }
@@ -271,7 +278,7 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
         return null;
     }
 
-    // The responses to earlier requests leave first (KIP-368).
+    // Handles a frame of a login. In a re-authentication (KIP-368), the responses to earlier requests must leave first.
     private async Task<bool> LogInAsync(ReadOnlyMemory<byte> frame, IDisposable owner)
     {
         using (owner)

@@ -123,8 +123,9 @@ internal sealed class SocketListener : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes the calls that can fail on macOS if the peer has already reset the connection, before it has a
-    /// place in the limits.</summary>
+    /// <summary>Accepts one connection. On macOS, the calls on a new socket can fail if the peer has already reset it.
+    /// So they are made before the connection is counted against the limits, and a failure leaves nothing to
+    /// undo.</summary>
     private async Task AcceptOneAsync(Socket listening)
     {
         Socket? socket = null;

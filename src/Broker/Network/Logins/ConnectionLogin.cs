@@ -9,6 +9,9 @@ namespace KRaftSharp.Broker.Network.Logins;
 
 /// <summary>Runs the TLS handshake and the SASL exchanges of one accepted connection, within the listener's limits. The
 /// work runs on the login threads, so it does not delay the requests of other clients.</summary>
+/// <remarks>Anybody who reaches the port can start a login, and a handshake costs CPU time and memory. So a connection
+/// that has not logged in has a deadline, a limit for its input, and a place among the <see cref="PendingLogins"/>,
+/// which it can lose to a newer connection. See "Authentication" in docs/internals/broker.md.</remarks>
 internal sealed class ConnectionLogin : IDisposable
 {
     private readonly ListenerLogins _logins;

@@ -37,8 +37,9 @@ internal sealed partial class ListenerLogins
     /// <summary>The pending connections that have sent more than <see cref="OrdinaryBytes"/>.</summary>
     public PendingLogins Large { get; }
 
-    /// <summary>Returns the weight of an input in <see cref="Large"/>, so that many bearer tokens of 100 KB fit where
-    /// a few messages of the maximum size do.</summary>
+    /// <summary>Returns the weight of a connection in <see cref="Large"/>: one for each 64 KiB of its input. So the
+    /// same memory admits many logins with a bearer token of 100 KB, or a few with messages of the maximum
+    /// size.</summary>
     public int WeightOf(long bytes) => (int)Math.Max(1, Math.Min(bytes, Security.Limits.MaxFrameBytes) / OrdinaryBytes);
 
     /// <param name="reason">Can hold text from the client.</param>

@@ -1,8 +1,9 @@
 namespace KRaftSharp.Broker.Network.Logins;
 
 /// <summary>A bounded set of connections that have not logged in. Thread-safe.</summary>
-/// <remarks>A new connection always gets a place. It displaces the oldest one of the address that has the most, so
-/// silent connections cannot shut out other clients.</remarks>
+/// <remarks>If a full set refused new connections, one host that opens many and sends nothing would shut out all
+/// clients. So a new connection always gets a place. It displaces the oldest connection of the address that has the
+/// most.</remarks>
 internal sealed class PendingLogins(int limit)
 {
     private readonly Lock _lock = new();

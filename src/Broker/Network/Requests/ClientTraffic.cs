@@ -3,8 +3,10 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>Counts the requests that move records for Kafka clients, to which HTTP gives way. Thread-safe.</summary>
-/// <remarks>Nodes produce and fetch for their HTTP callers too, and those must not give way to themselves.</remarks>
+/// <summary>Counts the requests in which Kafka clients write or read records. Thread-safe.</summary>
+/// <remarks>Heavy work of the admin endpoint, such as a search, pauses while this count rises, so that it does not slow
+/// the clients down. A node also produces and fetches for its HTTP callers. Those requests are not counted, or such
+/// work would pause for its own traffic.</remarks>
 internal sealed class ClientTraffic
 {
     private const string NodePrefix = "node-";
@@ -12,7 +14,8 @@ internal sealed class ClientTraffic
 
     private long _requests;
 
-    /// <summary>The software version that a node announces. A user can choose a client id, but not this.</summary>
+    /// <summary>The software version that a node announces in ApiVersions. It marks a node's connection more reliably
+    /// than the client id, which any user can set in a client's config.</summary>
     public static string NodeVersion { get; } =
         (typeof(ClientTraffic).Assembly.GetName().Version?.ToString(3) ?? "0") + NodeMark;
 

@@ -3,10 +3,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>The connections of one kind of listener, of which those can be closed that wait for a hanging disk.
-/// </summary>
-/// <remarks>Such a connection cannot get a response: a write still uses the bytes of its request, and may block its
-/// strand. After the close, the client looks for the leader again.</remarks>
+/// <summary>The open connections of one kind of listener. The <c>DiskMonitor</c> uses it to find those that wait for a
+/// hanging disk, and closes them.</summary>
+/// <remarks>Such a connection cannot get a response, not even a timeout: the hanging write still uses the bytes of its
+/// request, and may block the connection's strand. After the close, the client looks for the leader again. See "A disk
+/// that hangs" in docs/internals/threads.md.</remarks>
 internal sealed class OpenPipelines
 {
     private readonly ConcurrentDictionary<RequestPipeline, Sighting?> _open = new();
@@ -39,7 +40,8 @@ internal sealed class OpenPipelines
 
     private static bool ShouldClose(ApiKey key, bool isBlocked, bool hasLeaderMoved) => key switch
     {
-        // A fetch can run into the write of a producer. It holds other partitions, and is safe to repeat.
+        // A fetch's thread can end up running a producer's write, and hang in it. That holds up the other partitions of
+        // the fetch, and a fetch is safe to repeat. So it is closed even if no leader has moved.
         ApiKey.Fetch => isBlocked,
         ApiKey.ShareFetch or ApiKey.JoinGroup or ApiKey.SyncGroup => isBlocked && hasLeaderMoved,
         _ => hasLeaderMoved,

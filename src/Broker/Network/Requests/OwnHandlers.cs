@@ -4,8 +4,15 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>A node's handlers of <see cref="OwnMessages"/>. They run after the check of the message's right. A message
-/// that is malformed or has no handler is left to the carrier's handler. Thread-safe.</summary>
+/// <summary>A node's handlers of <see cref="OwnMessages"/>. Thread-safe.</summary>
+/// <remarks>
+/// <para>Our nodes and tools need calls that Kafka's protocol lacks, such as "can you write these replicas?". They have
+/// no API keys of their own. Each travels as a tagged field of a Kafka request, its carrier, here WriteTxnMarkers.
+/// Apache Kafka ignores the field.</para>
+/// <para>This class stands before the carrier's handler, and after the check of the message's permission. If a request
+/// has such a field, the message's handler responds. A message that is malformed or has no handler is left to the
+/// carrier's handler. See "Our own messages" in docs/internals/protocol.md.</para>
+/// </remarks>
 internal sealed class OwnHandlers
 {
     private readonly ConcurrentDictionary<(ListenerKind, OwnMessage), TryHandle> _handlers = new();

@@ -9,7 +9,7 @@ internal static partial class PatternCost
 {
     public const int MaxSets = 64;
 
-    // The engine merges alternatives into sets.
+    // Alternatives are limited too, because the engine merges them into further sets of characters.
     public const int MaxAlternatives = 256;
 
     /// <summary>Returns why the expression is too expensive, or null.</summary>

@@ -72,8 +72,9 @@ public sealed class RequestContext(
     /// <summary>The work that the response waits for, if the handler can tell its progress.</summary>
     internal IPendingWork? Work { get; set; }
 
-    /// <summary>Counts a part of the response. For handlers in which one element of the request, which a client can
-    /// repeat, produces a part of any size.</summary>
+    /// <summary>Counts a part of the response against the request's memory limit, and returns that part. A handler
+    /// calls it if one element of the request can produce a part of any size, such as the description of a large group.
+    /// A client could otherwise name that element thousands of times.</summary>
     /// <exception cref="InsufficientMemoryException">The request exceeds its memory limit.</exception>
     /// <exception cref="OperationCanceledException">The connection is closed.</exception>
     public T Counted<T>(T part)
@@ -106,8 +107,8 @@ public sealed class RequestContext(
     /// await.</summary>
     internal bool RunsAlone { get; set; }
 
-    /// <summary>Ends the wait of a parked request when one of another API waits behind it. Null to let that wait.
-    /// </summary>
+    /// <summary>Ends the wait of a parked request early. The pipeline calls it when a request of another API is queued
+    /// behind this one. Null if that request should wait.</summary>
     internal Action? GiveWay { get; set; }
 
     internal bool IsExemptFromQuotas { get; private set; }
@@ -115,7 +116,8 @@ public sealed class RequestContext(
     /// <summary>True if authorization rejected the whole request.</summary>
     internal bool IsDenied { get; set; }
 
-    /// <summary>Null until somebody has made a note.</summary>
+    /// <summary>Details for the request's events. Null until a handler or an authorization rule has called
+    /// <see cref="NewNote"/>.</summary>
     internal RequestNotes? Notes { get; private set; }
 
     internal Actor Actor => new(Principal, ClientHost, ClientId);

@@ -5,7 +5,8 @@ using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Broker.Network.Requests;
 
-/// <summary>The details of a result that Kafka's response has no place for. Events show them.</summary>
+/// <summary>The details of a request's result for which Kafka's response has no field, such as the reason why a batch
+/// was rejected. Handlers note them here, so that the node's events can show them to an operator.</summary>
 internal sealed class RequestNotes
 {
     public Dictionary<TopicPartition, string> Causes => field ??= [];

@@ -8,9 +8,15 @@ namespace KRaftSharp.Broker.Network.Requests;
 /// <summary>Starts the requests of one connection and sends their responses, both in arrival order. A request waits
 /// for all earlier ones, unless they <see cref="HandlerEntry.MayOverlap"/>.</summary>
 /// <remarks>
-/// Thread-safe and independent of sockets, so the simulator uses it too. A frame is decoded only when it can start, and
-/// nothing starts while the sink is congested. When <see cref="LanePolicy"/> names a lane for a request, the
-/// <see cref="NodeScheduler"/> continues the pipeline there.
+/// <para>Kafka's protocol lets a client send many requests without waiting, and promises the responses in the same
+/// order. Say a producer sends three Produce requests and then a Metadata request. The three start at once, and share a
+/// write and a round of replication. If the second completes first, its response waits for that of the first. The
+/// Metadata request starts only when all three are complete.</para>
+/// <para>A frame is decoded only when it can start, and nothing starts while the sink is congested or the client is
+/// throttled. When <see cref="LanePolicy"/> finds a request too expensive for the current thread, the
+/// <see cref="NodeScheduler"/> continues the pipeline on another one.</para>
+/// <para>The pipeline is thread-safe, because its state belongs to a strand. It knows no sockets, so the simulator uses
+/// it too. See "Requests" in docs/internals/broker.md.</para>
 /// </remarks>
 public sealed class RequestPipeline
 {
@@ -160,8 +166,9 @@ public sealed class RequestPipeline
 
     private void RunTurn()
     {
-        // A post could run on the thread that has just scheduled the turn. That thread is about to leave the strand:
-        // no request starts while a turn is scheduled.
+        // Take the strand on this thread, which belongs to the chosen lane. A post could instead be run by the thread
+        // that has just scheduled the turn. The spin is short, because that thread is about to leave the strand: no
+        // request starts while a turn is scheduled.
         SpinWait wait = default;
         while (!_strand.TryRun(static (pipeline, _) => ((RequestPipeline)pipeline!).OnTurn(), this, null))
         {
@@ -214,7 +221,8 @@ public sealed class RequestPipeline
         return null;
     }
 
-    // A client that sends a write and then a commit of offsets relies on their order.
+    // A Produce overlaps only with other Produce requests. A client that sends a write and then a commit of offsets
+    // relies on their order.
     private bool MayStart(ApiKey key) =>
         _running == 0 || (_onlyOverlappingRun && _processor.Table.Find((short)key) is { MayOverlap: true }
             && (key == ApiKey.Produce) == (_oldest?.Entry.Key == ApiKey.Produce));

@@ -1,8 +1,11 @@
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>Decides if one socket thread may handle large frames itself. Not thread-safe.</summary>
-/// <remarks>That saves a fifth of the CPU time for replicated 64 KB batches. But the thread's other connections wait
-/// meanwhile, so it rests when such turns are slow: the disk stalls, or batches are compressed again.</remarks>
+/// <summary>Decides if one socket thread may handle large Produce frames itself, or must leave them to the pool. Not
+/// thread-safe.</summary>
+/// <remarks>Handling them in place saves a fifth of the CPU time for replicated 64 KB batches. But the thread's other
+/// connections wait meanwhile, and such a turn is slow if the disk stalls or batches are compressed again. So each turn
+/// may take 1 ms, and any more is a debt. Above 20 ms of debt, the thread rests from large frames for 50 times as long:
+/// for 1.5 s after a debt of 30 ms. See rule 3 in docs/internals/threads.md.</remarks>
 internal sealed class BulkBudget
 {
     private const long RestPerDebt = 50;

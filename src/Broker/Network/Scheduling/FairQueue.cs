@@ -1,10 +1,11 @@
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>Runs the turns of many members on a limited number of threads. Thread-safe.</summary>
-/// <remarks>
-/// Start-time fair queuing: a member is queued behind the virtual time by the duration of its last turn. Members with
-/// short turns overtake those with long ones, and busy members get equal time.
-/// </remarks>
+/// <summary>Runs the turns of many members, which are connections, on a limited number of threads.
+/// Thread-safe.</summary>
+/// <remarks>With a plain queue, a client whose request takes 1 ms would wait behind all those whose requests take 100
+/// ms. This is start-time fair queuing instead. The queue has a virtual clock, and a member's place is that clock plus
+/// the duration of its own last turn. So members with short turns overtake those with long ones, and busy members get
+/// equal time.</remarks>
 /// <param name="budget">Makes the thread rest between turns. Only for a queue with one thread.</param>
 internal sealed class FairQueue(TimeProvider time, Action<Action> start, int maxThreads, PauseBudget? budget = null)
 {
@@ -80,8 +81,8 @@ internal sealed class FairQueue(TimeProvider time, Action<Action> start, int max
                 return null;
             }
 
-            // Time also advances by each member's share of the real time, or a stream of new members would starve
-            // the others.
+            // The virtual clock also advances by each member's share of the real time. New members have no last turn
+            // and are placed first, so a stream of them would otherwise hold the clock still and starve the others.
             long now = time.GetTimestamp();
             _virtualTime = Math.Max(place.Start, _virtualTime + ((now - _dequeuedAt) / (_waiting.Count + 1)));
             _dequeuedAt = now;

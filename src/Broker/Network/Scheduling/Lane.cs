@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>The places where a request can start, in the order of the cost that they allow.</summary>
+/// <summary>The groups of threads on which a request can start, from the one for the cheapest requests to that for the
+/// most expensive. <see cref="LanePolicy"/> chooses.</summary>
 internal enum Lane
 {
     /// <summary>The current thread, which may be one that watches sockets.</summary>

@@ -5,8 +5,15 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>Chooses the lane in which a request starts; see docs/internals/threads.md.</summary>
-/// <remarks>Cost is counted in bytes made, not in time: on a busy machine a clock would make a heartbeat look heavy.
+/// <summary>Chooses the <see cref="Lane"/> in which a request starts.</summary>
+/// <remarks>
+/// <para>Waking another thread costs more than handling a small request, so a node handles most requests on the socket
+/// thread that received them. But that thread serves many connections, and an expensive request would delay them all.
+/// So each request gets a cost before it starts. A Produce of 1 KB stays. A request for the metadata of all topics is
+/// tiny too, but its response grows with the cluster, so it moves to the shared lane.</para>
+/// <para>Many cheap requests must not hold a thread either. A connection's <see cref="Turn"/> ends when they have cost
+/// 1 MiB together. The cost is the memory that a request allocates, and not its time: on a busy machine, a clock would
+/// make a heartbeat look heavy. See docs/internals/threads.md.</para>
 /// </remarks>
 internal static class LanePolicy
 {
@@ -69,7 +76,8 @@ internal static class LanePolicy
         _ => HeavyBytes,
     };
 
-    /// <summary>Adds a response to the turn. Records are only passed on; all other bytes are built.</summary>
+    /// <summary>Adds the cost of a response to the turn. The bytes of records are cheap, because they are only passed
+    /// on. All other bytes are built from objects, and count 16 times.</summary>
     public static Turn AfterResponse(in Turn turn, ApiKey key, long bytes)
     {
         bool hasRecords = CarriesRecords(key);

@@ -2,7 +2,9 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>Gives threads to the lanes of a node; see docs/internals/threads.md. Thread-safe.</summary>
+/// <summary>Gives threads to the lanes of a node, among which <see cref="LanePolicy"/> divides the requests. Each lane
+/// beyond the pool is a <see cref="FairQueue"/> with a limit of threads. See docs/internals/threads.md.
+/// Thread-safe.</summary>
 /// <param name="start">Runs a callback on another thread.</param>
 /// <param name="pauses">Null for a paced lane that never rests.</param>
 /// <param name="startRead">Runs a callback that waits for a disk on another thread.</param>

@@ -1,17 +1,21 @@
 namespace KRaftSharp.Broker.Network.Scheduling;
 
 /// <summary>Limits the share of the time for which the <see cref="Lane.Paced"/> lane stops other clients.</summary>
-/// <remarks>The objects of a request with very many elements survive garbage collections, which pause all threads.
-/// One turn runs at a time.</remarks>
+/// <remarks>The objects of a request with very many elements survive garbage collections, which makes these long, and a
+/// collection pauses all threads. So the lane runs one turn at a time, and measures the pauses in it. Once a credit of
+/// 30 ms is used up, 10 ms of pauses make the lane rest for 4 s. It rests only while other clients send
+/// requests.</remarks>
 /// <param name="totalPause">Returns the sum of all garbage collection pauses.</param>
 internal sealed class PauseBudget(TimeProvider time, Func<TimeSpan> totalPause)
 {
-    // Pauses within turns get 0.25 % of the time. Later ones add about as much, and both stay out of others' p99.
+    // The pauses within turns may take 0.25 % of the time. The collections after a turn add about as much. Together
+    // they stay below 1 %, and so do not show in the 99th percentile of other clients.
     private const int TimePerPause = 400;
 
     private static readonly TimeSpan MaxCredit = TimeSpan.FromMilliseconds(30);
 
-    // Half of a client's default request timeout.
+    // The longest rest is half of a client's default request timeout, so that the next request in the lane does not
+    // time out.
     private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(15);
 
     private TimeSpan _credit = MaxCredit;

@@ -1,8 +1,9 @@
 namespace KRaftSharp.Broker.Network.Scheduling;
 
 /// <summary>Decides the minimum size of the thread pool, which grows while all of its threads are blocked.</summary>
-/// <remarks>Each partition on a hanging disk can block a thread. The pool itself adds only about two a second.
-/// </remarks>
+/// <remarks>Each partition on a hanging disk can block a thread, and the pool itself adds only about two a second. So
+/// if work is waiting at two checks of the <see cref="ThreadWatch"/>, and none has completed in between, the minimum
+/// grows by half, and at least by 16. It returns to normal after a minute without growth.</remarks>
 internal sealed class PoolReserve(int usualThreads)
 {
     private const int Step = 16;

@@ -1,8 +1,11 @@
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>Continues all sockets of the process in the pool, in the place of blocked socket threads.</summary>
-/// <remarks>A continued socket may block its pool thread too. So the threads share one position, and each
-/// <see cref="Advance"/> adds a thread that continues behind the blocked one.</remarks>
+/// <summary>Serves all sockets of the process from the pool, while the <see cref="ThreadWatch"/> finds a socket thread
+/// blocked.</summary>
+/// <remarks>The sockets of a blocked thread get no events. So a pass tries the pending operations of every socket,
+/// every few milliseconds. A socket that continues may block its pool thread in the same disk. So the threads of a pass
+/// share one position in the list, and each <see cref="Advance"/> adds a thread that goes on behind the blocked
+/// one.</remarks>
 internal sealed class SocketSweep(RuntimeSockets runtime)
 {
     private const int SocketsPerPauseMs = 250;

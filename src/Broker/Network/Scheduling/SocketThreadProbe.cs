@@ -4,7 +4,8 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>A pair of local sockets that shows whether one socket thread is running.</summary>
+/// <summary>A pair of local sockets that shows the <see cref="ThreadWatch"/> whether one socket thread is running. The
+/// watch sends a byte, and the thread that serves the other socket must receive it.</summary>
 internal sealed partial class SocketThreadProbe : IDisposable
 {
     private const int LocalFamily = 1;
@@ -47,7 +48,8 @@ internal sealed partial class SocketThreadProbe : IDisposable
         byte[] buffer = new byte[64];
         while (await receiver.ReceiveAsync(buffer, SocketFlags.None) > 0)
         {
-            // In the pool, it is the sweep that has received.
+            // A receive that completes in the pool was made by the SocketSweep, and says nothing about the socket
+            // thread.
             if (NodeScheduler.CurrentLane == Lane.Inline)
             {
                 Strand.IsThreadShared = true;

@@ -1,8 +1,15 @@
 namespace KRaftSharp.Broker.Network.Scheduling;
 
-/// <summary>Keeps a process working while a disk blocks its threads; see docs/internals/threads.md.</summary>
-/// <remarks>Has a thread of its own, which never touches a disk. It costs requests nothing: it only sends a byte to
-/// each socket thread, and reads the counters of the pool.</remarks>
+/// <summary>Keeps a process working while a hanging disk blocks its threads.</summary>
+/// <remarks>
+/// <para>A small write runs on the socket thread that received it. If the disk hangs, that thread stops, and with it
+/// all of its other connections, even those of the quorum. So every 100 ms the watch sends a byte to each socket thread
+/// (<see cref="SocketThreadProbe"/>). While one does not answer, the pool serves all sockets
+/// (<see cref="SocketSweep"/>). If the pool's threads are blocked too, the watch adds more
+/// (<see cref="PoolReserve"/>).</para>
+/// <para>The watch has a thread of its own, which never touches a disk, and it adds no work to a request. See "A disk
+/// that hangs" in docs/internals/threads.md.</para>
+/// </remarks>
 internal sealed class ThreadWatch : IDisposable
 {
     private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
@@ -16,8 +23,9 @@ internal sealed class ThreadWatch : IDisposable
     /// <summary>Must precede the first socket operation of the process.</summary>
     public ThreadWatch()
     {
-        // Handling small requests on the socket thread saves a wake-up. It is safe only if others can stand in.
-        // An epoll loop of our own, with one thread and fetches at the end of its turns, saved no CPU time.
+        // Handling small requests on the socket thread saves a wake-up. That is safe only if the sweep can stand in for
+        // a blocked socket thread, so it is turned on only with a runtime that the sweep knows. An epoll loop of our
+        // own, with one thread and fetches at the end of its turns, saved no CPU time.
         if (Environment.GetEnvironmentVariable(InlineCompletions) is null or "1"
             && RuntimeSockets.Find() is { } runtime)
         {

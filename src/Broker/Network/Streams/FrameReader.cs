@@ -3,9 +3,12 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Network.Streams;
 
-/// <summary>Receives into one pooled buffer and splits it into frames. The declared frame length is not trusted: the
-/// buffer grows to four times the received bytes, eight in the last step of a huge frame, or to a size that this
-/// connection has filled before.</summary>
+/// <summary>Receives into one pooled buffer and splits it into frames. A frame is a length of four bytes, followed by
+/// one request or response.</summary>
+/// <remarks>The declared length is not trusted, or a client could make the node allocate 100 MB by sending four bytes.
+/// The buffer starts at 2 KiB, and grows only to four times the bytes that have arrived, or eight times in the last
+/// step of a huge frame. It may grow at once to a size that this connection has filled before. Frames are not copied:
+/// each holds a reference to its <see cref="FrameBuffer"/>.</remarks>
 internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) : IDisposable
 {
     private const int PrefixBytes = 4;
@@ -143,7 +146,8 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
             trustedSize = Math.Max(trustedSize, wanted);
         }
 
-        // The pool does not round a huge size up, so a step before the buffer is full would recur with each receive.
+        // The pool rounds other sizes up, but not huge ones. If a huge buffer grew before it is full, each receive
+        // would ask for a slightly larger one, and copy everything again.
         int size = Math.Min(wanted, trustedSize);
         bool isHugeStep = size > MaxStepBytes && size < wanted;
         if (_end == _buffer.Capacity || (_start + size > _buffer.Capacity && !isHugeStep))

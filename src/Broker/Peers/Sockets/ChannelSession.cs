@@ -18,8 +18,9 @@ internal sealed class ChannelSession(
     PeerSocketChannel channel, Dialer dialer, SetupProgress setup, string clientId, TimeProvider time)
     : IChannelSession
 {
-    /// <summary>It also caps later ApiVersions requests, and only version 4 lists kraft.version, without which no voter
-    /// can be added (KIP-1022).</summary>
+    /// <summary>The version of ApiVersions in the handshake. The negotiated version also limits later ApiVersions
+    /// requests on the connection. Only version 4 lists kraft.version, without which no voter can be added
+    /// (KIP-1022).</summary>
     private const short ApiVersionsVersion = 4;
     private const int MaxResponseBytes = 512 * 1024 * 1024;
     private const double UsedLifetime = 0.85;

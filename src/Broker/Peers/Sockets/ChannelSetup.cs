@@ -4,9 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Peers.Sockets;
 
-/// <summary>Limits the setups of a channel's connections, and logs slow and failed ones. On the channel's
-/// strand.</summary>
-/// <param name="reports">Shared by the channels to one address, which would all say the same.</param>
+/// <summary>Limits the time in which a <see cref="PeerSocketChannel"/> sets up a connection (lookup, connect, TLS,
+/// versions and login), and logs slow and failed setups. On the channel's strand.</summary>
+/// <param name="reports">Shared by all channels to one address, so that each problem is logged once and not by every
+/// channel.</param>
 internal sealed partial class ChannelSetup(
     PeerEndpoint target, SetupTimeouts timeouts, SetupReports reports, TimeProvider time, ILogger logger)
 {

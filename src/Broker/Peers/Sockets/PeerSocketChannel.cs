@@ -8,8 +8,14 @@ namespace KRaftSharp.Broker.Peers.Sockets;
 
 /// <summary>A channel to one node. It connects and reconnects on demand. Requests wait until the new connection has
 /// negotiated versions.</summary>
-/// <remarks>The setup of a connection has a limit of its own. If a request's deadline ended it, a lookup or a login
-/// that takes longer than one request would keep two nodes apart for ever.</remarks>
+/// <remarks>
+/// <para>Responses arrive in the order of the requests. So when a request that was sent times out, the channel closes
+/// the connection, and the requests behind it fail too.</para>
+/// <para>The setup of a connection has a limit of its own (<see cref="ChannelSetup"/>). Say a DNS lookup takes 5 s, and
+/// each request has a timeout of 2 s. If a request's deadline ended the setup, the two nodes would never connect. So
+/// the request fails, and the setup continues for the next one. See "Connections to other nodes" in
+/// docs/internals/broker.md.</para>
+/// </remarks>
 internal sealed class PeerSocketChannel : IRpcChannel
 {
     private readonly string _purpose;
@@ -90,7 +96,8 @@ internal sealed class PeerSocketChannel : IRpcChannel
                 Setup.Succeeded();
                 foreach (OutgoingCall call in _unsent)
                 {
-                    // With only the rest of its time, a call would close the connection that took so long.
+                    // Each waiting call gets its whole timeout again. With only the rest of its time, it could expire
+                    // at once, and so close the connection that took so long to set up.
                     call.StartTimeout(_time.MonotonicMs());
                 }
             }

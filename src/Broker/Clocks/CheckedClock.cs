@@ -3,6 +3,10 @@ using KRaftSharp.Protocol.Scheduling;
 namespace KRaftSharp.Broker.Clocks;
 
 /// <summary>The machine's clock, checked against those of the other nodes. Thread-safe.</summary>
+/// <remarks>A machine whose clock jumps a year ahead would let retention delete all its records at once, and expire
+/// offsets and transactional ids. So whatever expires asks for <see cref="ExpiryMs"/>. That is the machine's time only
+/// while a majority of the nodes agrees with it (<see cref="ClockReadings"/>). Otherwise it is a time at which nothing
+/// has expired. See "Wrong clocks" in docs/operate/operations.md.</remarks>
 internal sealed class CheckedClock(TimeProvider machine) : TimeProvider, IExpiryClock
 {
     /// <summary>Null until the node knows the other nodes.</summary>
@@ -31,9 +35,10 @@ internal sealed class CheckedClock(TimeProvider machine) : TimeProvider, IExpiry
 
     public override long GetTimestamp() => machine.GetTimestamp();
 
-    /// <summary>Returns the majority's time if the machine is far behind, because the others would expire whatever
-    /// gets its timestamps. A time that is far ahead would stop retention. It is corrected only when it is known to be
-    /// wrong: after a sleep it is right, and the readings are old.</summary>
+    /// <summary>Returns the machine's time, or the majority's if the machine is far off. A clock that is behind is
+    /// corrected at once, because the other nodes would expire whatever gets its timestamps. A clock that is ahead is
+    /// corrected only when fresh readings have shown it to be wrong. After the machine has slept, its clock is right
+    /// and only the readings are old.</summary>
     public override DateTimeOffset GetUtcNow()
     {
         DateTimeOffset now = machine.GetUtcNow();

@@ -7,7 +7,8 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Clocks;
 
-/// <summary>Gives the table of <see cref="PeerWatch"/> to <see cref="Clock"/>, and finds the wrong clocks.</summary>
+/// <summary>Keeps the <see cref="CheckedClock"/> supplied with the times that <see cref="PeerWatch"/> collects from the
+/// other nodes, and reports a wrong clock as the health code clock-skew.</summary>
 internal sealed class ClockCheck(int nodeId, int maxSkewMs, TimeProvider machine, ConditionBoard conditions)
 {
     private WrongClock[] _suspects = [];
@@ -15,7 +16,8 @@ internal sealed class ClockCheck(int nodeId, int maxSkewMs, TimeProvider machine
 
     public CheckedClock Clock { get; } = new(machine);
 
-    /// <summary>The clocks that were wrong in the last two rounds. One round is normal after a sleep.</summary>
+    /// <summary>The clocks that were wrong in both of the last two polls. One such poll is normal after a machine has
+    /// slept.</summary>
     public IReadOnlyList<WrongClock> Wrong => _wrong;
 
     public void Serve(OwnHandlers handlers)

@@ -2,9 +2,11 @@ using KRaftSharp.Broker.Peers;
 
 namespace KRaftSharp.Broker.Clocks;
 
-/// <summary>The clocks of the other nodes, and the rule that a majority confirms a clock. Immutable.</summary>
-/// <remarks>A clock is kept as its base: its time minus this node's monotonic time. So a jump of this node's wall clock
-/// shows at once, without a new reading.</remarks>
+/// <summary>The clocks of the other nodes, and the rule that a majority confirms a clock, for the
+/// <see cref="CheckedClock"/>. Immutable.</summary>
+/// <remarks>With three nodes, a clock is confirmed if one other clock is within the allowed skew of it. A clock is kept
+/// as its base: its time minus this node's monotonic time. So a jump of this node's wall clock shows at once, without a
+/// new reading.</remarks>
 internal sealed class ClockReadings
 {
     // Five minutes. A node that is gone for good must not stop the retention of the others for good.

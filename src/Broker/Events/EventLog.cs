@@ -5,10 +5,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Broker.Events;
 
-/// <summary>The events of a node. Each is one line of the log output, and stays in a bounded history. Thread-safe.
-/// </summary>
-/// <remarks>Each kind has a history of its own, so that a flood of refusals cannot push out a deletion. Changes
-/// that applications make too are kept apart from the others for the same reason.</remarks>
+/// <summary>The events of a node: who changed what, which requests were refused, and why groups rebalanced. Each event
+/// is one line of the server log, and stays in a bounded history in memory. Thread-safe.</summary>
+/// <remarks>An event such as "topic orders: deleted" names the client and the user who caused it. Clients can cause
+/// refusals without limit, so those pass through <see cref="Repeats"/>. Each kind of event has a history of its own, so
+/// that a flood of refusals cannot push out a deletion. For the same reason, changes that applications make regularly,
+/// such as deleting records, are kept apart from the other changes. See "Events" in
+/// docs/operate/monitoring.md.</remarks>
 internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger logger)
 {
     public const string Category = "kraftsharp.events";
@@ -49,11 +52,12 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
         WaitedFor = Cut(one.WaitedFor),
     };
 
-    /// <summary>Tells an event that clients cannot repeat at will.</summary>
+    /// <summary>Adds an event that clients cannot repeat at will.</summary>
     /// <param name="isApart">True for a change that applications make too.</param>
     public void Add(NodeEvent one, bool isApart = false) => Tell(Stamp(one), isLogged: true, isApart);
 
-    /// <summary>Tells the first events with a key, and counts the rest.</summary>
+    /// <summary>Adds an event that can repeat. In each period, the first events with one key are added, and the rest
+    /// only counted.</summary>
     public void Add(NodeEvent one, EventPace pace, string key)
     {
         NodeEvent stamped = Stamp(one);
@@ -69,7 +73,8 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
         }
     }
 
-    /// <summary>Tells the counts that are due. The node calls it every few seconds.</summary>
+    /// <summary>Adds the counts of repeated events whose period has ended. The node calls it every few
+    /// seconds.</summary>
     public void Tick()
     {
         List<(NodeEvent Event, bool IsLogged)> due;
@@ -107,7 +112,8 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
                 _histories[(one.Kind, isApart)] = history = new(MaxEventsOfAKind, MaxBytesOfAKind);
             }
 
-            // The names occur twice: in a field and in a text.
+            // An estimate of the event's memory. Its line counts twice, because the names occur both in a field and in
+            // a text.
             history.Add(one with { Id = _lastId }, FixedBytes + (2 * sizeof(char) * line.Length));
         }
 

@@ -56,8 +56,9 @@ public sealed record NodeEvent(string Kind, string Subject, string What)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ShowsSchemas { get; init; }
 
-    /// <summary>In a refusal for a missing permission: <see cref="What"/> without the state of the object, for the
-    /// refused user. Null if the event has a name that this user has not sent.</summary>
+    /// <summary>For a request that was refused for a missing permission: the version of <see cref="What"/> that the
+    /// refused user may see, without the state of the object. Null if the event has a name that this user has not sent,
+    /// and so must not learn.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WhatForAuthor { get; init; }
 

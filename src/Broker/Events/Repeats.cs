@@ -1,7 +1,8 @@
 namespace KRaftSharp.Broker.Events;
 
 /// <summary>A rate limit for events with one key. Declare it in a static field beside their source.</summary>
-/// <param name="perPeriod">The events of a key that are told in full. The rest becomes one count.</param>
+/// <param name="perPeriod">The number of events with one key that are added in full in each period. The rest becomes
+/// one count.</param>
 /// <param name="maxKeys">Clients choose the keys. Beyond this number, events share the key of their error or cause.
 /// </param>
 internal sealed class EventPace(int perPeriod, int maxKeys)
@@ -15,13 +16,16 @@ internal sealed class EventPace(int perPeriod, int maxKeys)
     /// <summary>False if the log output has another line for it already.</summary>
     public bool IsLogged { get; init; } = true;
 
-    /// <summary>True for a change that applications make on a timer. Its first events have a history apart. Once a key
-    /// exceeds its rate, it gives only counts of the kind <see cref="EventKinds.Routine"/>, until it rests for a
-    /// period.</summary>
+    /// <summary>True for a change that applications make on a timer, such as the deletion of records by Kafka Streams.
+    /// Such events have a history of their own. Once a key has exceeded its rate, its events are only counted, under
+    /// the kind <see cref="EventKinds.Routine"/>, until a whole period passes without one.</summary>
     public bool MayBeRoutine { get; init; }
 }
 
-/// <summary>Decides which of the events that repeat are told, and counts the others. Not thread-safe.</summary>
+/// <summary>Decides which of the events that repeat get into the <see cref="EventLog"/>, and counts the others. Not
+/// thread-safe.</summary>
+/// <remarks>Say a client is refused 500 times in a minute, and its <see cref="EventPace"/> allows one event. The first
+/// refusal is added at once. At the end of the minute, the last one is added with the count 499.</remarks>
 internal sealed class Repeats
 {
     private readonly OrderedDictionary<EventPace, Dictionary<string, Run>> _runs = [];
@@ -46,7 +50,8 @@ internal sealed class Repeats
 
         if (run.Told < pace.PerPeriod)
         {
-            // The count comes much later, and until then the history must not look complete.
+            // The last event before the counting says so. The count comes only at the end of the period, and until then
+            // the history must not look complete.
             return ++run.Told == pace.PerPeriod && pace.MayBeRoutine
                 ? one with { What = $"{one.What} (more like it are only counted, as routine)" }
                 : one;

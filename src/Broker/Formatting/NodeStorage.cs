@@ -10,6 +10,9 @@ using KRaftSharp.Quorum.Raft.Driver.Files;
 namespace KRaftSharp.Broker.Formatting;
 
 /// <summary>The directories of a node, locked against other nodes and Apache Kafka.</summary>
+/// <remarks>Say an operator removes a disk from log.dirs by mistake. The node would start, and its replicas there would
+/// be empty. So each directory has a manifest that lists all directories of the node with data, and a start without one
+/// of them is refused. <see cref="StorageLayout"/> has this check and the others.</remarks>
 public sealed class NodeStorage : IDisposable
 {
     private readonly IStorage _storage;

@@ -7,8 +7,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Formatting;
 
-/// <summary>Finds all that would keep a node from running on its directories. It changes and locks nothing, so Apache
-/// Kafka can still be using them.</summary>
+/// <summary>Finds every reason for which a node would refuse to start on its directories. Such a reason is a block. It
+/// changes and locks nothing, so an operator can check the directories of a node that still runs, also one of Apache
+/// Kafka.</summary>
 public static class StartBlocks
 {
     /// <summary>Returns each block with its remedy.</summary>
@@ -34,7 +35,7 @@ public static class StartBlocks
     }
 
     /// <summary>Returns the blocks in the contents of the directories, without reading the metadata log. A failed log
-    /// directory is none, because a node starts without it.</summary>
+    /// directory is no block, because a node starts without it.</summary>
     /// <exception cref="NodeConfigException">A meta.properties is invalid.</exception>
     internal static List<string> InDirectories(IStorage storage, NodeConfig config)
     {

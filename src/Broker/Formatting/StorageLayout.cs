@@ -83,7 +83,8 @@ internal sealed class StorageLayout
             ? $", but held data in the last run. Mount its disk. If the disk was replaced, run {FormatCommand}."
             : $": run {FormatCommand} first");
 
-    // A migration leaves meta.properties as it is. Only the metadata log shows that the broker has met a quorum.
+    // A migration from ZooKeeper leaves meta.properties as it is. Only a metadata log shows that the broker has been
+    // migrated.
     private IEnumerable<string> NeverMigrated() =>
         from each in Formatted
         where each.Properties!.IsFromZooKeeper

@@ -4,13 +4,17 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>Checks all logs of a broker again and again, at a limited rate. Between two scans it is one timer.
-/// </summary>
+/// <summary>Scrubbing: reads all logs of a broker again and again at a limited rate, to find corruption.</summary>
+/// <remarks>A disk can corrupt old records that no consumer reads. Unnoticed, that becomes a loss when the other
+/// replicas fail too. So each scan verifies every log, and a leader also compares its partition's replicas
+/// (<see cref="ScanRun"/>). <see cref="ReplicaRepairs"/> repairs what is found. The scan saves its place every 10 s,
+/// and continues there after a restart. Between two scans it costs only a timer. See "The scan" in
+/// docs/internals/log.md.</remarks>
 /// <param name="intervalMs">The time from the start of a scan to the start of the next one.</param>
 internal sealed class BackgroundScan(ScanServices services, ScanLedger ledger, long intervalMs, long bytesPerSecond)
     : IDisposable
 {
-    // A broker that has just started needs its disks to catch up.
+    // The first scan waits for this time, because a broker that has just started needs its disks to catch up.
     private const long MinPauseMs = 60_000;
     private const long SaveIntervalMs = 10_000;
 
@@ -72,7 +76,8 @@ internal sealed class BackgroundScan(ScanServices services, ScanLedger ledger, l
 
         void SavePlace()
         {
-            // A later process must meet a skipped file again, or it would call this scan complete.
+            // Once a file was skipped, the place is no longer saved until the scan ends. After a restart the scan must
+            // meet that file again, or it would count as complete without it.
             savedAtMs = services.Time.MonotonicMs();
             if (run.IsDone || !run.HasSkipped)
             {

@@ -3,10 +3,12 @@ using KRaftSharp.Log.Integrity;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>The part of a node that knows where its topics come from, and what they lack.</summary>
+/// <summary>Connects repairs to mirrors. A mirrored topic has one more copy of its records, in the source cluster, and
+/// must record the offsets that it gives up. The Mirror project implements it.</summary>
 internal interface ITopicOrigins
 {
-    /// <summary>Returns the log that a partition is a copy of, or null. The caller disposes the connection.</summary>
+    /// <summary>Returns the partition in the source cluster as a source for a repair, or null if this partition is no
+    /// mirror's copy. The caller disposes the connection.</summary>
     (RepairSource Source, IDisposable Connection)? Open(Partition partition);
 
     /// <summary>Stores that offsets are given up. Returns the reason why it could not, or null.</summary>

@@ -42,7 +42,8 @@ internal static class RepairRules
             return new Wait();
         }
 
-        // Clients have a rule for a missing start, auto.offset.reset. The followers take the leader's start.
+        // If the lost records are the oldest ones, move the log start past them. Clients already have a rule for
+        // records below the start, auto.offset.reset. Only a leader does this, and its followers take over its start.
         long lostEnd = (replica.State.Unavailable ?? []).Aggregate(
             replica.LogStartOffset, static (end, lost) => lost.First <= end ? Math.Max(end, lost.End) : end);
         long start = Math.Min(lostEnd, replica.RemovedStartEnd);
@@ -51,7 +52,8 @@ internal static class RepairRules
             return new MoveStart(start);
         }
 
-        // One failure can be chance, and a new copy costs far more.
+        // The rewrite has failed. Copy the log again only after a second failure, because one can be chance, and a new
+        // copy costs far more.
         int[] others = [.. replica.View.Isr.Where(id => id != replica.BrokerId)];
         return replica.Compared switch
         {
@@ -103,7 +105,8 @@ internal static class RepairRules
         };
     }
 
-    // In a compacted log, the earlier records depend on the later ones.
+    // A compacted log is copied as a whole. Which of its earlier records remain depends on the later ones, so a mix of
+    // two replicas could bring back a deleted key.
     private static CopyAgain CopyFrom(long offset, ComparisonResult proof, IReadOnlyList<int> intact, string reason) =>
         new(proof.IsByKey ? 0 : offset, intact, reason);
 

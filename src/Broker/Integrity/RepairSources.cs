@@ -12,8 +12,8 @@ namespace KRaftSharp.Broker.Integrity;
 
 /// <summary>The other copies of a replica's records: the other replicas, the tiered store, and a mirror's source.
 /// </summary>
-/// <remarks>It fetches as a consumer does, which followers serve too (KIP-392). So the copy needs neither a new leader
-/// nor one replica that is whole.</remarks>
+/// <remarks>It fetches from the other replicas as a consumer does, which followers serve too (KIP-392). So a repair
+/// needs no change of the leader, and can take different parts from different copies.</remarks>
 internal sealed class RepairSources(Partition partition, RepairServices services, SlicePacer pacer)
 {
     private const int StoreTimeoutMs = 10_000;

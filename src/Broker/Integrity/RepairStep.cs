@@ -2,26 +2,28 @@ using KRaftSharp.Broker.Replication.Partitions;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>A decision of <see cref="RepairRules"/>. All but the first two end the attempt.</summary>
+/// <summary>A decision of <see cref="RepairRules"/>. After <see cref="Rewrite"/> and <see cref="Compare"/>, the rules
+/// are asked again with the result. Each other step ends the attempt.</summary>
 internal abstract record RepairStep
 {
     /// <summary>Writes the damaged segments again, from the other copies.</summary>
     public sealed record Rewrite : RepairStep;
 
+    /// <summary>Compares the digests of the logs on these brokers.</summary>
     public sealed record Compare(int[] Brokers) : RepairStep;
 
     /// <summary>Gives up the records from an offset on, which other replicas have proven intact.</summary>
     public sealed record CopyAgain(long From, IReadOnlyList<int> Intact, string Reason) : RepairStep;
 
-    /// <summary>Declares the offsets below one deleted.</summary>
+    /// <summary>Moves the log start past lost records, so that they count as deleted.</summary>
     public sealed record MoveStart(long Offset) : RepairStep;
 
     /// <summary>Forgets a difference, because this copy is the right one.</summary>
     public sealed record Clear : RepairStep;
 
-    /// <summary>Lets the replica fetch as it is.</summary>
+    /// <summary>Lets the replica go on fetching, without a change of its log.</summary>
     public sealed record Fetch(RepairObstacle? Obstacle = null, bool LeavesIsrFirst = false) : RepairStep;
 
-    /// <summary>Leaves the replica where its rewrite has put it, with that obstacle.</summary>
+    /// <summary>Ends the attempt with the obstacle that the rewrite has met. A later attempt tries again.</summary>
     public sealed record Wait : RepairStep;
 }

@@ -4,10 +4,12 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>The way of a repair's steps to the partition's strand. Each call completes off that strand.</summary>
+/// <summary>A replica that is being repaired. A repair runs outside the partition's strand, because it reads and waits
+/// for long. This type runs its short steps on that strand, and each call continues off the strand again.</summary>
 internal sealed record RepairedReplica(Partition Partition, RepairServices Services, SlicePacer Pacer)
 {
-    // The repaired log gets its role from the metadata, which should have the new leader by then.
+    // The wait after the replica has left the ISR. When the repaired log is served again, it takes its role from this
+    // broker's metadata, which should name the new leader by then.
     private static readonly TimeSpan MetadataDelay = TimeSpan.FromMilliseconds(100);
 
     public int BrokerId => Services.Replicas.Options.BrokerId;

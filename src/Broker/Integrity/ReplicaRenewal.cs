@@ -6,9 +6,11 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>Carries out <see cref="RepairStep.CopyAgain"/>: a replica gives up its copy, and fetches it as any
-/// follower does.</summary>
-/// <remarks>It must not be elected for records that it no longer has. See "Renewal" in docs/internals/log.md.</remarks>
+/// <summary>Carries out <see cref="RepairStep.CopyAgain"/>: a replica gives up its records from some offset on, and
+/// fetches them again as any follower does.</summary>
+/// <remarks>The danger is that the controller elects it for records that it no longer has. So the order matters. First
+/// the replica leaves the ISR. Then the leader forgets how far it had copied, so that an old fetch cannot bring it back
+/// in. Only then does it truncate its log. See "Renewal" in docs/internals/log.md.</remarks>
 internal sealed class ReplicaRenewal(RepairedReplica replica, RepairStep.CopyAgain step)
 {
     private readonly Partition _partition = replica.Partition;

@@ -20,7 +20,8 @@ internal sealed class ReplicaRepair(RepairedReplica replica)
     private const int MaxPauseMs = 10_000;
     private const int CompareStepBytes = 8 << 20;
 
-    // An attempt can read whole logs on several brokers.
+    // After a failed attempt, the pause is at least this many times as long as its reading took, because an attempt can
+    // read whole logs on several brokers.
     private const int PausePerWork = 10;
 
     private readonly ReplicaManager _replicas = replica.Services.Replicas;
@@ -81,7 +82,8 @@ internal sealed class ReplicaRepair(RepairedReplica replica)
             LogEndOffset = _log.LogEndOffset,
             HasRoom = replica.Partition.Space.HasRoom(SpaceUse.Upkeep),
 
-            // The oldest records of these logs are still a part of the present state.
+            // The start of a compacted log, or of the catalog of tiered storage, never moves past lost records. Their
+            // oldest records are still a part of the present state.
             RemovedStartEnd = _log.Options.IsCompacted || _log.TopicPartition.Topic == TopicNames.RemoteLogMetadata
                 ? 0
                 : _log.RemovedStartEnd(),

@@ -7,7 +7,15 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>Repairs the damaged replicas of a broker, one at a time, to limit the load and the disk space.</summary>
+/// <summary>Repairs the corrupt replicas of a broker, one at a time, to limit the load and the disk space.</summary>
+/// <remarks>
+/// <para>Say a read or a scan finds that the offsets 200 to 250 of a segment fail their checksum. The log notes that as
+/// damage, and this loop finds the note within half a second. The replica writes the segment again, from its own intact
+/// batches and those of the other copies (<see cref="ReplicaRewrite"/>). If that keeps failing, or its records differ
+/// from the majority's, it copies its log again from the leader (<see cref="ReplicaRenewal"/>).</para>
+/// <para><see cref="RepairRules"/> chooses these steps. If no copy has the records, the repair waits and says why,
+/// until an operator accepts the loss. See "Repair" in docs/internals/log.md.</para>
+/// </remarks>
 internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
@@ -15,7 +23,8 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     private readonly SlicePacer _pacer = new(services.Replicas.Time);
     private readonly Dictionary<Partition, ReplicaRepair> _repairs = [];
 
-    // An operator's consent holds for one attempt, so that it never covers later damage.
+    // The logs whose loss an operator has accepted. The consent holds for one attempt, so that it never covers later
+    // damage.
     private readonly ConcurrentDictionary<PartitionLog, bool> _accepting = new();
     private readonly ConcurrentDictionary<TopicPartition, List<(long First, long End)>> _givenUp = new();
     private volatile Partition? _current;
@@ -25,7 +34,8 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
 
     public void Start() => _loop = RunAsync();
 
-    /// <summary>Lists the damage of some replicas, and begins to give it up if that is asked for. Any thread.</summary>
+    /// <summary>Responds to an operator's request to accept a loss. It lists the damage of the named replicas. Unless
+    /// the request is a dry run, their next attempt gives up the records that no copy has. Any thread.</summary>
     public AcceptLossResultData Respond(AcceptLossData request)
     {
         AcceptLossResultData result = new();
@@ -70,7 +80,8 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
         Partition? partition = services.Replicas.Get(log.TopicPartition);
         RepairState repair = partition?.Fitness.Repair ?? RepairState.None;
 
-        // The next attempt is worth waiting for, unless the repair of another log holds it up.
+        // Tell the caller to ask again if new damage has had no attempt yet, unless that attempt has to wait for the
+        // repair of another log.
         result.IsBusy |= partition is not null && IsReady(partition) && !repair.HasTried(log.Damage)
             && (_current ?? partition) == partition;
         IReadOnlyList<(long First, long End)> lost = repair.Unavailable ?? [];

@@ -56,7 +56,8 @@ internal sealed class ReplicaRewrite(RepairedReplica replica, Action<IEnumerable
         ReplicaView view = _partition.View;
         bool isPossible = await _repair.PlanAsync(_sources.In(view), replica.IsInIsr, acceptsLoss);
 
-        // Only records that another replica has really sent are a reason to step back.
+        // The replica leaves the ISR only if an in-sync replica has really sent the records. If all copies are damaged,
+        // another leader would not help.
         if (isPossible && _repair.Source is { IsInSync: true } source)
         {
             await replica.StepBackAsync(StepBackCause.Damaged, source.Broker);
@@ -102,7 +103,8 @@ internal sealed class ReplicaRewrite(RepairedReplica replica, Action<IEnumerable
         }
     }
 
-    /// <summary>True for records that can never be committed. Under another leader they are truncated.</summary>
+    /// <summary>True for corrupt records above the high watermark. No follower can copy them, so they can never be
+    /// committed. Under another leader they are truncated.</summary>
     private bool BlocksFollowers(DamagedRange range) => range.IsOfSegment && range.EndOffset > _log.HighWatermark;
 
     private async Task SwapAsync()

@@ -4,7 +4,9 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Integrity;
 
-/// <summary>Checks a list of logs, one step at a time. Its owner sets the pace, and may drop it at any time.</summary>
+/// <summary>One scan over a list of logs. It verifies each log, and compares the replicas of those that this broker
+/// leads (<see cref="ReplicaAudit"/>). It works in small steps, so its owner sets the pace, and may drop it at any
+/// time.</summary>
 /// <param name="firstOffset">The place at which to continue in the first log.</param>
 internal sealed class ScanRun(
     ScanServices services, ScanLedger ledger, TopicPartition[] partitions, long firstOffset = 0)
@@ -42,7 +44,8 @@ internal sealed class ScanRun(
         await services.OtherThread;
         TopicPartition partition = partitions[_index];
 
-        // A comparison by key reads the whole log, and scans it on the way. One of batches uses what the scan has read.
+        // A compacted log is compared first. Its comparison has to read all records anyway, and verifies them on the
+        // way. Any other log is verified first, and its comparison uses the digests from that read.
         if (IsScrubbing && !_auditsFirst && _audit is null
             && services.Logs.Get(partition) is { Options.IsCompacted: true })
         {
@@ -102,7 +105,8 @@ internal sealed class ScanRun(
         HasSkipped |= finding.Kind == FindingKind.Unverified;
         Findings.Add(finding);
 
-        // A replica that differs notes that itself when it is told.
+        // A finding about one replica of a comparison is not counted here. That replica's broker notes it when it is
+        // told.
         if (finding.Broker is null)
         {
             ledger.Add(finding);

@@ -15,8 +15,8 @@ internal sealed record ScanServices(
     LogManager Logs, Func<TopicPartition, CleanerTarget?> Find, IStorage Storage, TimeProvider Time, ILogger Logger,
     ThreadSwitch OtherThread = default)
 {
-    /// <summary>Begins the comparison of a partition's replicas, for scrubbing or not. Returns null if that is not up
-    /// to this broker.</summary>
+    /// <summary>Begins the comparison of a partition's replicas. The second argument is true for the background scan.
+    /// Returns null unless this broker leads the partition and has something to compare.</summary>
     public Func<TopicPartition, bool, Action<Finding>, ReplicaAudit?> Audit { get; init; } = static (_, _, _) => null;
 
     /// <summary>The partitions that have a log here, in order.</summary>

@@ -2,8 +2,9 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Liveness;
 
-/// <summary>A node's sign of life, as a tagged field of a BeginQuorumEpoch message without topics. That API needs
-/// ClusterAction, and Apache Kafka rejects the empty request without any effect.</summary>
+/// <summary>A node's sign of life, which <see cref="SilenceDetector"/> explains. It travels as a tagged field of a
+/// BeginQuorumEpoch message without topics. That API needs ClusterAction, and Apache Kafka rejects the empty request
+/// without any effect.</summary>
 /// <param name="BrokerEpoch">The epoch of the sender's broker registration, or -1.</param>
 /// <param name="LeaderEpoch">The epoch in which the sender leads the quorum, or -1.</param>
 /// <param name="TimeoutMs">The silence that the sender asks the others to tolerate.</param>

@@ -5,7 +5,10 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Liveness;
 
-/// <summary>The connection on which pulses are sent to one voter. Belongs to the detector's strand.</summary>
+/// <summary>The connection on which this node sends its pulses to one voter. Belongs to the strand of the
+/// <see cref="SilenceDetector"/>.</summary>
+/// <remarks>Between two voters, one exchange carries the pulses of both, because a response is a pulse too. So the link
+/// of the voter with the higher id may rest, which means that it skips most of its own pulses.</remarks>
 /// <param name="ended">Receives the voter's id and its response, or null after a failure.</param>
 internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider time, Action<int, Pulse?> ended)
     : IDisposable
@@ -13,7 +16,8 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
     private const int RetryTicks = 4;
     private const int UnsupportedTicks = 240;
 
-    // The voter needs this connection open, to see at once when this process ends.
+    // A resting link still sends one pulse in each timeout. That keeps its connection open, so that the voter sees it
+    // close when this process ends.
     private const int MaxRestTicks = SilenceTimeout.TicksPerTimeout;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
@@ -38,8 +42,9 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
     public void Resume() => _skippedTicks = 0;
 
     /// <summary>Notes that this node responds to a pulse of the voter.</summary>
-    /// <param name="hasLastResponse">True if the pulse confirms the previous response. Without that it proves nothing:
-    /// pulses still arrive for a while when the other direction is cut.</param>
+    /// <param name="hasLastResponse">True if the pulse confirms that this node's previous response has arrived. Only
+    /// that shows that the voter hears this node: pulses still arrive for a while when the other direction is
+    /// cut.</param>
     public void OnRequest(long connectionId, bool hasLastResponse)
     {
         if (hasLastResponse && _lastOwnResponse is { } last && last.ConnectionId == connectionId)
@@ -53,7 +58,8 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
 
     /// <summary>Sends a pulse. It does not wait for earlier responses: the thread that reads them may be blocked.
     /// </summary>
-    /// <param name="mayRest">True to send none while the voter hears the responses to its own.</param>
+    /// <param name="mayRest">True to skip the pulse if the voter has confirmed in this tick that it gets this node's
+    /// responses.</param>
     public void OnTick(Func<BeginQuorumEpochRequest> request, bool mayRest)
     {
         _restedTicks = mayRest && _wasHeardInTick && HasResponse ? (_restedTicks + 1) % MaxRestTicks : 0;

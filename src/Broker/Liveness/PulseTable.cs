@@ -3,19 +3,28 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Liveness;
 
-/// <summary>The last pulse of each node, and the rules that declare a node silent or running. A node that sends no
-/// pulses is never in the table.</summary>
+/// <summary>The last pulse of each node, and the rules that declare a node silent or running.
+/// <see cref="SilenceDetector"/> explains the mechanism.</summary>
+/// <remarks>
+/// <para>A node is a suspect when this node has not heard it for the timeout, and silent when a majority of the voters
+/// suspects it. It is lost when its connections have closed, and absent when it is lost or has missed three
+/// pulses.</para>
+/// <para>If most brokers go absent together, the network is the likely cause, and fencing them would help nobody. Such
+/// brokers are a crowd, and get more time. A node that sends no pulses is never in the table.</para>
+/// </remarks>
 internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
 {
     private const int FreshTicks = 2;
 
-    // Three pulses in a row are missing. A running node has also replaced a broken connection by then.
+    // A node is absent after three missed pulses in a row. By then, a node that runs has also replaced a broken
+    // connection.
     private const int WaveringTicks = 3;
 
-    // TCP doubles its pause, so the last connection can resume this many times later than the first after a gap.
+    // TCP doubles its pause between retries. So after an outage of the network, the last connection can resume this
+    // many times later than the first.
     private const int RetransmitFactor = 2;
 
-    // Kafka's timeouts have long taken over by then.
+    // A node leaves the table after 20 timeouts. Kafka's own timeouts have dealt with it long before.
     private const int ForgottenTicks = 160;
 
     private readonly SortedList<int, Entry> _entries = [];
@@ -23,7 +32,7 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     // Silence is counted in ticks, not by the clock, so that a pause of this node is not blamed on the others.
     private long _ticks;
 
-    /// <summary>True if this node is a broker too, and so one that is heard.</summary>
+    /// <summary>True if this node is a broker too. It then counts as one of the brokers that are present.</summary>
     public bool IsBroker { get; set; }
 
     /// <summary>The nodes that this node has not heard within their timeout or its own.</summary>
@@ -112,8 +121,9 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
            },
     ];
 
-    /// <summary>Returns the nodes whose pulses speak against their death, whatever refuses a connection to them. The
-    /// end of a process closes its connections to all voters.</summary>
+    /// <summary>Returns the nodes that their pulses show to be running. A refused connection to such a node comes from
+    /// a firewall or a wrong address, and must not count as its death. A process that ends closes its connections to
+    /// all voters.</summary>
     public int[] Running(VoterSet voters) =>
     [
         .. from entry in _entries.Values
@@ -128,16 +138,17 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     private bool Agrees(int voter, int suspect) => voter == nodeId || (_entries.TryGetValue(voter, out Entry? entry)
         && _ticks - entry.Tick <= FreshTicks && entry.Pulse.Suspects.Contains(suspect));
 
-    // A voter that sends no list cannot object.
+    // Tests if a voter has lost its connection to a node. A voter that sends no list of its connections counts as
+    // having lost it.
     private bool HasLost(int voter, int id) =>
         voter != id && _entries.GetValueOrDefault(voter)?.Pulse.Connected.Contains(id) != true;
 
-    // That may be a firewall, and no broker could take over anyway.
+    // All brokers are gone together. That may be a firewall, and no broker could take over anyway.
     private bool IsLostWithAllOthers(Entry entry) =>
         entry.Pulse.BrokerEpoch >= 0 && CrowdOf(entry) is { Present: 0, Absent.Length: > 1 };
 
-    /// <summary>Compares the brokers that went missing with this one, or within a timeout before it, to those that
-    /// are heard.</summary>
+    /// <summary>Returns the brokers that went absent with this one, or within a timeout before it, and the number of
+    /// brokers that are still present.</summary>
     private Crowd CrowdOf(Entry entry) => new(
         [
             .. Brokers.Where(other =>
@@ -145,7 +156,8 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
         ],
         Brokers.Count(other => !IsAbsent(other, entry)) + (IsBroker ? 1 : 0));
 
-    // The timeout of the judged node is the measure, because the timeouts of the others may have grown.
+    // All nodes are measured by the timeout of the node that is being judged, because the timeouts of the others may
+    // have grown.
     private bool IsAbsent(Entry entry, Entry judged) =>
         entry.IsLost || SilenceMs(entry) >= (long)TimeoutMs(judged) / SilenceTimeout.TicksPerTimeout * WaveringTicks;
 

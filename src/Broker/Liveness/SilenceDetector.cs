@@ -7,9 +7,18 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Liveness;
 
-/// <summary>Exchanges pulses with the voters, and reports the nodes that run, the nodes that have fallen silent,
-/// and this node's own contact with the voters.</summary>
-/// <remarks>Has its own strand and connections, and never waits for a disk, so a busy node still sends pulses.
+/// <summary>Finds the nodes that have stopped responding, much sooner than Kafka's timeouts do.</summary>
+/// <remarks>
+/// <para>A machine that loses power or its network closes no connection. Kafka notices that only when the broker's
+/// session expires, after 9 s, and the partitions that it led take no writes until then. So each node exchanges a small
+/// heartbeat, a <see cref="Pulse"/>, with each voter on every tick, eight times a second by default. A node that a
+/// majority of the voters has not heard for eight ticks is silent. The controller then fences its broker, and the
+/// quorum replaces it if it led.</para>
+/// <para>A wrong suspicion moves leaders, so one voter's word is never enough (<see cref="PulseTable"/>), and a node
+/// under load asks for more time (<see cref="SilenceTimeout"/>). The detector also reports which nodes certainly run,
+/// and when the voters last heard this node, for the <c>LeaderLease</c>.</para>
+/// <para>It has its own strand and connections, and never waits for a disk, so a busy node still sends pulses. See
+/// "Unresponsive nodes" in docs/internals/quorum.md.</para>
 /// </remarks>
 internal sealed class SilenceDetector : IDisposable
 {
@@ -74,7 +83,8 @@ internal sealed class SilenceDetector : IDisposable
     /// <summary>Returns a handler that responds to pulses, and passes other requests to the quorum.</summary>
     public IRequestHandler Before(IRequestHandler quorum) => new Handler(this, quorum);
 
-    /// <summary>Tells the voters at once if a node sent its pulses on this connection. Any thread.</summary>
+    /// <summary>Notes the end of an incoming connection. If a node sent its pulses on it, the other voters are told at
+    /// once. Any thread.</summary>
     public void ConnectionClosed(long connectionId) => _strand.Post(() =>
     {
         if (!_isDisposed && _table.OnClosed(connectionId))
@@ -103,7 +113,8 @@ internal sealed class SilenceDetector : IDisposable
         VoterSet voters = FollowVoters();
         EndAnnouncementIf(_services.Time.MonotonicMs() >= _announcement?.DeadlineMs);
 
-        // One exchange carries the pulses of two voters. News of a missing node must not wait for it.
+        // Between two voters, one exchange carries both pulses, so the one with the higher id may rest. It does not
+        // rest while a node is missing, because that news must not wait for the other voter's tick.
         BeginQuorumEpochRequest? request = null;
         bool hearsAll = _table.HearsAll;
         foreach (PulseLink link in _links.Values)
@@ -160,7 +171,8 @@ internal sealed class SilenceDetector : IDisposable
 
     private BeginQuorumEpochRequest NewRequest() => new() { ClusterId = _clusterId, UnknownTags = OwnPulse() };
 
-    // A node without links promises no further pulses, so it names no epoch in which it could be replaced.
+    // A node without links, as in a quorum of one voter, sends no regular pulses. So it names no epochs, or its silence
+    // afterwards could get it replaced.
     private TaggedFields OwnPulse()
     {
         LeaderAndEpoch leader = _services.Quorum.Leader;
@@ -185,7 +197,8 @@ internal sealed class SilenceDetector : IDisposable
         }
     }
 
-    // The next tick would be too late: the voters need each other's word to replace a killed node.
+    // Tells the voters at once that a node's connections have closed. They need each other's reports to replace a
+    // killed node, and waiting for the next tick would delay that.
     private void OnLost()
     {
         BeginQuorumEpochRequest request = NewRequest();

@@ -1,7 +1,10 @@
 namespace KRaftSharp.Broker.Liveness;
 
-/// <summary>The silence timeout of this node. It grows while the node is overloaded, before a long pause is likely.
-/// </summary>
+/// <summary>The time for which this node may be silent before the others replace it. Each <see cref="Pulse"/> carries
+/// it.</summary>
+/// <remarks>An overloaded node is likely to pause, and should not lose its leaderships for that. So it asks for more
+/// time beforehand. If its ticks run 18 ms late on average, which is 10 ms more than normal, the timeout grows by a
+/// second. It is also at least ten times the recent or expected pause for garbage collection.</remarks>
 internal sealed class SilenceTimeout(int configuredMs)
 {
     public const int TicksPerTimeout = 8;

@@ -11,6 +11,8 @@ namespace KRaftSharp.Broker.Membership;
 internal sealed record BrokerIdentity(
     string ClusterId, Uuid IncarnationId, IReportedDirectories Directories, long PreviousEpoch, long? MaxPartitions)
 {
-    /// <summary>Returns the history of the node's metadata. A controller of another one refuses the broker.</summary>
+    /// <summary>Returns the identity of the quorum from which this node's metadata comes. A controller that was
+    /// bootstrapped separately refuses the broker, even with the same cluster id. See
+    /// docs/internals/histories.md.</summary>
     public Func<QuorumHistory?> History { get; init; } = static () => null;
 }

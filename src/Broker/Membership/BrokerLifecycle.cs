@@ -12,10 +12,18 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Broker.Membership;
 
-/// <summary>The broker's side of KIP-631: registration, heartbeats, unfencing and controlled shutdown. The broker
-/// requests unfencing once it has read its own registration in the metadata.</summary>
-/// <remarks>Runs on one strand. Sends a heartbeat each interval, and immediately after a change that the controller
-/// waits for.</remarks>
+/// <summary>The broker's side of its membership in the cluster (KIP-631): registration, heartbeats, unfencing and
+/// controlled shutdown.</summary>
+/// <remarks>
+/// <para>A broker that starts registers with the controller. If the record of that registration has the offset 500, the
+/// broker's epoch is 500. The broker is still fenced: it leads nothing, and clients do not see it. Its heartbeats
+/// report how far it has replayed the metadata. At offset 500 it knows all that happened before its start, and asks to
+/// be unfenced.</para>
+/// <para>If its heartbeats stop for broker.session.timeout.ms, the controller fences it again. For a shutdown, it asks
+/// the controller to move its leaderships, and waits for the permission to stop.</para>
+/// <para>Runs on one strand. It sends a heartbeat in each interval, and at once after a change that the controller
+/// waits for. See "Calls to the controller" in docs/internals/broker.md.</para>
+/// </remarks>
 internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
 {
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(50);
@@ -99,8 +107,9 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     /// <summary>True while an operator keeps the broker fenced. Any thread.</summary>
     public bool IsOperatorFenced => _isOperatorFenced;
 
-    /// <summary>Tells the voters the new epoch, and calls back. The broker stays fenced until then: they could not
-    /// replace it early if it fell silent.</summary>
+    /// <summary>Sends a pulse with the new broker epoch to each voter, and calls back. The broker stays fenced until
+    /// then. The voters can only replace a silent broker early if they have heard its epoch (see
+    /// <c>SilenceDetector</c>).</summary>
     public Action<Action>? Announce { get; set; }
 
     private bool IsBackingOff => _backoff > Retry;
@@ -213,7 +222,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         }
         else
         {
-            // After a short cut, a new connection is faster than TCP's next retry, which may come after the session.
+            // A heartbeat times out after half of the session, and the next one uses a new connection. After a short
+            // outage of the network, that is faster than TCP's next retry, which may come after the session has ended.
             // It also renews the session at a busy controller, which notes a heartbeat long before it responds.
             _sentMs = _time.MonotonicMs();
             _controller.Send(Heartbeat(), BrokerHeartbeatRequest.HighestVersion, _timeout / 2,
@@ -221,7 +231,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         }
     }
 
-    // Only a broker that has caught up is sure to know the voters.
+    // The announcement waits until the broker has caught up with the metadata, because only then is it sure to know the
+    // voters.
     private void AnnounceOnce()
     {
         if (Announce is not null && _phase == Phase.CatchingUp && _metadataOffset >= _epoch
@@ -377,7 +388,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
     {
         if (_phase != Phase.Ended)
         {
-            // An operator waits for the start, and no failover ends a refusal of the registration.
+            // A refused registration is reported sooner than other failures. An operator is waiting for the start, and
+            // a failover of the controller would not change the answer.
             bool isRefused = result.Response is BrokerRegistrationResponse refusal
                 && !ErrorCodes.IsRetriable(refusal.ErrorCode);
             _conditions.ReportControllerRequest(

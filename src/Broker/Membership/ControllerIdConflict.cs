@@ -2,8 +2,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Membership;
 
-/// <summary>Detects that the previous holder of this controller's id is still running. The active controller accepts
-/// every registration (KIP-919), so the two would replace each other's without end.</summary>
+/// <summary>Detects that another controller with this node's id is still running.</summary>
+/// <remarks>The active controller accepts every registration (KIP-919), and each controller registers again when the
+/// metadata does not show it. So two processes with one id would replace each other without end. A takeover is a
+/// registration of the earlier process that replaces this one's. After five of them, this process, the newer one,
+/// stops.</remarks>
 internal sealed class ControllerIdConflict(Uuid own)
 {
     // Delayed requests of a dead process can cause a few takeovers.

@@ -22,7 +22,8 @@ using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>The broker role of a node: logs, replicas, registration and request handlers.</summary>
+/// <summary>The broker role of a <see cref="KafkaNode"/>. It creates and connects the logs, the replicas, the
+/// coordinators and the request handlers, and starts and stops them in order.</summary>
 internal sealed class BrokerRole
 {
     private static readonly TimeSpan ForwardTimeout = TimeSpan.FromSeconds(30);
@@ -146,8 +147,9 @@ internal sealed class BrokerRole
 
     public bool IsLoadingCoordinators => _groups.IsLoading || _transactions.Coordinator.Runtime.IsLoading;
 
-    /// <summary>Lists all parts, with those from above, in the order of their start.</summary>
+    /// <summary>Fixes the order in which the parts start.</summary>
     /// <exception cref="NodeConfigException">The config enables tiered storage, and no part supplies it.</exception>
+    /// <param name="parts">The parts that projects above Broker add, such as tiered storage and mirrors.</param>
     public void Adopt(IReadOnlyList<IBrokerPart> parts) =>
         _parts = _replicas.HasTier || !TieringOptions.IsEnabled(_core.Config)
             ? [Scans, _cleaner, .. parts, _directories, _transactions, _groups, _shares, _stalls]
@@ -203,7 +205,8 @@ internal sealed class BrokerRole
             await part.StopAsync();
         }
 
-        // The rest flushes, and the last step may have ended in the callback of a strand.
+        // The remaining steps flush files, which a strand's callback must not do. The last await may have ended in such
+        // a callback, so move to a thread that may flush.
         await _core.Environment.Storage.RunFlushesAsync(static () => { });
         await _replicas.ShutdownAsync();
         _heartbeats.Dispose();

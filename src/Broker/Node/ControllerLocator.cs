@@ -5,8 +5,9 @@ namespace KRaftSharp.Broker.Node;
 
 /// <summary>Knows the active controller, also while this node's own quorum replica waits for its disk. Thread-safe.
 /// </summary>
-/// <remarks>That replica then misses elections. The broker would send its heartbeats to the former controller and be
-/// fenced, although the disks of its partitions work.</remarks>
+/// <remarks>A quorum replica whose disk hangs misses elections. The broker would keep sending its heartbeats to the
+/// former controller and be fenced, although the disks of its partitions work. So other nodes' pulses and write checks
+/// also name the active controller, and the report with the higher epoch counts.</remarks>
 internal sealed class ControllerLocator(IQuorum quorum)
 {
     private readonly Lock _lock = new();

@@ -15,7 +15,8 @@ using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>Tracks and reports a broker's failed (KIP-112, KIP-858) and cordoned (KIP-1066) log directories.</summary>
+/// <summary>Opens a broker's logs, and tracks and reports its failed (KIP-112, KIP-858) and cordoned (KIP-1066) log
+/// directories. A cordoned directory keeps its replicas, but gets no new ones.</summary>
 /// <remarks>Any thread. A failed directory takes only its own replicas offline. The node stops if it is the last log
 /// directory or the metadata directory.</remarks>
 internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories, IBrokerPart
@@ -52,7 +53,8 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories,
             ForEach = environment.ForEach,
             ForEachDirectory = environment.ForEachDirectory,
 
-            // A log also drops old producers whenever it loads a snapshot, as at a start.
+            // A log also drops old producers whenever it loads a snapshot, as at a start. So while the clock is not
+            // confirmed (see CheckedClock), the expiration is endless.
             ProducerIdExpirationMs = () => environment.Time.ExpiryClockMs() == TimeExtensions.NothingExpiresMs
                 ? long.MaxValue
                 : producerExpiration.Value,
@@ -182,8 +184,8 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories,
         ];
     }
 
-    /// <summary>Stops the node if a failure is still unreported, because the controller would keep trusting lost
-    /// replicas.</summary>
+    /// <summary>Stops the node if the controller has still not acknowledged a failed directory. It would otherwise go
+    /// on counting the replicas there as leaders and as in sync.</summary>
     private void OnDeadline()
     {
         // With an older metadata.version, the controller acknowledges the report but cannot act on it.

@@ -2,10 +2,12 @@ using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>A feature that stands on a broker's replicas: one of its own, such as the cleaner, or one that a project
-/// above Broker adds, such as mirrors.</summary>
+/// <summary>A feature that works with a broker's replicas, and that the broker starts and stops. Some are the broker's
+/// own, such as the cleaner. Others come from projects that Broker cannot reference, such as Mirror and
+/// Tiering.</summary>
 /// <remarks>A broker starts its parts in order, and stops them in reverse order. A dedicated controller creates the
-/// parts from above too, but neither starts nor stops them.</remarks>
+/// parts of other projects too, but neither starts nor stops them. See "Parts from above" in
+/// docs/internals/design.md.</remarks>
 internal interface IBrokerPart
 {
     /// <summary>Called before the node has metadata. A subscriber that is added here gets each image after the

@@ -33,8 +33,15 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Broker.Node;
 
 /// <summary>One Kafka node: a controller, a broker or both. Used by the server and by the simulator alike.</summary>
-/// <remarks>Startup order: the constructor reads the disk and sends nothing, the caller opens the listeners, and
-/// <see cref="StartAsync"/> joins the quorum.</remarks>
+/// <remarks>
+/// <para>Every node has a replica of the metadata log (<see cref="RaftDriver"/>), and a <see cref="MetadataLoader"/>
+/// that turns its committed records into images. A controller adds the <see cref="ControllerRole"/>, which decides the
+/// changes. A broker adds the <see cref="BrokerRole"/>, which follows the images and serves clients. Disk, network,
+/// time and chance come from the <see cref="NodeEnvironment"/>, so the simulator runs the same code as a server.</para>
+/// <para>A start has three steps. The constructor reads the disk and sends nothing. The caller opens the
+/// <see cref="Listeners"/>. <see cref="StartAsync"/> then joins the quorum and registers the broker. See "The path of a
+/// start" in docs/internals/design.md.</para>
+/// </remarks>
 public sealed class KafkaNode
 {
     private const string EarlyListeners = "early.start.listeners";
@@ -240,7 +247,8 @@ public sealed class KafkaNode
         _core.Loader.Subscribe(Authorizer);
         _core.Loader.Subscribe(Peers);
 
-        // Before the broker, so that the other clocks count by the time it has partitions.
+        // The watch subscribes before the broker, so that it asks the other nodes for their time before the broker has
+        // partitions. Retention needs a clock that they confirm.
         _core.Loader.Subscribe(Watch);
         _controller?.Start(_core.Loader);
         Task unfenced = _broker?.StartAsync(_core.Loader) ?? Task.CompletedTask;

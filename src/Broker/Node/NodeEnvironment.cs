@@ -18,7 +18,8 @@ public sealed record NodeEnvironment(
     /// <summary>The connections to controller listeners, whose security can differ from that between brokers.</summary>
     public ITransport ControllerTransport { get => field ?? Transport; init; }
 
-    /// <summary>The same clock as <see cref="Time"/>, with timers that do not wait for other work.</summary>
+    /// <summary>The clock for the pulses of the <c>SilenceDetector</c>. It tells the same time as <see cref="Time"/>,
+    /// but its timers do not wait for other work.</summary>
     internal TimeProvider PulseTime { get => field ?? Time; init; }
 
     /// <summary>Returns the recent or expected pause for garbage collection.</summary>
@@ -33,10 +34,12 @@ public sealed record NodeEnvironment(
     /// <summary>A random value for keyed hashes. Unlike <see cref="Random"/>, clients cannot predict it.</summary>
     internal Uuid HashSecret { get; init; }
 
-    /// <summary>The board on which the process reports already. With null, the node creates one.</summary>
+    /// <summary>The board of health conditions, if the process has made one before the node. With null, the node
+    /// creates one.</summary>
     internal ConditionBoard? Conditions { get; init; }
 
-    /// <summary>Null where there is no TLS.</summary>
+    /// <summary>Tests the keystore and the truststore of a dynamic config before the change is accepted. Null where
+    /// there is no TLS.</summary>
     internal StoreCheck? CheckStores { get; init; }
 
     /// <summary>Opens the sources of config providers for dynamic configs. Null where there are none.</summary>

@@ -11,11 +11,11 @@ using KRaftSharp.Quorum.Metadata.Loading;
 
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>Runs the broker's scans for damage, in the background and on request, and serves comparisons.
-/// </summary>
+/// <summary>Runs the broker's scans for corruption, in the background (<see cref="BackgroundScan"/>) and on request
+/// (<see cref="RequestedScans"/>), and serves the comparisons of replicas (<see cref="DigestServer"/>).</summary>
 internal sealed class ScanPart : IBrokerPart
 {
-    // A digest reads for a quarter of a second, and waits behind those of other runs.
+    // One step of a comparison reads for a quarter of a second, and can queue behind the steps of other comparisons.
     private static readonly TimeSpan CompareTimeout = TimeSpan.FromSeconds(10);
 
     private readonly DigestServer _digests;

@@ -7,8 +7,9 @@ using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Broker.Node;
 
-/// <summary>Keeps the reserve in each directory of a node, and notices what deletions and other programs do to the
-/// free space.</summary>
+/// <summary>Sets up the reserve of free space in each directory of a node, and reads the free space once a second. So
+/// it notices when a deletion or another program has changed that space, and reports the health code disk-full.
+/// <see cref="DirectorySpace"/> explains the reserve.</summary>
 internal sealed class SpacePart : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -36,7 +37,8 @@ internal sealed class SpacePart : IDisposable
     /// <summary>The file system that all parts of the node must use.</summary>
     public IStorage Storage { get; }
 
-    /// <summary>Creates the ballast. The node must hold the locks of its directories.</summary>
+    /// <summary>Starts to watch the directories. The first look also creates the ballast, a file that holds space for
+    /// emergencies. The node must hold the locks of its directories.</summary>
     /// <param name="failed">The directories that the node does not use.</param>
     public void Start(IEnumerable<string> failed) =>
         _watches.FindAll(watch => !failed.Contains(watch.Path)).ForEach(static watch => watch.Look());

@@ -8,8 +8,9 @@ using KRaftSharp.Protocol.Responses;
 
 namespace KRaftSharp.Broker.Watching;
 
-/// <summary>The one place that sees each result of one connection. It feeds the events, the table of clients, the
-/// counts of errors and the health. A success allocates nothing.</summary>
+/// <summary>Sees every request of one connection with its results, and passes them to the <see cref="NodeWatch"/>: to
+/// the events, the table of clients, the counts of errors and the health. So no handler has to report anything itself.
+/// A success allocates nothing.</summary>
 internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IResultVisitor
 {
     private const int MaxRefusalsOfARequest = 10;
@@ -26,13 +27,15 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
 
     public void OnRequest(RequestContext context, IApiMessage request)
     {
-        // The handshake comes before the login, and brings the name of the software.
+        // The client is not identified at ApiVersions. That request comes before the login, so the user is not known
+        // yet, and it only brings the name of the software.
         if (request.Key != ApiKey.ApiVersions && _sender != (context.ClientId, context.Principal) && !_isClosed)
         {
             Identify(context);
         }
 
-        // A node asks a broker only for a caller of its admin endpoint, and tells that change itself.
+        // A node sends a change to a broker only for a caller of its admin endpoint. That node has made the event
+        // already, with the real user.
         bool isTold = _isNode && context.Connection.Kind == ListenerKind.Broker;
         if (!isTold && watch.Changes.Begin(request, context.ClientId) is { } changes)
         {
@@ -55,7 +58,8 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
             return;
         }
 
-        // Only another broker is exempt from quotas. Those of Apache Kafka show in this way alone.
+        // Only another broker is exempt from quotas, so this sender is no client. A broker of Apache Kafka can be
+        // recognized in no other way.
         if (context.IsExemptFromQuotas && !_isClosed)
         {
             watch.Clients.Leave(_client, isClient: false);

@@ -16,6 +16,11 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Watching;
 
 /// <summary>A node's record of its clients, their changes and their errors. Thread-safe.</summary>
+/// <remarks>When an application fails, the reason is often only in the application's own log. Here an operator finds it
+/// on the cluster's side, such as a producer that lacks WRITE on a topic. A <see cref="ConnectionWatcher"/> sees each
+/// result. Changes and refusals become events (<see cref="ChangeWatch"/>, <see cref="ErrorNews"/>), the
+/// <see cref="ClientTable"/> says who uses which topics and groups, and <see cref="ServingFailures"/> reports errors
+/// that are the node's fault. See "Events" in docs/operate/monitoring.md.</remarks>
 /// <param name="mayBeNode">True if the sender has the right of a node.</param>
 internal sealed class NodeWatch(
     int nodeId, EventLog events, Func<MetadataImage> image, EffectiveConfigs configs, TimeProvider time,
@@ -34,12 +39,13 @@ internal sealed class NodeWatch(
 
     public ServingFailures Failures { get; } = new(nodeId, image, time, conditions);
 
-    /// <summary>The errors that clients have got, news or not.</summary>
+    /// <summary>The number of errors that clients have got, including those that were not worth an event.</summary>
     public IReadOnlyDictionary<(ApiKey Api, ErrorCode Error), long> Errors => _errors;
 
     public IRequestWatcher NewWatcher() => new ConnectionWatcher(this);
 
-    /// <summary>Any client can call itself node-1, so its library and its rights must fit too.</summary>
+    /// <summary>True if the sender is another node. Any client can call itself node-1, so its software and its
+    /// permissions must fit too.</summary>
     public bool IsNode(RequestContext context) => ClientTraffic.IsNode(context.ClientId)
         && context.Connection.ClientSoftwareName is "kraftsharp" or ConnectionContext.UnknownSoftware
         && mayBeNode(context);
@@ -54,7 +60,8 @@ internal sealed class NodeWatch(
         }.By(new Actor(null, connection.ClientHost, connection.ClientId ?? "")),
         LoginPace, $"{connection.ClientHost} {connection.ClientId} {reason}");
 
-    /// <summary>Returns the refusal. Only the first of a client, API, resource and error is told in full.</summary>
+    /// <summary>Adds the event of a refused request, and returns it. Repeats with the same client, API, resource and
+    /// error are only counted.</summary>
     public NodeEvent TellRefusal(RequestContext context, IApiMessage request, ResponseResult result)
     {
         NodeEvent about = About(request, result.Place, result.Error).By(context.Actor);
@@ -62,7 +69,8 @@ internal sealed class NodeWatch(
         string? cause = CauseOf(context, request, about, result);
         string what = $"refused {request.Key}{where}";
 
-        // The sender of a topic's id must not learn its name.
+        // A user who lacks a permission may see the event of that refusal. But one who has sent only a topic's id must
+        // not learn its name from it.
         bool isForAuthor = Refusals.DeniedType(result.Error) is not null && result.Place.TopicId == default;
         NodeEvent refusal = Refusals.Of(about, result.Error, cause, context.Notes) with
         {

@@ -4,8 +4,14 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Integrity.Comparing;
 
-/// <summary>Gets the digests of some replicas of a partition over one range, in steps. No records are sent.</summary>
-/// <param name="parts">See <see cref="LogDigest"/>.</param>
+/// <summary>Collects the digests of some replicas of a partition over one range of offsets, in steps.</summary>
+/// <remarks>Checksums do not show that one replica has other records than the rest, or lacks some. So each replica adds
+/// up hashes of its records, and only these sums are sent. First all replicas report their bounds. If they have the
+/// offsets 0 to 900 and 100 to 1,000, the range is 100 to 900. Then each reads that range, a few megabytes for each
+/// request. <see cref="ComparisonResult"/> says who agrees. See "Comparing replicas" in
+/// docs/internals/log.md.</remarks>
+/// <param name="parts">The number of parts into which the range is divided, each with its own sum. More parts show more
+/// exactly where the replicas differ.</param>
 internal sealed class Comparison(DigestClient client, Partition partition, IEnumerable<int> brokers, int parts)
 {
     private readonly long _runId = client.NewRunId();
@@ -14,7 +20,8 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
 
     public ComparisonResult Result { get; } = new() { IsByKey = partition.Log.Options.IsCompacted };
 
-    /// <summary>True to read each log once. If its keys do not fit one pass, the salt draws a slice of them.</summary>
+    /// <summary>True to read each log only once. If a compacted log has too many keys for one pass, a random slice of
+    /// them is compared.</summary>
     public bool IsScrubbing { get; init; }
 
     /// <summary>With fewer replicas that take part, nothing is read.</summary>

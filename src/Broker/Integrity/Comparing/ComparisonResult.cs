@@ -9,7 +9,8 @@ internal sealed class ComparisonResult
 {
     public bool IsByKey { get; init; }
 
-    /// <summary>True if a replica lacks records that another has compacted with. Nothing is read then.</summary>
+    /// <summary>True if nothing could be compared yet: one replica has compacted its log with records that another does
+    /// not have yet.</summary>
     public bool IsBehind { get; set; }
 
     /// <summary>Null if nothing is read.</summary>
@@ -24,8 +25,9 @@ internal sealed class ComparisonResult
     public List<int> Agreeing(int broker) =>
         [.. Sums.Where(other => other.Value.AsSpan().SequenceEqual(Sums[broker])).Select(static other => other.Key)];
 
-    /// <summary>Returns the replicas that have the digest of a majority in each part. They are equal, because
-    /// majorities overlap. But they need not be a majority: the others can be wrong at different offsets.</summary>
+    /// <summary>Returns the replicas whose digest is that of a majority in every part of the range. They are equal to
+    /// each other, because majorities overlap. They need not be a majority themselves: of three replicas, two can be
+    /// wrong in different parts, and the third is still confirmed.</summary>
     public List<int> Confirmed(ReplicaView view) =>
     [
         .. Sums.Keys.Where(broker => Enumerable.Range(0, Range!.Parts).All(

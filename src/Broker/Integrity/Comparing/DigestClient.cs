@@ -8,7 +8,7 @@ namespace KRaftSharp.Broker.Integrity.Comparing;
 /// <summary>Sends the steps of comparisons to the brokers, this one included. Thread-safe.</summary>
 internal sealed class DigestClient(int brokerId, DigestServer own, BrokerRequests brokers, TimeProvider time)
 {
-    // The time tells its runs from those of an earlier process.
+    // The ids start at the current time, so that they differ from those of this broker's earlier processes.
     private long _lastRunId = time.GetUtcNow().UtcTicks;
 
     public int BrokerId => brokerId;

@@ -11,8 +11,8 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Integrity.Comparing;
 
-/// <summary>Computes the digests of this broker's replicas. Each request advances one a little, so its sender sets the
-/// pace. Thread-safe.</summary>
+/// <summary>The replica's side of a <see cref="Comparison"/>: it computes the digests of this broker's logs. Each
+/// request advances a digest a little, so its sender sets the pace. Thread-safe.</summary>
 /// <param name="found">Receives the findings of the segments that it scans on the way.</param>
 /// <param name="scanned">Receives the size of what it reads for scrubbing.</param>
 internal sealed class DigestServer(
@@ -86,7 +86,9 @@ internal sealed class DigestServer(
             return Refuse("its log is corrupt");
         }
 
-        // Each cleaning would end a comparison by key. Scrubbing takes hours, and comes again the next day.
+        // A comparison by key fails if the cleaner replaces a segment meanwhile, so it normally keeps the files open.
+        // Scrubbing does not: it takes hours, in which those files would hold disk space, and the next scan tries again
+        // anyway.
         bool holdsFiles = request is { IsByKey: true, IsScrubbing: false };
         LogSnapshot? snapshot = await new CleanerTarget(log, partition.Inspect).RunAsync(
             () => log.IsClosed ? null : new LogSnapshot(log, request.IsByKey, holdsFiles));

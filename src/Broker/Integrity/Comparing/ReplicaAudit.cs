@@ -5,8 +5,10 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Integrity.Comparing;
 
-/// <summary>A part of a leader's scan: it compares the in-sync replicas, and tells each one that lacks a
-/// majority. That replica then notes the damage, and decides by a comparison of its own.</summary>
+/// <summary>The part of a leader's scan that compares the in-sync replicas of a partition.</summary>
+/// <remarks>The first <see cref="Comparison"/> takes one sum from each replica. If they differ, a second one with many
+/// parts confirms the difference and finds its offsets. Each replica that no majority agrees with is then told. It
+/// notes the damage, and its repair decides by a comparison of its own.</remarks>
 /// <param name="isScrubbing">False if it must compare all keys, however often that reads the log.</param>
 internal sealed class ReplicaAudit(DigestClient client, Partition partition, bool isScrubbing, Action<Finding> report)
 {

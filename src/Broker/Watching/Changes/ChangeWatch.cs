@@ -7,8 +7,13 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Watching.Changes;
 
 /// <summary>Turns administrative requests into events. Thread-safe.</summary>
-/// <remarks>The node that a client has asked tells the change, and not the controller. Only that node sees all
-/// refusals, and it does so under a controller of Apache Kafka too.</remarks>
+/// <remarks>
+/// <para><see cref="Begin"/> notes what a request asks for while the old values are still in the metadata, so that an
+/// event can say "changed retention.ms from 604800000 to 1000". <see cref="PendingChanges"/> makes the events when the
+/// response is known.</para>
+/// <para>The node that the client has asked makes the event, and not the controller. Only that node sees all refusals,
+/// and this also works under a controller of Apache Kafka.</para>
+/// </remarks>
 internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, EffectiveConfigs configs)
 {
     // Twice what the controller takes in one request. Anybody can send more, and the memory must stay bounded.

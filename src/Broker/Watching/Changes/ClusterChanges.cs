@@ -7,7 +7,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Watching.Changes;
 
-/// <summary>Words the requests that change ACLs, users, tokens, features and nodes.</summary>
+/// <summary>Describes the requests that change ACLs, users, tokens, features and nodes as <see cref="Change"/>s, for
+/// the <see cref="ChangeWatch"/>.</summary>
 internal static class ClusterChanges
 {
     private static readonly ChangeVerb Add = new("added", "add");

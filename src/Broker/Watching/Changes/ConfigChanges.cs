@@ -7,7 +7,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Watching.Changes;
 
-/// <summary>Words the requests that change configs and quotas, with the old and the new values.</summary>
+/// <summary>Describes the requests that change configs and quotas as <see cref="Change"/>s with the old and the new
+/// values, for the <see cref="ChangeWatch"/>.</summary>
 internal static class ConfigChanges
 {
     private const string Hidden = "[hidden]";
@@ -16,7 +17,8 @@ internal static class ConfigChanges
     private const sbyte Delete = 1;
     private const sbyte Append = 2;
 
-    /// <summary>Gives no event if it is refused, because the creation has one.</summary>
+    /// <summary>The verb for the configs of a new topic. A refusal gives no event for them, because the creation has
+    /// its own.</summary>
     public static ChangeVerb Begin { get; } = new("began with", "");
 
     /// <summary>Returns null for any other request.</summary>
@@ -101,7 +103,7 @@ internal static class ConfigChanges
         _ => null,
     };
 
-    // A key that nobody knows can be the misspelled key of a password.
+    // The value of an unknown key is hidden too, because the key can be the misspelled name of a password.
     private static string? Shown(ConfigResource resource, string name, string? value)
     {
         bool isPlain = Find(resource, name) is { IsSensitive: false }

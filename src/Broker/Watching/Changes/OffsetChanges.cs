@@ -5,7 +5,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Watching.Changes;
 
-/// <summary>Words the requests that change groups and their offsets from outside.</summary>
+/// <summary>Describes the requests with which tools and other non-members change groups and their offsets as
+/// <see cref="Change"/>s, for the <see cref="ChangeWatch"/>.</summary>
 internal static class OffsetChanges
 {
     /// <summary>The start of the default id of Java's admin client, which Kafka's tools use.</summary>
@@ -23,7 +24,8 @@ internal static class OffsetChanges
         Pace = new(perPeriod: 20, maxKeys: 2000) { PeriodMs = 3_600_000, MayBeRoutine = true },
     };
 
-    // It may be a reset, or the progress of a consumer that assigns partitions itself, as Flink does.
+    // A commit from a non-member may be a reset, or the progress of a consumer that assigns partitions itself, as Flink
+    // does.
     private static readonly ChangeVerb Commit = new("set the offsets, without being a member,", "set the offsets")
     {
         Pace = new(perPeriod: 5, maxKeys: 200) { PeriodMs = 600_000 },
@@ -52,7 +54,8 @@ internal static class OffsetChanges
         DeleteGroupsRequest delete =>
             delete.GroupsNames.Select(static id => new Change(Change.OfGroup(id), ChangeVerb.Delete, id)),
 
-        // A member that leaves knows its id. A tool knows only the instance.
+        // This is a tool that removes a static member. A member that leaves sends its member id, but a tool knows only
+        // the instance id.
         LeaveGroupRequest { Members: [{ MemberId: "", GroupInstanceId: not null }, ..] } leave =>
             leave.Members.Select((one, index) => new Change(
                 Change.OfGroup(leave.GroupId), Remove, Change.KeyAt(index), EventLog.Cut(one.GroupInstanceId))
@@ -77,7 +80,8 @@ internal static class OffsetChanges
 
     private static IEnumerable<Change>? Commits(OffsetCommitRequest commit, TopicsImage topics, string clientId)
     {
-        // A leader epoch comes from a fetched record.
+        // Two kinds of commit get no event: a mirror's copy, and one with a leader epoch. The epoch comes from a
+        // fetched record, so that commit is a consumer's progress.
         bool isReset = IsReset(commit, clientId);
         if (OwnMessages.OffsetCopy.Read(commit.UnknownTags) is true || (!isReset && commit.Topics.Exists(
             static topic => topic.Partitions.Exists(static one => one.CommittedLeaderEpoch >= 0))))

@@ -8,8 +8,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Watching.Changes;
 
 /// <summary>The changes of one request, which become events when their results are known.</summary>
-/// <param name="isCheck">True if the request only validates. Tools send one for a dry run, and also before a real
-/// change, so its refusal is news.</param>
+/// <param name="isCheck">True if the request only validates. Its success gives no event. Its refusal does, because
+/// tools also validate before a real change, and then never send that change.</param>
 internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<Change> asked, bool isCheck)
 {
     private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
@@ -22,7 +22,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
     /// <summary>The reason of a change that the client has not asked for by itself.</summary>
     public string? Why { get; set; }
 
-    /// <summary>True once a result was news.</summary>
+    /// <summary>True once a result was worth an event.</summary>
     public bool HasTold { get; private set; }
 
     /// <summary>Tells the events, and returns the last refusal among them.</summary>
@@ -139,7 +139,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
             Kind = isUnknown ? EventKinds.Change : EventKinds.Refusal,
             What = isUnknown ? $"was asked to {wish}, and the result is unknown" : $"refused to {wish}{check}",
 
-            // The details hold old values.
+            // The refused user gets a text without the details, because those contain old values that it may not read.
             WhatForAuthor = isForAuthor ? $"refused {Api}{check}" : null,
         };
         events.Add(told, RefusalPace, $"{told.Error} {told.User} {told.Client} {told.Subject} {told.What}");

@@ -5,7 +5,7 @@ using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Broker.Watching.Changes;
 
-/// <summary>Words the cause of an error that a client has got.</summary>
+/// <summary>Makes the event of an error that a client has got, with its cause in words.</summary>
 internal static class Refusals
 {
     /// <param name="message">The text of the response, or a better one.</param>

@@ -5,7 +5,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Watching.Changes;
 
-/// <summary>Words the requests that change topics, their records and their replicas.</summary>
+/// <summary>Describes the requests that change topics, their records and their replicas as <see cref="Change"/>s, for
+/// the <see cref="ChangeWatch"/>.</summary>
 internal static class TopicChanges
 {
     private static readonly ChangeVerb Grow = new("raised the partitions", "raise the partitions");
@@ -73,7 +74,7 @@ internal static class TopicChanges
             Change.OfTopic(topic.Name), ChangeVerb.Create, topic.Name,
             Size(topic.NumPartitions, topic.ReplicationFactor));
 
-        // An event of their own, because reading them needs a further right.
+        // The configs get an event of their own, because reading them needs a further permission.
         foreach (CreateTopicsRequest.CreatableTopicConfig config in topic.Configs)
         {
             yield return ConfigChanges.OfNewTopic(topic.Name, config.Name, config.Value);

@@ -6,6 +6,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Watching.Clients;
 
+/// <summary>The ways in which a client uses a resource: it writes a topic, reads a topic, or is a member of a
+/// group.</summary>
 internal enum UseKind
 {
     Write,
@@ -13,7 +15,8 @@ internal enum UseKind
     Group,
 }
 
-/// <summary>The activity of one client on one node. Times are monotonic. Thread-safe.</summary>
+/// <summary>The activity of one client on one node: the topics and groups that it uses, and its errors. A client is all
+/// connections with the same user, host and client id. Times are monotonic. Thread-safe.</summary>
 internal sealed class ClientRecord(Actor actor)
 {
     private const int MaxUses = 200;
@@ -32,7 +35,8 @@ internal sealed class ClientRecord(Actor actor)
 
     public Actor Actor => actor;
 
-    /// <summary>Belongs to the table's lock, like <see cref="Idle"/>.</summary>
+    /// <summary>The number of its open connections. The lock of the <see cref="ClientTable"/> guards it, and
+    /// <see cref="Idle"/> too.</summary>
     public int Connections { get; set; }
 
     /// <summary>Its place among the clients that have left.</summary>
@@ -93,8 +97,9 @@ internal sealed class ClientRecord(Actor actor)
         };
     }
 
-    /// <summary>Forgets what is older than a minute. A client with more topics in use would search at each request, so
-    /// it tries only once in that time.</summary>
+    /// <summary>Forgets the topics and groups that were last used over a minute ago. It looks only once a minute,
+    /// because a client that really uses more than the limit would otherwise cause a search with each
+    /// request.</summary>
     private bool TryMakeRoom(long nowMs)
     {
         if (nowMs >= _nextSearchMs)

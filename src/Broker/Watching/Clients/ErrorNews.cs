@@ -2,8 +2,11 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Watching.Clients;
 
-/// <summary>Decides which errors of one connection an operator wants to know. Not thread-safe.</summary>
-/// <remarks>An error that passes by itself, as after a failover, is news only when it has lasted.</remarks>
+/// <summary>Decides which errors of one connection are news, which means worth an event for the operator. Not
+/// thread-safe.</summary>
+/// <remarks>Many errors are normal. A client retries after COORDINATOR_LOAD_IN_PROGRESS, and REBALANCE_IN_PROGRESS is
+/// just a step of the protocol. So an error that clients retry is news only when it has lasted for 10 s without a
+/// success. An error that they do not retry is news at once.</remarks>
 internal sealed class ErrorNews
 {
     public const long LastingMs = 10_000;
@@ -28,7 +31,8 @@ internal sealed class ErrorNews
             return false;
         }
 
-        // Damage is retriable only because it may have happened on the way.
+        // CORRUPT_MESSAGE is news at once. It counts as retriable only because the bytes may have been damaged on the
+        // network.
         if (!ErrorCodes.IsRetriable(error) || error == ErrorCode.CorruptMessage)
         {
             return true;

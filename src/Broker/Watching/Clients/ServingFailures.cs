@@ -7,8 +7,11 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Watching.Clients;
 
-/// <summary>Reports a partition or a coordinator of this node that gives clients only errors of the server, whatever
-/// the cause is. Thread-safe.</summary>
+/// <summary>Reports a partition or a coordinator of this node that gives clients only errors, as the health code
+/// requests-failing. Thread-safe.</summary>
+/// <remarks>The other health codes each look for one known cause. This one looks at the effect, and so also catches a
+/// cause that nobody has foreseen. Only errors that a client cannot have caused count, and one success ends the
+/// condition.</remarks>
 internal sealed class ServingFailures(
     int nodeId, Func<MetadataImage> image, TimeProvider time, ConditionBoard conditions)
 {
@@ -27,7 +30,8 @@ internal sealed class ServingFailures(
         ],
     };
 
-    // Clients try again within a second, unless each attempt takes their whole timeout of 30 s.
+    // The condition ends if no further error comes within this time. Clients try again within a second, unless each
+    // attempt takes their whole timeout of 30 s.
     private const long LapseMs = 10_000;
     private const long TimeoutLapseMs = 40_000;
     private const int MinTimeoutMs = 1000;
@@ -99,7 +103,7 @@ internal sealed class ServingFailures(
             ? new Served(api, topic, CoordinatorPartition.Of(key, known.Partitions.Count))
             : null;
 
-    // Each API counts by itself: idle fetches succeed while all writes fail.
+    // Each API of a partition counts by itself, because idle fetches can succeed while all writes fail.
     private readonly record struct Served(ApiKey Api, string Topic, int Partition)
     {
         public override string ToString() => $"{Api} at {Topic}-{Partition}";

@@ -4,14 +4,15 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker;
 
-/// <summary>Turns the result of a request between nodes into the cause of a condition. A result is an
-/// <see cref="ErrorCode"/>, or the status of a request without a response.</summary>
+/// <summary>Turns the result of a failed request between nodes into the cause of a health condition (see
+/// <see cref="ConditionBoard"/>). A result is an <see cref="ErrorCode"/>, or the status of a request without a
+/// response.</summary>
 internal static class RequestFailures
 {
     /// <summary>The pause after a refusal that only an operator can end.</summary>
     public const int RefusedPauseMs = 2000;
 
-    // One kind for all of them, because they usually fail for the same reason.
+    // All requests to the controller share one health code, because they usually fail for the same reason.
     private static readonly ConditionKind ToController = new(
         "controller-requests-failing", "The requests of a node to the controller fail",
         "Check the network to the controller's listener and the credentials for it, and read its server log.")

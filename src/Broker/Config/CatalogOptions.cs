@@ -3,7 +3,8 @@ using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Broker.Config;
 
-/// <summary>The configs of <c>__remote_log_metadata</c>: Kafka's keys after <c>rlmm.config.</c> (KIP-405).</summary>
+/// <summary>The configs of <c>__remote_log_metadata</c>, the topic that lists the segments in tiered storage. The code
+/// calls it the catalog. They are Kafka's keys after <c>rlmm.config.</c> (KIP-405).</summary>
 internal sealed class CatalogOptions
 {
     private const string ClassKey = "remote.log.metadata.manager.class.name";

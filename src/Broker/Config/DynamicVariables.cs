@@ -6,7 +6,9 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Config;
 
 /// <summary>Resolves config provider variables in dynamic broker configs (KIP-421).</summary>
-/// <remarks>A client chooses the files and variables, so no response may contain their text.</remarks>
+/// <remarks>A value such as ${file:/etc/secrets:password} stands in the metadata as it was written, and each node reads
+/// the file itself. A client that may alter configs chooses these files and variables, so no response may contain their
+/// text.</remarks>
 /// <param name="newSources">Null where providers have nothing to read.</param>
 internal sealed class DynamicVariables(NodeConfig config, Func<IConfigSources>? newSources)
 {

@@ -33,7 +33,8 @@ public static class ServerDefaults
         ListenerAddress? own = List("listeners").Select(text => ListenerAddress.Parse("listeners", text))
             .FirstOrDefault(listener => listener.Name == name);
 
-        // Bootstrap servers other than this node mean that a quorum exists: a default voter would found a second one.
+        // The node becomes the only voter, unless it has bootstrap servers other than itself. Those mean that a quorum
+        // exists already, and a default voter would start a second one.
         if (List("controller.quorum.bootstrap.servers").Select(AddressText.ParseBootstrapServer).All(server =>
             server.Port == own?.Port && (server.Host == own.Host
                 || (ListenerAddress.IsLoopbackHost(server.Host) && (own.IsWildcard || own.IsLoopback)))))

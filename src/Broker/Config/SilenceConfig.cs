@@ -2,7 +2,8 @@ using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Broker.Config;
 
-/// <summary>Reads the config of the detection of silent nodes.</summary>
+/// <summary>Reads the timeout of the <c>SilenceDetector</c>. Setting one of Kafka's own timeouts turns the detector
+/// off, because the operator has then chosen how long a failure may last.</summary>
 internal static class SilenceConfig
 {
     public const int MinTimeoutMs = 200;

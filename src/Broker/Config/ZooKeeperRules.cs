@@ -1,6 +1,7 @@
 namespace KRaftSharp.Broker.Config;
 
-/// <summary>Refuses a node whose cluster still needs ZooKeeper, and names the ways in.</summary>
+/// <summary>Refuses a node whose cluster still needs ZooKeeper. The message says how such a cluster can move to
+/// KRaftSharp.</summary>
 internal static class ZooKeeperRules
 {
     public const string MigrationKey = "zookeeper.metadata.migration.enable";

@@ -5,8 +5,11 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers;
 
-/// <summary>Holds a Metadata response that names this broker as a leader until the broker has taken that role.
-/// Otherwise the client's first request to a new topic fails, and with acks=0 its records are lost.</summary>
+/// <summary>Holds back a Metadata response that names this broker as a leader, until the broker has really taken that
+/// role.</summary>
+/// <remarks>A new topic is in the metadata a moment before its logs are created. A client that learned of the leader in
+/// that moment would get an error for its first request, and with acks=0 it would lose those records. The delay is at
+/// most 3 s.</remarks>
 /// <param name="applied">Returns a task that completes when the replicas have the current image.</param>
 internal sealed class NewLeaderDelay(
     IRequestHandler metadata, int nodeId, Func<TopicPartition, bool> leads, Func<Task> applied, TimeProvider time)

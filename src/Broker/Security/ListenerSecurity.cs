@@ -12,6 +12,8 @@ using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Broker.Security;
 
+/// <summary>The TLS and SASL with which one listener of this node accepts connections. <see cref="NodeSecurity"/>
+/// creates it from the config.</summary>
 internal sealed class ListenerSecurity(ListenerConfig config, ListenerTls? tls, List<EnabledMechanism>? mechanisms)
     : IListenerSecurity
 {

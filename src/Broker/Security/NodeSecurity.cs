@@ -16,6 +16,10 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Broker.Security;
 
 /// <summary>The TLS and SASL of all listeners of a node, and of its connections to other nodes. Thread-safe.</summary>
+/// <remarks>A node is both server and client. Each listener that is not plaintext gets a
+/// <see cref="ListenerSecurity"/>. The node's own connections get a <see cref="PeerSecurity"/>, one for the controllers
+/// and one for the brokers. All of them are built from the config at the start, so a wrong keystore or JAAS entry stops
+/// the node with a message, and not at the first login. See "Authentication" in docs/internals/broker.md.</remarks>
 internal sealed class NodeSecurity : IDisposable
 {
     private const string ControllerMechanism = "sasl.mechanism.controller.protocol";
@@ -81,7 +85,8 @@ internal sealed class NodeSecurity : IDisposable
     /// <summary>This node's PLAIN or SCRAM login at the inter-broker listener, if it has one.</summary>
     public (string User, string Password)? BrokerLogin { get; }
 
-    /// <summary>The other service that this node's login at the controllers needs, in words, or null.</summary>
+    /// <summary>The external service without which this node cannot log in at the controllers, such as "the Kerberos
+    /// KDC". Null if it needs none.</summary>
     public string? LoginProvider =>
         ControllerLogin is { UsesSasl: true } login ? SaslMechanisms.ProviderOf(login) : null;
 

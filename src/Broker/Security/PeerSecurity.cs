@@ -8,6 +8,8 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Broker.Security;
 
+/// <summary>The TLS and SASL with which this node connects to one listener of the other nodes.
+/// <see cref="NodeSecurity"/> creates it from the config.</summary>
 internal sealed class PeerSecurity(
     ListenerConfig config, ListenerTls? tls, Func<string, ISaslClient>? clients, ConditionBoard conditions)
     : IPeerSecurity

@@ -13,8 +13,13 @@ namespace KRaftSharp.Broker.Telemetry;
 
 /// <summary>Implements KIP-714: matches clients to subscriptions, enforces push intervals, and passes pushed metrics to
 /// the receivers.</summary>
-/// <remarks>Thread-safe. Keeps at most <see cref="MaxInstances"/> clients within <see cref="MaxBytes"/>, and evicts the
-/// least recently used.</remarks>
+/// <remarks>
+/// <para>An operator stores a subscription in the metadata, such as "all producer metrics, every 60 s, from clients
+/// whose id begins with billing". A client asks which metrics are wanted from it, and then pushes them in that
+/// interval.</para>
+/// <para>Thread-safe. It keeps at most <see cref="MaxInstances"/> clients within <see cref="MaxBytes"/>, and evicts the
+/// least recently used.</para>
+/// </remarks>
 internal sealed class ClientTelemetry(
     IReadOnlyList<ITelemetryReceiver> receivers, int maxPayloadBytes, TimeProvider time, Prng random)
     : IMetadataSubscriber

@@ -93,8 +93,9 @@ internal sealed class ConfigChecks(
         return error is null ? ConfigError.None : ConfigError.InvalidRequest(error);
     }
 
-    /// <summary>Checks the configs that a resource would have, without what was invalid before the request. A stored
-    /// value becomes invalid when the node's file changes, and must not block the other keys.</summary>
+    /// <summary>Checks the configs that a resource would have after the change, except the stored values that were
+    /// invalid already. A stored value can become invalid when the node's file changes, and must not block changes of
+    /// the other keys.</summary>
     private string? CheckResult(
         ConfigAlteration alteration, ConfigsImage configs, ImmutableSortedDictionary<string, string> after)
     {
@@ -173,7 +174,8 @@ internal sealed class ConfigChecks(
             int wanted = int.Parse(
                 ConfigValue.Normalize(BrokerConfigs.All[key], text)!, CultureInfo.InvariantCulture);
 
-            // Without the setting, a broker may already be running that many fetchers.
+            // Without the setting, a broker chooses its number of fetchers itself, up to MaxPerLeader. So any value up
+            // to that is accepted, even if it is more than twice the default.
             if (key == Fetchers && wanted <= FetcherCount.MaxPerLeader
                 && _configs.Broker(configs, BrokerConfigs.All[key]).Source == ConfigSource.Default)
             {

@@ -7,6 +7,7 @@ namespace KRaftSharp.Broker.Handlers.Configs;
 
 /// <summary>IncrementalAlterConfigs v0-1 on a controller listener. Sets log levels locally and passes the other
 /// resources to the controller.</summary>
+/// <param name="decided">The handler that passes a request to the controller.</param>
 internal sealed class ControllerConfigsHandler(IRequestHandler decided, NodeLoggers loggers) : IRequestHandler
 {
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)

@@ -5,7 +5,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Controller;
 
-/// <summary>CreateTopics on a broker, whose configs define the cluster's own topics.</summary>
+/// <summary>CreateTopics on a broker. The broker fills in the settings that the cluster's own topics need, such as
+/// __consumer_offsets, and then forwards the request to the controller.</summary>
 internal sealed class CreateTopicsHandler(TopicCreator creator) : IRequestHandler
 {
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request) =>

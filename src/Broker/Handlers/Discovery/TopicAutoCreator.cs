@@ -16,7 +16,8 @@ internal sealed class TopicAutoCreator(TopicCreator creator, NodeConfig config)
     {
         if (_isEnabled)
         {
-            // The settings of the list of remote segments are unknown until tiered storage is on. It creates the topic.
+            // A client's request never creates __remote_log_metadata. Its settings are known only when tiered storage
+            // is on, and tiered storage then creates it.
             creator.Start(
                 names.Where(name => name != TopicNames.RemoteLogMetadata).Select(name => PeerMessages.NewTopic(
                     name, Chosen(name, "num.partitions"), Chosen(name, TopicDefaults.ReplicasKey))),

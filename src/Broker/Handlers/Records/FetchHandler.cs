@@ -16,6 +16,8 @@ namespace KRaftSharp.Broker.Handlers.Records;
 /// v12 divergence (KIP-595); v13 topic ids; v15 the follower's broker epoch (KIP-903); v16 leader hints (KIP-951). Only
 /// the quorum uses v17 directory ids and the v18 high watermark.
 /// </summary>
+/// <remarks>The handler resolves the request's fetch session, and a <see cref="FetchOperation"/> reads the records or
+/// waits for them.</remarks>
 /// <param name="quotas">Null disables fetch quotas.</param>
 internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas = null) : IRequestHandler
 {

@@ -147,7 +147,8 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
         }
         catch (RemoteReadException error)
         {
-            // Retention has overtaken the lookup twice. The client must ask again, not reset its position.
+            // Retention has deleted the remote segment under the lookup twice. OFFSET_OUT_OF_RANGE would make the
+            // client reset its position, so it gets an error after which it asks again.
             result.ErrorCode = error.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.ReplicaNotAvailable : error.Error;
         }
     }

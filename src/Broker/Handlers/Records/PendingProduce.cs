@@ -9,14 +9,16 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
-/// <summary>The appends of a client's Produce request. Its task completes with the response.</summary>
+/// <summary>The <see cref="ProduceOperation"/> of a client's Produce request, which also builds the response. Its task
+/// completes with that response.</summary>
 internal sealed class PendingProduce(ReplicaManager replicas, RequestContext context, short acks, int timeoutMs)
     : ProduceOperation(acks), IPendingWork
 {
     private const short FirstVersionWithHints = 10;
     private const short NoAcks = 0;
 
-    /// <summary>The response, in which the slot of an append counts the partitions of all topics.</summary>
+    /// <summary>The response. The slot of an append is the position of its result here, counted over the partitions of
+    /// all topics.</summary>
     public ProduceResponse Response { get; } = new();
 
     /// <summary>Drops the response for acks=0, where closing the connection is the only way to signal an
@@ -43,7 +45,8 @@ internal sealed class PendingProduce(ReplicaManager replicas, RequestContext con
         replicas.Run(this, timeoutMs);
         if (IsWritten)
         {
-            // The next receive reuses the buffer while it is in the CPU's cache, and slow followers hold no memory.
+            // The records are in the log, so release the receive buffer now, and not after their replication. The next
+            // receive then reuses it while it is in the CPU's cache, and slow followers do not keep it in memory.
             context.ReleaseRequest();
         }
     }

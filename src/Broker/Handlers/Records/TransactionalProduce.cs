@@ -5,7 +5,8 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
-/// <summary>Verifies transactional batches with the transaction coordinator before the append (KIP-890).</summary>
+/// <summary>Verifies the transactional batches of a Produce request with the transaction coordinator, before they are
+/// appended. <see cref="PartitionVerifier"/> explains why (KIP-890).</summary>
 internal sealed class TransactionalProduce(PartitionVerifier verifier)
 {
     /// <summary>Sets an error on each rejected candidate and a verification token on the others.</summary>
@@ -35,7 +36,8 @@ internal sealed class TransactionalProduce(PartitionVerifier verifier)
         {
             if (!candidate.Partition.View.IsLeader)
             {
-                // Not left to the append: the replica may lead by then, and its refusal would end the transaction.
+                // Reject the batch here, and do not leave that to the append. The replica may lead by then, and would
+                // refuse the unverified batch with an error that ends the transaction.
                 candidate.Error = ErrorCode.NotLeaderOrFollower;
                 continue;
             }

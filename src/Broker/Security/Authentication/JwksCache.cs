@@ -6,8 +6,14 @@ using Microsoft.IdentityModel.JsonWebTokens;
 
 namespace KRaftSharp.Broker.Security.Authentication;
 
-/// <summary>The signing keys of an identity provider. Logins start the refreshes, and a refresh that brings no usable
-/// key keeps the previous ones. Until it has the first keys, it keeps trying by itself. Thread-safe.</summary>
+/// <summary>The signing keys of an identity provider, as its JSON Web Key Set (JWKS) lists them. Thread-safe.</summary>
+/// <remarks>
+/// <para>A provider changes its keys from time to time. So a token that no known key verifies starts an early refresh,
+/// and its login waits up to 5 s for that. Anybody can send such tokens, so these refreshes are limited to one a minute
+/// for each key id, and one a second in all. The regular refresh is started by a login too.</para>
+/// <para>A refresh that brings no usable key keeps the previous ones. Until the cache has its first keys, it keeps
+/// trying by itself.</para>
+/// </remarks>
 internal sealed class JwksCache : IDisposable
 {
     public const string UrlKey = "sasl.oauthbearer.jwks.endpoint.url";
@@ -104,7 +110,8 @@ internal sealed class JwksCache : IDisposable
             return true;
         }
 
-        // A refresh in progress can be older than the token's key, so the token's own one follows it.
+        // A refresh that is already running may have started before the provider had the token's key. So if it does not
+        // bring that key, another refresh follows.
         await WaitAsync(Volatile.Read(ref _refresh), deadlineMs);
         if (_keys != known && await (known = _keys).VerifyAsync(token))
         {
@@ -157,7 +164,7 @@ internal sealed class JwksCache : IDisposable
     {
         lock (_lock)
         {
-            // An id can be as long as a token.
+            // Only the hash of a key id is kept, because a client can make an id as long as a token.
             (long now, int hash) = (_time.MonotonicMs(), StringComparer.Ordinal.GetHashCode(keyId));
             _triedKeyIds.RemoveAll(one => now - one.AtMs >= KeyIdIntervalMs);
             if (_refresh.IsCompleted && !_triedKeyIds.Exists(one => one.Hash == hash))

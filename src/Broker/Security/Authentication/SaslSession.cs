@@ -91,9 +91,10 @@ internal sealed class SaslSession(
 
     private static ApiKey KeyOf(ReadOnlyMemory<byte> frame) => (ApiKey)RequestProcessor.KeyOf(frame);
 
-    /// <summary>Limits a login by <see cref="ScramUsers.Remembered"/>, whose user may have been deleted while this node
-    /// was down. Until the node knows, it serves only what an election needs. Any other request ends the session, as
-    /// does each request once the credential has turned out to be gone.</summary>
+    /// <summary>Returns true if a request must end a session that began with <see cref="ScramUsers.Remembered"/>. That
+    /// user may have been deleted while this node was down. Until the node has current metadata, it serves such a
+    /// session only the requests that an election needs. If the credential then turns out to be gone, every request
+    /// ends the session.</summary>
     private bool IsUnconfirmedFor(ReadOnlyMemory<byte> frame)
     {
         bool? isConfirmed = _isConfirmed is null ? true : _isConfirmed();
@@ -171,7 +172,8 @@ internal sealed class SaslSession(
             SessionLifetimeMs = result.Principal is null ? 0 : Open(result, request?.Version > 0),
         };
 
-        // A removal of the user that looked at the connections before the principal was set has missed this one.
+        // Removing a user closes the connections that have its principal. If that ran just before this connection got
+        // its principal, it has missed this one, so check the credential again.
         if (result.IsRevoked?.Invoke() == true)
         {
             return new LoginStep(null, "the credential was removed during authentication");

@@ -11,7 +11,8 @@ internal sealed class ScramUsers(ScramAlgorithm algorithm, Func<MetadataImage> i
 {
     private static readonly ScramCredential Unknown = new(new byte[16], [], [], ScramAlgorithm.MinIterations);
 
-    // Deriving a key takes milliseconds, and a client can ask for it before it has proved anything.
+    // The keys of delegation tokens are cached. Deriving one takes milliseconds, and a client can cause that before it
+    // has proved anything.
     private readonly ConditionalWeakTable<DelegationToken, ScramCredential> _ofTokens = [];
 
     public ScramAlgorithm Algorithm => algorithm;

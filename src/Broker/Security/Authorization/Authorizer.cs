@@ -7,7 +7,12 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Broker.Security.Authorization;
 
 /// <summary>Kafka's StandardAuthorizer (KIP-801): decides by the ACLs in the node's metadata image.</summary>
-/// <remarks>Thread-safe. A decision on a resource takes no lock, and allocates only for a line in the audit log.
+/// <remarks>
+/// <para>The rules of the <c>AccessTable</c> ask it, through <see cref="Permissions"/>. A super user may do everything.
+/// For anybody else, an ACL that denies wins over one that allows. After a start, the first metadata can be an old
+/// snapshot with ACLs that were removed since. So only super users are served until the metadata is current. See
+/// "Authorization" in docs/internals/broker.md.</para>
+/// <para>Thread-safe. A decision on a resource takes no lock, and allocates only for a line in the audit log.</para>
 /// </remarks>
 /// <param name="isCurrent">Returns true if an image has all records that were committed before this node started.
 /// </param>

@@ -8,6 +8,10 @@ namespace KRaftSharp.Broker.Security.Tls;
 
 /// <summary>Reloads key stores and trust stores when their files or dynamic configs (KIP-226) change. An invalid store
 /// never replaces a working one. Thread-safe.</summary>
+/// <remarks>Certificates are replaced while a node runs, often by a tool that only overwrites the files. So every two
+/// seconds each listener compares a hash of its files with that of its current stores. Changed stores are loaded and
+/// checked, also in a <see cref="TrialHandshake"/>, and then serve the new connections. If they fail, the listener
+/// keeps the old ones, and the node reports tls-renewal-refused.</remarks>
 internal sealed partial class StoreRenewal(
     IReadOnlyCollection<ListenerTls> listeners, int nodeId, ILogger logger, ConditionBoard conditions)
     : IMetadataSubscriber

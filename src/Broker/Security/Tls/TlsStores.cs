@@ -199,7 +199,8 @@ internal sealed class TlsStores
         throw new SecurityConfigException($"no client could connect, because {firstError}");
     }
 
-    // A password without a trust store is a misspelled location, and the node would trust the system's authorities.
+    // A password for a truststore without a truststore probably means that the key of its location is misspelled. That
+    // is an error, because the node would otherwise trust the system's authorities.
     private static void CheckKeys(
         ListenerConfig config, string typeKey, string location, string password, string inline)
     {

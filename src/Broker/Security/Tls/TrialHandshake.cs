@@ -5,8 +5,9 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Broker.Security.Tls;
 
-/// <summary>Tries a handshake in memory, because the system's TLS library shows only then what it will not do.
-/// </summary>
+/// <summary>Tries a TLS handshake in memory, before a key is used for clients. The system's TLS library loads many keys
+/// that it cannot serve with, for example with the configured cipher suites, and shows that only in a
+/// handshake.</summary>
 internal sealed class TrialHandshake(SslProtocols protocols, CipherSuitesPolicy? suites)
 {
     /// <summary>Returns the reason why no client could connect to a server with this key, or null.</summary>

@@ -10,7 +10,7 @@ internal sealed record Change(NodeEvent About, ChangeVerb Verb, string? Key, str
 {
     public int? Partition { get; init; }
 
-    /// <summary>True if a success changes nothing, as when a config has that value already.</summary>
+    /// <summary>True if a success gives no event, as when a config has that value already.</summary>
     public bool IsIdle { get; init; }
 
     /// <summary>Returns the key of a result that has no name, and is known by its position.</summary>

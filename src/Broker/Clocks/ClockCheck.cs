@@ -28,7 +28,7 @@ internal sealed class ClockCheck(int nodeId, int maxSkewMs, TimeProvider machine
         }
     }
 
-    public void OnChanged(IReadOnlyList<PeerState> table) => Clock.Readings = ClockReadings.Of(table, maxSkewMs);
+    public void OnChanged(IReadOnlyList<PeerClock> table) => Clock.Readings = ClockReadings.Of(table, maxSkewMs);
 
     public void OnPolled()
     {

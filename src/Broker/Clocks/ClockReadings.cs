@@ -28,9 +28,9 @@ internal sealed class ClockReadings
     }
 
     /// <summary>Takes the nodes that count from the table of <see cref="PeerWatch"/>.</summary>
-    public static ClockReadings Of(IEnumerable<PeerState> table, long maxSkewMs)
+    public static ClockReadings Of(IEnumerable<PeerClock> table, long maxSkewMs)
     {
-        PeerState[] counted =
+        PeerClock[] counted =
             [.. table.Where(static peer => peer is { SendsNoTime: false, SilentRounds: <= MaxSilentRounds })];
         (int, long)[] heard =
             [.. from peer in counted where peer.ClockBaseMs is not null select (peer.Node, peer.ClockBaseMs!.Value)];

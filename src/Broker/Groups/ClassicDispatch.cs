@@ -17,7 +17,7 @@ internal static class ClassicDispatch
     public static CoordinatorDecision Join(
         GroupShard shard, JoinGroupRequest request, GroupClient client, DeferredResponse<JoinGroupResponse> deferred)
     {
-        shard.Stories.Hear(client.User, request.Reason);
+        shard.Events.NoteRequest(client.User, request.Reason);
         Group? found = shard.Find(request.GroupId);
         if (found is ConsumerGroup { IsEmpty: false } consumers)
         {

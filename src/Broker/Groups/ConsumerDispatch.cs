@@ -10,7 +10,7 @@ namespace KRaftSharp.Broker.Groups;
 /// <summary>Routes consumer heartbeats to their group. Creates the group or upgrades a classic group if
 /// needed.</summary>
 internal sealed class ConsumerDispatch(
-    GroupServices services, ConsumerHeartbeats heartbeats, ConsumerTimers timers, GroupStories stories)
+    GroupServices services, ConsumerHeartbeats heartbeats, ConsumerTimers timers, GroupEvents events)
 {
     /// <param name="request">A request that passed <see cref="HeartbeatChecks"/>.</param>
     public CoordinatorDecision Heartbeat(
@@ -57,7 +57,7 @@ internal sealed class ConsumerDispatch(
             return Reject(deferred, error!);
         }
 
-        stories.ExpectConversion();
+        events.ExpectConversion();
         CoordinatorDecision decision = heartbeats.Heartbeat(
             new ConsumerDraft(upgraded, before: records), request, client, deferred);
         return decision.HasWrites

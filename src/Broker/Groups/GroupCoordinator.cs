@@ -63,7 +63,7 @@ internal sealed class GroupCoordinator(
         GroupClient client, string groupId, Func<GroupShard, DeferredResponse<T>, CoordinatorDecision> operation)
         where T : class => Run<T>(groupId, (shard, deferred) =>
         {
-            shard.Stories.Hear(client.User);
+            shard.Events.NoteRequest(client.User);
             return operation(shard, deferred);
         });
 
@@ -129,7 +129,7 @@ internal sealed class GroupCoordinator(
         CoordinatorResult<LeaveGroupResponse> result = await Run<LeaveGroupResponse>(
             request.GroupId, (shard, deferred) =>
             {
-                shard.Stories.HearLeave(sender, request.Members.FirstOrDefault()?.Reason);
+                shard.Events.NoteLeave(sender, request.Members.FirstOrDefault()?.Reason);
                 return ClassicDispatch.Leave(shard, request, deferred);
             });
         return result.Value ?? new LeaveGroupResponse { ErrorCode = result.Error };

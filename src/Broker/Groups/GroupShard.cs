@@ -42,8 +42,8 @@ internal sealed class GroupShard : ICoordinatorState
         _services = services;
         _timers = timers;
         _replayShare = (group, key, value) => ShareRecords.Replay(group, key, value, services.WallClockMs);
-        Stories = new GroupStories(services, timers);
-        Rebalances = new ClassicRebalances(services, timers, Stories);
+        Events = new GroupEvents(services, timers);
+        Rebalances = new ClassicRebalances(services, timers, Events);
         Joins = new ClassicJoins(services, Rebalances);
         Requests = new ClassicRequests(Rebalances);
         Commits = new OffsetCommits(services);
@@ -52,8 +52,8 @@ internal sealed class GroupShard : ICoordinatorState
         _removals = new ConsumerRemovals(services, epochs, _consumerTimers, Rebalances, Adopt);
         ClassicMembers = new ClassicMemberRequests(services, epochs, _consumerTimers, _removals);
         Consumers = new ConsumerDispatch(
-            services, new ConsumerHeartbeats(services, epochs, _consumerTimers, _removals), _consumerTimers, Stories);
-        Streams = new StreamsRequests(services, timers, Find, Stories);
+            services, new ConsumerHeartbeats(services, epochs, _consumerTimers, _removals), _consumerTimers, Events);
+        Streams = new StreamsRequests(services, timers, Find, Events);
         Shares = new ShareHeartbeats(services, timers, Find);
     }
 
@@ -61,7 +61,7 @@ internal sealed class GroupShard : ICoordinatorState
 
     public ExpirySchedule Expiry { get; } = new();
 
-    public GroupStories Stories { get; }
+    public GroupEvents Events { get; }
 
     public ClassicJoins Joins { get; }
 
@@ -234,7 +234,7 @@ internal sealed class GroupShard : ICoordinatorState
     public void Committed(long highWatermark)
     {
         _deleted.Committed(highWatermark);
-        Stories.NextOperation();
+        Events.NextOperation();
     }
 
     public void Unloaded()
@@ -334,7 +334,7 @@ internal sealed class GroupShard : ICoordinatorState
         }
         else if (_isLoaded)
         {
-            RecordStories.Replay(Stories, group, key, value, replay);
+            ReplayEvents.Replay(Events, group, key, value, replay);
         }
         else
         {
@@ -354,7 +354,7 @@ internal sealed class GroupShard : ICoordinatorState
 
     private CoordinatorDecision Fence(string groupId, string memberId, bool isLate)
     {
-        Stories.ExpectLate(isLate);
+        Events.ExpectLate(isLate);
         return Find(groupId) is ConsumerGroup group && group.Members.TryGetValue(memberId, out ConsumerMember? member)
             ? _removals.Remove(group, [member])
             : CoordinatorDecision.Nothing;

@@ -11,7 +11,7 @@ namespace KRaftSharp.Broker.Integrity;
 /// <remarks>The danger is that the controller elects it for records that it no longer has. So the order matters. First
 /// the replica leaves the ISR. Then the leader forgets how far it had copied, so that an old fetch cannot bring it back
 /// in. Only then does it truncate its log. See "Renewal" in docs/internals/log.md.</remarks>
-internal sealed class ReplicaRenewal(RepairedReplica replica, RepairStep.CopyAgain step)
+internal sealed class ReplicaRenewal(ReplicaInRepair replica, RepairStep.CopyAgain step)
 {
     private readonly Partition _partition = replica.Partition;
     private readonly PartitionLog _log = replica.Partition.Log;

@@ -14,7 +14,7 @@ namespace KRaftSharp.Broker.Integrity;
 
 /// <summary>Makes the attempts to repair one replica. It asks <see cref="RepairRules"/> for each step, carries it out,
 /// and posts the result to the partition's <see cref="RepairState"/>.</summary>
-internal sealed class ReplicaRepair(RepairedReplica replica)
+internal sealed class ReplicaRepair(ReplicaInRepair replica)
 {
     private const int FirstPauseMs = 500;
     private const int MaxPauseMs = 10_000;

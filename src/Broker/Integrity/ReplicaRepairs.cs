@@ -133,7 +133,7 @@ internal sealed class ReplicaRepairs(RepairServices services) : IAsyncDisposable
     private async Task AttemptAsync(Partition partition)
     {
         ReplicaRepair repair = _repairs[partition] =
-            _repairs.GetValueOrDefault(partition) ?? new(new RepairedReplica(partition, services, _pacer));
+            _repairs.GetValueOrDefault(partition) ?? new(new ReplicaInRepair(partition, services, _pacer));
         bool acceptsLoss = _accepting.ContainsKey(partition.Log);
         if ((acceptsLoss || repair.IsDue) && IsReady(partition))
         {

@@ -10,7 +10,7 @@ namespace KRaftSharp.Broker.Integrity;
 /// <summary>Carries out <see cref="RepairStep.Rewrite"/>: it takes the replica out of the ISR, writes its damaged
 /// segments from the other copies, and serves it again.</summary>
 /// <param name="gaveUp">Receives the offsets that an accepted loss has cost.</param>
-internal sealed class ReplicaRewrite(RepairedReplica replica, Action<IEnumerable<(long First, long End)>> gaveUp)
+internal sealed class ReplicaRewrite(ReplicaInRepair replica, Action<IEnumerable<(long First, long End)>> gaveUp)
 {
     private readonly Partition _partition = replica.Partition;
     private readonly PartitionLog _log = replica.Partition.Log;

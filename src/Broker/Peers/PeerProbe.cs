@@ -30,12 +30,12 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
     private long _sentAt;
     private long _heardMs = time.WallClockMs();
     private Failure? _failure;
-    private volatile PeerState _state = new(channel.Target.NodeId);
+    private volatile PeerClock _state = new(channel.Target.NodeId);
 
     /// <summary>Called after each response, on any thread.</summary>
     public Action? Responded { get; init; }
 
-    public PeerState State => _state;
+    public PeerClock State => _state;
     public PeerEndpoint Target => channel.Target;
 
     /// <summary>The timestamp of the first request that has failed since the last response, or null.</summary>
@@ -133,7 +133,7 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
             {
                 long? timeMs = OwnMessages.Clock.Response.Read(result.Response?.UnknownTags);
                 (_heardMs, _failure) = (time.WallClockMs(), null);
-                _state = new PeerState(Target.NodeId)
+                _state = new PeerClock(Target.NodeId)
                 {
                     ClockBaseMs = timeMs is { } ms ? Math.Clamp(ms, 0, MaxTimeMs) - time.MonotonicMs() : null,
                     SendsNoTime = timeMs is null,

@@ -25,7 +25,7 @@ internal sealed class PeerWatch(PeerNodes nodes, IQuorum quorum, TimeProvider ti
     private bool _isDisposed;
 
     /// <summary>Receives the table after each change, from the first metadata on. Calls do not overlap.</summary>
-    public Action<IReadOnlyList<PeerState>>? Changed { get; init; }
+    public Action<IReadOnlyList<PeerClock>>? Changed { get; init; }
 
     /// <summary>Called after each round.</summary>
     public Action? Polled { get; init; }

@@ -37,7 +37,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     private readonly Action<Action> _offload;
     private readonly PartitionMap<Partition> _partitions = new();
     private readonly ConcurrentDictionary<(Uuid TopicId, int Index), Partition> _byId = new();
-    private readonly BrokerDirectory _brokers;
+    private readonly BrokerLookup _brokers;
     private readonly AlterPartitionSender _isrChanges;
     private readonly FetcherManager _fetchers;
     private readonly PartitionServices _services;
@@ -58,7 +58,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         _offload = settings.Offload ?? (static work => work());
         ReplicationOptions options = settings.Options;
         _strand = new Strand { OnFatalError = settings.OnStorageError, Offload = settings.Offload };
-        _brokers = new BrokerDirectory(options.InterBrokerListener, settings.BrokerEpoch);
+        _brokers = new BrokerLookup(options.InterBrokerListener, settings.BrokerEpoch);
         _isrChanges = new AlterPartitionSender(
             options.BrokerId, settings.Controller, _brokers, settings.Time, settings.Conditions, settings.OnFatalError);
         _throttles = new ReplicationThrottles(options.BrokerId, options.ThrottleWindows);

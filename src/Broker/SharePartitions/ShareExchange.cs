@@ -8,7 +8,7 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// <remarks>It first checks the request against the member's <see cref="ShareSession"/>. It then starts the
 /// acknowledgements and the fetch together, and responds when the acknowledgements are stored and the fetch has
 /// ended.</remarks>
-internal sealed class ShareExchange(GroupShares group, ShareRequest request, Action<ShareResult> respond)
+internal sealed class ShareExchange(LocalShareGroup group, ShareRequest request, Action<ShareResult> respond)
 {
     // A session that names more unknown partitions than this is closed after the response. Otherwise a client could
     // fill the memory with partitions that do not exist.

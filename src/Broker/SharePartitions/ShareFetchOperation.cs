@@ -10,7 +10,7 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// <remarks>Owned by the group's strand. Any thread may wake it.</remarks>
 internal sealed class ShareFetchOperation : IWaiter
 {
-    private readonly GroupShares _group;
+    private readonly LocalShareGroup _group;
     private readonly ShareFetchOptions _fetch;
     private readonly List<SharePartition> _partitions = [];
     private readonly List<SharePartResult> _failed = [];
@@ -23,7 +23,7 @@ internal sealed class ShareFetchOperation : IWaiter
 
     /// <param name="done">Called once, on the group's strand.</param>
     public ShareFetchOperation(
-        GroupShares group, ShareFetchOptions fetch, IEnumerable<TopicIdPartition> partitions,
+        LocalShareGroup group, ShareFetchOptions fetch, IEnumerable<TopicIdPartition> partitions,
         Action<IReadOnlyList<SharePartResult>> done)
     {
         _group = group;

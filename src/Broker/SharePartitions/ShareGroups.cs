@@ -5,13 +5,13 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.SharePartitions;
 
-/// <summary>The entry for ShareFetch and ShareAcknowledge on this broker. It keeps a <see cref="GroupShares"/> for each
-/// share group that fetches from here. Any thread.</summary>
+/// <summary>The entry for ShareFetch and ShareAcknowledge on this broker. It keeps a <see cref="LocalShareGroup"/> for
+/// each share group that fetches from here. Any thread.</summary>
 internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
 {
     private const string VersionFeature = "share.version";
 
-    private readonly ConcurrentDictionary<string, GroupShares> _groups = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, LocalShareGroup> _groups = new(StringComparer.Ordinal);
 
     /// <summary>True if the cluster features enable share groups.</summary>
     public bool IsEnabled => services.Image().Features.LevelOf(VersionFeature) > 0;
@@ -33,7 +33,7 @@ internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
     public void ConnectionClosed(long connectionId)
     {
         if (services.Sessions.Closed(connectionId) is { } groupId
-            && _groups.TryGetValue(groupId, out GroupShares? group))
+            && _groups.TryGetValue(groupId, out LocalShareGroup? group))
         {
             group.Post(() =>
             {
@@ -55,7 +55,7 @@ internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
     /// <summary>Unloads all groups. Members lose their locks.</summary>
     public void Shutdown()
     {
-        foreach (GroupShares group in _groups.Values)
+        foreach (LocalShareGroup group in _groups.Values)
         {
             group.Post(() => Retire(group));
         }
@@ -63,7 +63,7 @@ internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
 
     private void Start(ShareRequest request, TaskCompletionSource<ShareResult> completion)
     {
-        GroupShares group = _groups.GetOrAdd(request.GroupId, id => new GroupShares(id, services));
+        LocalShareGroup group = _groups.GetOrAdd(request.GroupId, id => new LocalShareGroup(id, services));
         group.Post(() =>
         {
             if (group.IsRetired)
@@ -77,7 +77,7 @@ internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
         });
     }
 
-    private void RetireIfEmpty(GroupShares group)
+    private void RetireIfEmpty(LocalShareGroup group)
     {
         if (group.IsEmpty && !group.IsRetired)
         {
@@ -85,9 +85,9 @@ internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
         }
     }
 
-    private void Retire(GroupShares group)
+    private void Retire(LocalShareGroup group)
     {
-        _groups.TryRemove(new KeyValuePair<string, GroupShares>(group.GroupId, group));
+        _groups.TryRemove(new KeyValuePair<string, LocalShareGroup>(group.GroupId, group));
         group.Retire();
     }
 }

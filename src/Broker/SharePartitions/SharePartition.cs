@@ -20,7 +20,7 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// </remarks>
 internal sealed class SharePartition : IDisposable
 {
-    private readonly GroupShares _group;
+    private readonly LocalShareGroup _group;
     private readonly ITimer _lockTimer;
     private List<PendingWrite> _waiting = [];
     private RunningDeadLetters.Send[] _inherited = [];
@@ -29,7 +29,7 @@ internal sealed class SharePartition : IDisposable
     private bool _isWriting;
     private long _timerDueMs = long.MaxValue;
 
-    public SharePartition(GroupShares group, SharePartitionKey key, Partition partition, int leaderEpoch)
+    public SharePartition(LocalShareGroup group, SharePartitionKey key, Partition partition, int leaderEpoch)
     {
         _group = group;
         Key = key;

@@ -29,7 +29,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     private readonly Dictionary<object, TransactionMetadata> _decided = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _sending = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<DeferredResponse<TransactionResult>>> _awaiting = [];
-    private readonly TransactionStories? _stories = services.Events is { } events ? new(events) : null;
+    private readonly TransactionEvents? _events = services.Events is { } events ? new(events) : null;
     private int _epoch = -1;
 
     public TransactionTable Known { get; } = new();
@@ -53,7 +53,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         CoordinatorDecision decision = Apply(transition, producer, deferred);
         return transition.Next is not null && sender is not null
             && producer.ProducerId == TransactionMetadata.NoProducerId
-            ? decision with { Appended = () => _stories?.Taken(producer.TransactionalId, known, sender) }
+            ? decision with { Appended = () => _events?.Taken(producer.TransactionalId, known, sender) }
             : decision;
     }
 
@@ -184,7 +184,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
             : Write(aborted, () => aborted.ForEach(SendMarkers), null) with
             {
                 IsDivisible = true,
-                Appended = () => aborted.ForEach(one => _stories?.TimedOut(one)),
+                Appended = () => aborted.ForEach(one => _events?.TimedOut(one)),
             };
     }
 
@@ -200,7 +200,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         CoordinatorDecision round =
             CoordinatorDecision.InBatches(expired.Select(known => CoordinatorRecord.Tombstone(KeyOf(known)))) with
             {
-                Appended = () => expired.ForEach(known => _stories?.Expire(known.TransactionalId)),
+                Appended = () => expired.ForEach(known => _events?.Expire(known.TransactionalId)),
             };
         return round.Records.Count < MaxExpiredPerRound
             ? round

@@ -162,7 +162,7 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
 
     private void CompareObjects(ObjectShape reader, ObjectShape writer, string path)
     {
-        foreach (string name in MessageOrder.Of(writer.Properties.Keys).Where(reader.Properties.ContainsKey))
+        foreach (string name in JavaHashSetOrder.Of(writer.Properties.Keys).Where(reader.Properties.ContainsKey))
         {
             ReportIf(
                 reader.Required.Contains(name) && !writer.Required.Contains(name)
@@ -170,7 +170,7 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
                 "REQUIRED_ATTRIBUTE_ADDED", Limit.Charge($"{path}/required/{name}"));
         }
 
-        foreach (string name in MessageOrder.Of(writer.Properties.Keys.Concat(reader.Properties.Keys)))
+        foreach (string name in JavaHashSetOrder.Of(writer.Properties.Keys.Concat(reader.Properties.Keys)))
         {
             CompareProperty(reader, writer, name, Limit.Charge($"{path}/properties/{name}"));
         }

@@ -29,7 +29,7 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
 
         CompareNumbers(reader, writer, path);
         var (read, written) = (reader.Messages.ToLookup(one => one.Name), writer.Messages.ToLookup(one => one.Name));
-        foreach (ProtoBlock message in MessageOrder.Of(written.Concat(read).Select(same => same.Key))
+        foreach (ProtoBlock message in JavaHashSetOrder.Of(written.Concat(read).Select(same => same.Key))
             .SelectMany(name => written[name]).Where(one => one is { Kind: BlockKind.Message, IsMapEntry: false }))
         {
             string at = $"{path}/{message.Name}";

@@ -47,7 +47,7 @@ internal static class ForcedRebalance
         GroupCoordinator coordinator, string id, Func<GroupShard, CoordinatorDecision> decide) =>
         (await coordinator.Run<string>(id, (shard, deferred) =>
         {
-            shard.Stories.NoteCause(Cause);
+            shard.Events.NoteCause(Cause);
             return decide(shard) with { Committed = () => deferred.Set(id) };
         })).Value is not null;
 }

@@ -127,20 +127,20 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
 
         if (group.State == ClassicState.PreparingRebalance)
         {
-            rebalances.Stories.Progressed(group, member.Facts);
+            rebalances.Events.Progressed(group, member.Facts);
             Update(joining, member);
             return rebalances.TryComplete(group);
         }
 
         RebalanceCause cause = ChangesTopics(joining, member)
             ? SubscriptionChange(group, member)
-            : rebalances.Stories.CauseOf(group, member.Facts, GroupCauses.Requested, "asked for a rebalance");
+            : rebalances.Events.CauseOf(group, member.Facts, GroupCauses.Requested, "asked for a rebalance");
         Update(joining, member);
         return rebalances.Begin(group, cause);
     }
 
     private RebalanceCause SubscriptionChange(ClassicGroup group, ClassicMember member) =>
-        rebalances.Stories.CauseOf(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
+        rebalances.Events.CauseOf(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
 
     // The metadata also holds the owned partitions, which the cooperative assignors change in each rebalance.
     private static bool ChangesTopics(JoinContext joining, ClassicMember member)
@@ -156,7 +156,7 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
     {
         ClassicMember member = NewMember(joining, memberId);
         rebalances.AddMember(joining.Group, member, joining.Response);
-        RebalanceCause joined = rebalances.Stories.Joined(joining.Group, member.Facts);
+        RebalanceCause joined = rebalances.Events.Joined(joining.Group, member.Facts);
         return rebalances.Begin(joining.Group, joined);
     }
 
@@ -173,7 +173,7 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         ClassicRebalances.RespondToSync(old, ClassicResponses.SyncError(ErrorCode.FencedInstanceId));
         group.Replace(old, member);
         bool changesTopics = ChangesTopics(joining, old);
-        RebalanceCause joined = rebalances.Stories.Replaced(group, old.Facts, member.Facts);
+        RebalanceCause joined = rebalances.Events.Replaced(group, old.Facts, member.Facts);
         rebalances.RenewSession(group, member);
 
         // Only the leader watches for new partitions, and it cannot know of those that came while it was away.

@@ -18,12 +18,12 @@ namespace KRaftSharp.Broker.Groups.Classic;
 /// <para>Unlike the other types, a classic group is changed directly, and its record only stores the result. See
 /// "Classic and consumer groups" in docs/internals/groups.md.</para>
 /// </remarks>
-internal sealed class ClassicRebalances(GroupServices services, ShardTimers timers, GroupStories stories)
+internal sealed class ClassicRebalances(GroupServices services, ShardTimers timers, GroupEvents events)
 {
     /// <summary>The session timeout of a new member while its first JoinGroup is parked.</summary>
     private const int NewMemberJoinTimeoutMs = 5 * 60 * 1000;
 
-    public GroupStories Stories => stories;
+    public GroupEvents Events => events;
 
     /// <summary>Starts a rebalance, or tries to complete the one in progress.</summary>
     public CoordinatorDecision Begin(ClassicGroup group, RebalanceCause cause) =>
@@ -75,7 +75,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         RespondToJoin(member, ClassicResponses.JoinError(ErrorCode.UnknownMemberId, member.Id));
         RespondToSync(member, ClassicResponses.SyncError(ErrorCode.UnknownMemberId));
         group.Remove(member.Id);
-        return stories.Removed(group, member.Facts);
+        return events.Removed(group, member.Facts);
     }
 
     public void CancelSessionTimer(ClassicGroup group, string memberId) =>
@@ -111,7 +111,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         timers.Cancel(SyncKey(group.Id));
-        stories.Begin(group, cause);
+        events.Begin(group, cause);
         bool isFirst = group.IsEmpty;
         group.TransitionTo(ClassicState.PreparingRebalance, services.WallClockMs);
         if (!isFirst)
@@ -146,7 +146,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         group.TransitionTo(ClassicState.Stable, services.WallClockMs);
-        stories.End(group);
+        events.End(group);
         foreach (ClassicMember member in group.Members)
         {
             member.Assignment = assignments.GetValueOrDefault(member.Id);
@@ -245,7 +245,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         foreach (ClassicMember absent in
             group.Members.Where(member => !member.IsAwaitingJoin && member.InstanceId is null).ToArray())
         {
-            stories.ExpectLate();
+            events.ExpectLate();
             Remove(group, absent);
         }
 
@@ -256,10 +256,10 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         }
 
         group.NextGeneration(services.WallClockMs);
-        stories.Progressed(group, null);
+        events.Progressed(group, null);
         if (group.IsEmpty)
         {
-            stories.End(group);
+            events.End(group);
             return new CoordinatorDecision([group.Record()]) { IsReplayed = false };
         }
 
@@ -284,7 +284,7 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
             return CoordinatorDecision.Nothing;
         }
 
-        stories.ExpectLate();
+        events.ExpectLate();
         List<RebalanceCause> removals = [];
         foreach (string memberId in group.PendingSync.ToArray())
         {

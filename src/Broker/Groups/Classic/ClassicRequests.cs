@@ -146,7 +146,7 @@ internal sealed class ClassicRequests(ClassicRebalances rebalances)
             }
         }
 
-        rebalances.Stories.Progressed(group, group.FactsOf(request.MemberId));
+        rebalances.Events.Progressed(group, group.FactsOf(request.MemberId));
         int generation = group.Generation;
         return new CoordinatorDecision([group.Record(assignments)])
         {

@@ -21,7 +21,7 @@ internal sealed class CommonProtocols
         Invariant.Require(names.Count > 0, "members of a group share a protocol");
         Dictionary<string, int> votes = members.Select(member => NamesOf(member.Protocols).First(names.Contains))
             .CountBy(static name => name, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
-        return HashOrder.Of(votes.Keys).MaxBy(name => votes[name])!;
+        return JavaHashOrder.Of(votes.Keys).MaxBy(name => votes[name])!;
     }
 
     public void Add(ClassicMember member) => _names?.IntersectWith(NamesOf(member.Protocols));

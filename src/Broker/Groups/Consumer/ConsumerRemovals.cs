@@ -50,7 +50,7 @@ internal sealed class ConsumerRemovals(
         ConsumerDraft draft, IReadOnlyCollection<ConsumerMember> leaving, Action? committed)
     {
         ConsumerGroup group = draft.Group;
-        rebalances.Stories.ExpectConversion();
+        rebalances.Events.ExpectConversion();
         ClassicGroup classic = GroupConversion.Downgrade(group, leaving, services.Image().Topics, services.WallClockMs);
         return new CoordinatorDecision([.. draft.Records, .. group.Tombstones(), classic.Record()])
         {
@@ -59,7 +59,7 @@ internal sealed class ConsumerRemovals(
                 Cancel(group.Id, group.Members.Values);
                 adopt(classic);
                 rebalances.Resume(classic);
-                rebalances.Prepare(classic, rebalances.Stories.NotedCause ?? RebalanceCause.Coordinator);
+                rebalances.Prepare(classic, rebalances.Events.NotedCause ?? RebalanceCause.Coordinator);
             },
             Committed = committed,
         };

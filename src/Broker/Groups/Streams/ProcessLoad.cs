@@ -41,7 +41,7 @@ internal sealed class ProcessLoad
         if (_byLoad is null)
         {
             _byLoad = new BinaryHeap<(string Member, int Count)>((one, other) => one.Count.CompareTo(other.Count));
-            foreach (string memberId in HashOrder.Of(_members))
+            foreach (string memberId in JavaHashOrder.Of(_members))
             {
                 _byLoad.Add((memberId, _counts[memberId]));
             }

@@ -42,7 +42,7 @@ internal sealed class StickyTaskAssignor
             AddCandidates(candidates, member);
         }
 
-        _processOrder = [.. HashOrder.OfComputeIfAbsent(
+        _processOrder = [.. JavaHashOrder.OfComputeIfAbsent(
             input.Members.Select(member => member.ProcessId), input.Members.Count).Select(id => _processes[id])];
         _previousStandby = candidates.ToDictionary(task => task.Key, task => task.Value
             .OrderBy(candidate => !candidate.IsStandby).ThenByDescending(candidate => candidate.Offset)

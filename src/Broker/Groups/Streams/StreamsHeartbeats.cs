@@ -18,7 +18,7 @@ namespace KRaftSharp.Broker.Groups.Streams;
 /// the topology exist. See "Streams groups" in docs/internals/groups.md.</para>
 /// </remarks>
 internal sealed class StreamsHeartbeats(
-    GroupServices services, ShardTimers timers, Func<string, StreamsGroup?> find, GroupStories stories)
+    GroupServices services, ShardTimers timers, Func<string, StreamsGroup?> find, GroupEvents events)
 {
     /// <summary>The connection on which each member last received its tasks. A reconnect or coordinator change can lose
     /// that response, so the tasks are sent again. Kafka does not resend them, which can leave tasks idle.</summary>
@@ -366,7 +366,7 @@ internal sealed class StreamsHeartbeats(
     /// <param name="epoch">Fences the member only if it is still in this epoch. Null matches any epoch.</param>
     private CoordinatorDecision Fence(string groupId, string memberId, int? epoch)
     {
-        stories.ExpectLate(epoch is not null);
+        events.ExpectLate(epoch is not null);
         return find(groupId) is { } group && group.Members.TryGetValue(memberId, out StreamsMember? member)
             && (epoch is null || member.Epoch == epoch)
                 ? new CoordinatorDecision(StreamsMembers.Removal(group, member))

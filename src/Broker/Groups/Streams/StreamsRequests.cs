@@ -8,9 +8,9 @@ namespace KRaftSharp.Broker.Groups.Streams;
 
 /// <summary>Routes a shard's streams requests to their group, and creates the group if needed.</summary>
 internal sealed class StreamsRequests(
-    GroupServices services, ShardTimers timers, Func<string, Group?> find, GroupStories stories)
+    GroupServices services, ShardTimers timers, Func<string, Group?> find, GroupEvents events)
 {
-    private readonly StreamsHeartbeats _heartbeats = new(services, timers, id => find(id) as StreamsGroup, stories);
+    private readonly StreamsHeartbeats _heartbeats = new(services, timers, id => find(id) as StreamsGroup, events);
 
     /// <summary>Handles a heartbeat that passed <see cref="StreamsHeartbeatChecks"/>.</summary>
     public CoordinatorDecision Heartbeat(

@@ -31,7 +31,7 @@ internal static class StreamsTargets
             members[updated.Id] = updated;
         }
 
-        string[] order = [.. HashOrder.Of(members.Keys)];
+        string[] order = [.. JavaHashOrder.Of(members.Keys)];
         IReadOnlyDictionary<string, TaskAssignment> targets = topology is { IsReady: true, Subtopologies: { } parts }
             ? StickyTaskAssignor.Assign(new TaskAssignmentInput(
                 [.. order.Select(id => new TaskAssignmentInput.Member(

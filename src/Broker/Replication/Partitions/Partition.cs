@@ -426,6 +426,6 @@ public sealed partial class Partition
     {
         (ReplicaView before, _view) = (_view, ReplicaView.Of(_state));
         _followerGates.AddChange(Log);
-        _services.AwaitJoiners(before, _view);
+        _services.ShortenJoinersPolls(before, _view);
     }
 }

@@ -79,7 +79,7 @@ internal sealed class PartitionServices
     /// <summary>Shortens the polls of the followers that have just joined the ISR. Such a follower moves the partition
     /// to its fetcher for in-sync replicas. That fetcher's parked request does not name the partition, so it has to
     /// return soon.</summary>
-    public void AwaitJoiners(ReplicaView before, ReplicaView now)
+    public void ShortenJoinersPolls(ReplicaView before, ReplicaView now)
     {
         foreach (int id in before.IsLeader && now.IsLeader ? now.Isr.Except(before.Isr) : [])
         {

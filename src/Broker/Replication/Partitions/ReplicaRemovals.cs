@@ -37,7 +37,7 @@ internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
 
     /// <summary>Returns the offset after the leader's last removal, which it sends with the records that it has just
     /// read. Returns null for a follower that is in sync, which needs none.</summary>
-    public static long? ToTell(PartitionLog log, long fetchOffset) =>
+    public static long? RemovedToFor(PartitionLog log, long fetchOffset) =>
         fetchOffset < log.RemovedTo || (log.Options.IsCompacted && fetchOffset < log.HighWatermark)
             ? log.RemovedTo
             : null;

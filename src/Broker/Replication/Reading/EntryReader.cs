@@ -147,7 +147,7 @@ internal static class EntryReader
             }
         }
 
-        result.RemovedTo = fetch.IsFollower ? ReplicaRemovals.ToTell(log, entry.FetchOffset) : null;
+        result.RemovedTo = fetch.IsFollower ? ReplicaRemovals.RemovedToFor(log, entry.FetchOffset) : null;
 
         // After a role or epoch change the log may have been truncated, so the records cannot be trusted.
         ReplicaView after = partition.View;

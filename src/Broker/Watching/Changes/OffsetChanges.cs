@@ -60,7 +60,7 @@ internal static class OffsetChanges
             leave.Members.Select((one, index) => new Change(
                 Change.OfGroup(leave.GroupId), Remove, Change.KeyAt(index), EventLog.Cut(one.GroupInstanceId))
             {
-                IsIdle = true, // the story of the group tells a success
+                IsIdle = true, // GroupEvents reports a success
             }),
         _ => null,
     };

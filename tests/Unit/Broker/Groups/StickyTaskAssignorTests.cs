@@ -35,7 +35,7 @@ public sealed class StickyTaskAssignorTests
         Assert.Empty(StickyTaskAssignor.Assign(new TaskAssignmentInput([], [], 1)));
 
     private static TaskAssignmentInput Input(JsonElement line) => new(
-        [.. HashOrder.Of([.. line.GetProperty("members").EnumerateArray()
+        [.. JavaHashOrder.Of([.. line.GetProperty("members").EnumerateArray()
                 .Select(member => member.GetProperty("id").GetString()!)])
             .Select(id => Member(line.GetProperty("members").EnumerateArray()
                 .Single(member => member.GetProperty("id").GetString() == id)))],

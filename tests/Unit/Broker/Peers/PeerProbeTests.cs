@@ -52,7 +52,7 @@ public sealed class PeerProbeTests
         Assert.Equal((_time.GetTimestamp() - 2000, 2), (probe.FailingSince, probe.State.SilentRounds));
         _channel.Pending.Dequeue()(new RpcResult(RpcStatus.Ok, null, 0, null));
         Assert.Empty(_channel.Pending);
-        Assert.Equal(new PeerState(2) { SendsNoTime = true }, probe.State);
+        Assert.Equal(new PeerClock(2) { SendsNoTime = true }, probe.State);
     }
 
     private Task<PeerSilence?> RespondAsync(PeerProbe probe, RpcStatus status, TimeSpan delay = default)

@@ -6,14 +6,14 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Broker.Groups;
 
 /// <summary>Derives the events of a consumer, share or streams group from the records that its coordinator writes, and
-/// passes them to the <see cref="GroupStories"/>.</summary>
+/// passes them to the <see cref="GroupEvents"/>.</summary>
 /// <remarks>These groups change only by the replay of records. A new member's record becomes "joined", and the record
 /// of a new epoch begins a rebalance. So no code that changes such a group can forget its event.</remarks>
-internal static class RecordStories
+internal static class ReplayEvents
 {
     /// <summary>Applies one record, and reports what it has changed.</summary>
     public static void Replay<T>(
-        GroupStories stories, T group, ICoordinatorRecord key, ICoordinatorRecord? value,
+        GroupEvents events, T group, ICoordinatorRecord key, ICoordinatorRecord? value,
         Action<T, ICoordinatorRecord, ICoordinatorRecord?> replay)
         where T : Group
     {
@@ -22,40 +22,40 @@ internal static class RecordStories
         replay(group, key, value);
         if (defined is not null)
         {
-            TellMember(stories, group, before, group.FactsOf(defined));
+            TellMember(events, group, before, group.FactsOf(defined));
         }
         else if (key is ConsumerGroupMetadataKey or ShareGroupMetadataKey or StreamsGroupMetadataKey)
         {
-            stories.BeginEpoch(group);
+            events.BeginEpoch(group);
             if (group.IsEmpty)
             {
-                stories.End(group);
+                events.End(group);
             }
         }
         else if (value is not null && MemberAssignedBy(key) is { } assigned)
         {
-            stories.Progressed(group, group.FactsOf(assigned));
+            events.Progressed(group, group.FactsOf(assigned));
             if (group.IsSettled)
             {
-                stories.End(group);
+                events.End(group);
             }
         }
     }
 
-    private static void TellMember(GroupStories stories, Group group, MemberFacts? before, MemberFacts? after)
+    private static void TellMember(GroupEvents events, Group group, MemberFacts? before, MemberFacts? after)
     {
         if (before is null && after is not null)
         {
-            stories.Joined(group, after);
+            events.Joined(group, after);
         }
         else if (after is not null)
         {
-            stories.NoteCause(
-                stories.CauseOf(group, after, GroupCauses.Subscription, "changed its subscription or its settings"));
+            events.NoteCause(
+                events.CauseOf(group, after, GroupCauses.Subscription, "changed its subscription or its settings"));
         }
         else if (before is not null)
         {
-            stories.Removed(group, before);
+            events.Removed(group, before);
         }
     }
 

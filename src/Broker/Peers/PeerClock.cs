@@ -4,7 +4,7 @@ namespace KRaftSharp.Broker.Peers;
 
 /// <summary>The last reading of another node's clock: one row of the table that <see cref="PeerWatch"/>
 /// publishes.</summary>
-internal sealed record PeerState(int Node)
+internal sealed record PeerClock(int Node)
 {
     /// <summary>The other node's wall-clock time minus this node's monotonic time, or null if it has not told its time.
     /// Adding the monotonic time to it gives that node's present time.</summary>

@@ -1,7 +1,7 @@
 namespace KRaftSharp.Schemas.Core;
 
 /// <summary>The order in which Confluent's registry reports names: that of a Java hash set.</summary>
-internal static class MessageOrder
+internal static class JavaHashSetOrder
 {
     public static IEnumerable<string> Of(IEnumerable<string> names)
     {

@@ -11,10 +11,10 @@ namespace KRaftSharp.Broker.Groups.Core;
 /// gets an event such as "billing-1 was removed, because it sent no heartbeat within its session timeout". The
 /// rebalance that follows ends with "rebalanced to 3 members", its duration and its cause.</para>
 /// <para>The code that removes a member often does not know why. So an operation first notes its circumstances
-/// (<see cref="Hear"/>, <see cref="ExpectLate"/>), and they hold until the shard's next operation. Classic groups call
-/// this class directly, and the other types through <see cref="RecordStories"/>.</para>
+/// (<see cref="NoteRequest"/>, <see cref="ExpectLate"/>), and they hold until the shard's next operation. Classic
+/// groups call this class directly, and the other types through <see cref="ReplayEvents"/>.</para>
 /// </remarks>
-internal sealed class GroupStories(GroupServices services, ShardTimers timers)
+internal sealed class GroupEvents(GroupServices services, ShardTimers timers)
 {
     // A rebalance that lasts longer than this gets an event while it still runs. The time is longer than the two
     // heartbeats that a rebalance of the consumer protocol takes.
@@ -41,13 +41,13 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
 
     /// <summary>Notes that the current operation serves a member's request, and is not that of a timer.</summary>
     /// <param name="reason">The reason that the client has sent (KIP-800).</param>
-    public void Hear(string? user, string? reason = null) =>
+    public void NoteRequest(string? user, string? reason = null) =>
         _now = _now with { IsRequest = true, User = user, Reason = string.IsNullOrEmpty(reason) ? null : reason };
 
     /// <summary>Notes a request to leave, which a tool can send for any member.</summary>
-    public void HearLeave(Actor sender, string? reason)
+    public void NoteLeave(Actor sender, string? reason)
     {
-        Hear(sender.User, reason);
+        NoteRequest(sender.User, reason);
         _now.Remover = sender;
     }
 
@@ -178,7 +178,7 @@ internal sealed class GroupStories(GroupServices services, ShardTimers timers)
         services.Events.Add(told, RebalancePace, group.Id);
     }
 
-    private static string TimerOf(string groupId) => $"story {groupId}";
+    private static string TimerOf(string groupId) => $"slow rebalance {groupId}";
 
     // Kafka counts the ends of classic rebalances, and each new epoch of the other groups.
     private void Count(Group group, bool isEnd)

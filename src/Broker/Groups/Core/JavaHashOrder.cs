@@ -2,7 +2,7 @@ namespace KRaftSharp.Broker.Groups.Core;
 
 /// <summary>Reproduces the iteration order of a java.util.HashMap with string keys. Kafka breaks ties in this order,
 /// and an assignment must not change when another coordinator takes over.</summary>
-internal static class HashOrder
+internal static class JavaHashOrder
 {
     private const int DefaultCapacity = 16;
 

@@ -4,7 +4,7 @@ namespace KRaftSharp.Broker.Transactions;
 
 /// <summary>Writes the events that tell an operator why a producer has lost its transaction: another producer took its
 /// id, the transaction timed out, or the id expired. Each shard has one, on its strand.</summary>
-internal sealed class TransactionStories(EventLog events)
+internal sealed class TransactionEvents(EventLog events)
 {
     private const string Expired = "expired";
 

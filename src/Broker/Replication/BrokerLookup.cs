@@ -6,7 +6,7 @@ namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Looks up brokers in the latest metadata: whether one may join an ISR, and at which address its followers
 /// reach it. Thread-safe.</summary>
-internal sealed class BrokerDirectory(string interBrokerListener, Func<long> localBrokerEpoch) : IReplicaEligibility
+internal sealed class BrokerLookup(string interBrokerListener, Func<long> localBrokerEpoch) : IReplicaEligibility
 {
     private volatile ClusterImage _cluster = ClusterImage.Empty;
 

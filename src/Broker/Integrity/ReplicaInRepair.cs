@@ -6,7 +6,7 @@ namespace KRaftSharp.Broker.Integrity;
 
 /// <summary>A replica that is being repaired. A repair runs outside the partition's strand, because it reads and waits
 /// for long. This type runs its short steps on that strand, and each call continues off the strand again.</summary>
-internal sealed record RepairedReplica(Partition Partition, RepairServices Services, SlicePacer Pacer)
+internal sealed record ReplicaInRepair(Partition Partition, RepairServices Services, SlicePacer Pacer)
 {
     // The wait after the replica has left the ISR. When the repaired log is served again, it takes its role from this
     // broker's metadata, which should name the new leader by then.

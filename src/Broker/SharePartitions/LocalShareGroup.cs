@@ -12,7 +12,7 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// the fetches that wait for records.</summary>
 /// <remarks>All of it runs on one strand, so a fetch reads and acquires records in one step, and two members cannot get
 /// the same ones. The group's members and their assignment are not here, but in its coordinator.</remarks>
-internal sealed class GroupShares
+internal sealed class LocalShareGroup
 {
     private const string VersionFeature = "share.version";
     private const short DeadLetterFeatureLevel = 2;
@@ -23,7 +23,7 @@ internal sealed class GroupShares
     private readonly List<ShareFetchOperation> _waiting = [];
     private (ConfigsImage Configs, FeaturesImage Features, ShareGroupOptions Settings)? _options;
 
-    public GroupShares(string groupId, ShareServices services)
+    public LocalShareGroup(string groupId, ShareServices services)
     {
         GroupId = groupId;
         Services = services;

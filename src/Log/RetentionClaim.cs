@@ -16,16 +16,24 @@ namespace KRaftSharp.Log;
 internal sealed class RetentionClaim(LogState log, LogFlusher flusher, Action<Action> post)
 {
     private LogSegment[] _claimed = [];
+
+    // The current run has found the segments below this offset due for deletion.
     private long _dueEnd;
+
+    // During a second run, the manifest lists the segments below this offset as leaving. Otherwise it is 0.
     private long _listedEnd;
+
+    // The rules for the second run.
     private Func<int>? _again;
     private bool _isCancelled;
 
     /// <summary>Completes when the last claim is in the manifest, or has failed.</summary>
     public Task Listing { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Runs rules that ask <see cref="Admit"/> before each deletion, and returns their result.</summary>
-    /// <param name="areAll">False for a part of the rules, which must not take the second run from all.</param>
+    /// <summary>Runs retention rules, which ask <see cref="Admit"/> before each deletion, and returns their result: the
+    /// number of deleted segments.</summary>
+    /// <param name="areAll">False if these are only some of the rules. They then do not replace the rules of a second
+    /// run that is already pending, or that run would delete less than was claimed.</param>
     public int Run(Func<int> rules, bool areAll)
     {
         _dueEnd = 0;
@@ -65,7 +73,9 @@ internal sealed class RetentionClaim(LogState log, LogFlusher flusher, Action<Ac
         Array.ForEach(_claimed, static segment => segment.IsLeaving = true);
         if (Array.Exists(_claimed, static segment => segment.Aborted.IsChanged))
         {
-            _ = flusher.Start(); // A later flush could write the index while its file is renamed.
+            // Flush the changed index of aborted transactions now. A later flush could write it while the deletion
+            // renames its file.
+            _ = flusher.Start();
         }
 
         try

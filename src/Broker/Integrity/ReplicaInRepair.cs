@@ -21,6 +21,8 @@ internal sealed record ReplicaInRepair(Partition Partition, RepairServices Servi
     /// <summary>True if no attempt has ended since the damage has changed.</summary>
     public bool HasNewDamage => !State.HasTried(Partition.Log.Damage);
 
+    /// <summary>Changes the repair state on the strand. The pause of the pacer that follows, for 0 bytes, is what takes
+    /// the caller off the strand again.</summary>
     public async Task ChangeAsync(Func<RepairState, RepairState> change)
     {
         TaskCompletionSource changed = new();
@@ -29,6 +31,8 @@ internal sealed record ReplicaInRepair(Partition Partition, RepairServices Servi
         await Pacer.NextSliceAsync(0);
     }
 
+    /// <summary>Runs a step that changes the log on the strand, where it may flush. <see cref="CleanerTarget"/> only
+    /// serves to turn that post into a task; no cleaner takes part.</summary>
     public async Task<bool> RunAsync(Func<bool> step)
     {
         bool result = await new CleanerTarget(Partition.Log, Partition.PostFlushing).RunAsync(step);
@@ -36,7 +40,11 @@ internal sealed record ReplicaInRepair(Partition Partition, RepairServices Servi
         return result;
     }
 
-    /// <summary>Asks to leave the ISR. If the controller refuses, the repair goes on all the same.</summary>
+    /// <summary>Marks the replica as unfit, and asks the controller to take it out of the ISR. If the controller
+    /// refuses, the repair goes on all the same.</summary>
+    /// <param name="holder">See <see cref="RepairState.Holder"/>.</param>
+    /// <param name="asks">False to only mark the replica, because it is neither in the ISR nor an eligible
+    /// leader.</param>
     public async Task StepBackAsync(StepBackCause cause, int? holder = null, bool asks = true)
     {
         await ChangeAsync(state => state with { Cause = cause, Holder = holder });

@@ -24,6 +24,7 @@ internal sealed class ShareGroups(ShareServices services) : IMetadataSubscriber
         ShareResult response = await completion.Task;
         if (response.Error == ErrorCode.ShareSessionLimitReached && request.Fetch is { MaxWaitMs: > 0 } fetch)
         {
+            // A client fetches again as soon as it has the response, so an immediate refusal would make it spin.
             await services.Time.DelayAsync(fetch.MaxWaitMs);
         }
 

@@ -4,7 +4,8 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Cli.Backups;
 
-/// <summary>Names the records that the cluster knows to have lost. No read shows a lost end of a log.</summary>
+/// <summary>Warns the user of a backup about records that the cluster knows to have lost. A log that has lost its end
+/// just looks shorter to a reader, so this asks the cluster's health.</summary>
 internal static class KnownLosses
 {
     public static async Task WarnAsync(ToolContext context, CancellationToken cancellation)

@@ -7,7 +7,8 @@ namespace KRaftSharp.Cli.Manifests;
 /// <summary>Has a cluster validate or execute the steps of a plan.</summary>
 internal sealed class StepSender(KafkaAdmin admin, List<Step> steps, bool validateOnly, CancellationToken cancellation)
 {
-    // A controller writes at most 10,000 records for a request.
+    // A controller writes at most 10,000 records for a request. This is half of that, because a batch can exceed it by
+    // the records of its first step.
     private const int MaxRecords = 5000;
     private const int AssumedPartitions = 100;
 

@@ -27,10 +27,11 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
     public IndexEntry? Last =>
         _tail is { Count: > 0 and int count } tail ? IndexEntry.At(tail.Bytes, count - 1, entrySize) : null;
 
-    /// <summary>True while all entries stay in memory, because the file is not theirs.</summary>
+    /// <summary>True while all entries stay in memory, because they are being built anew, and a file at
+    /// <see cref="Path"/> still has the old ones.</summary>
     public bool IsDetached { get; private set; }
 
-    /// <summary>True if the file has writes that no flush has taken on.</summary>
+    /// <summary>True if the file was written after the last flush of it began.</summary>
     public bool IsDirty { get; set; }
 
     /// <summary>Reads the end of the file. Returns false if it is missing or unreadable.</summary>
@@ -48,7 +49,8 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         return true;
     }
 
-    /// <summary>Searches for a key or a value. Any thread that holds the segment.</summary>
+    /// <summary>Searches for a key or a value. The <see cref="OffsetIndex"/> maps offsets to positions in the segment,
+    /// and the <see cref="TimeIndex"/> timestamps to offsets. Any thread that holds the segment.</summary>
     /// <exception cref="StorageException">The disk failed.</exception>
     public IndexSearch Find(long target, bool isByValue = false)
     {
@@ -58,7 +60,8 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         search.Narrow(tail.Bytes.AsSpan(0, count * entrySize), tail.First);
         if (!search.IsDone)
         {
-            // The name passes to another file only after the pin, so the pin is read last.
+            // The path may by now name the index of a segment that has replaced this one. Pin is always called before
+            // that happens, so open the path first, and then prefer the pinned file if there is one.
             using IStorageFile? named = storage.TryOpen(Path, StorageOpenMode.Read);
             if ((_pinned ?? named) is { } file)
             {
@@ -159,7 +162,8 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         Seal();
     }
 
-    /// <summary>Opens the file for the segment's last readers, before it loses its name.</summary>
+    /// <summary>Opens the file before it is renamed or deleted, so that the remaining readers of the segment can still
+    /// search it.</summary>
     public void Pin() => _pinned ??= _tail.First > 0 ? storage.TryOpen(Path, StorageOpenMode.Read) : null;
 
     public void Dispose() => _pinned?.Dispose();
@@ -209,7 +213,8 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
         return file.Read(tail.Bytes, (long)tail.First * entrySize) == tail.Bytes.Length ? tail : null;
     }
 
-    /// <summary>The last entries. One that a reader can see never changes.</summary>
+    /// <summary>The last entries, in memory. An entry below <c>Count</c> never changes, so readers need no lock.
+    /// </summary>
     /// <param name="First">The slot of the first one.</param>
     private sealed record Tail(int First, byte[] Bytes)
     {

@@ -3,7 +3,8 @@ namespace KRaftSharp.Log.Segments;
 /// <summary>The content of a <see cref="SegmentManifest"/>.</summary>
 internal sealed class ListedSegments
 {
-    /// <summary>The closed segments, by their base offsets.</summary>
+    /// <summary>The closed segments by their base offsets, each with its size in bytes and its
+    /// <see cref="LogSegment.OffsetSum"/>.</summary>
     public SortedDictionary<long, (long Size, long? OffsetSum)> Closed { get; } = [];
 
     /// <summary>The segments that a crash may have left in any state.</summary>
@@ -12,13 +13,15 @@ internal sealed class ListedSegments
     /// <summary>The offset below which the log has no other segments. Older releases do not write it.</summary>
     public long ActiveOffset { get; set; }
 
-    /// <summary>The end of the removed tombstones and markers. Null if Kafka or an older release has compacted last.
-    /// </summary>
+    /// <summary>The stored <see cref="PartitionLog.RemovedTo"/>: the offset after the last tombstone or transaction
+    /// marker that compaction has removed. Null if Kafka or an older release has compacted last.</summary>
     public long? RemovedTo { get; set; }
 
-    /// <summary>True if the file has any line, even an outdated one.</summary>
+    /// <summary>True if the file has any line, even one that is ignored because the log was compacted after it was
+    /// written.</summary>
     public bool HasLines { get; set; }
 
+    /// <summary>True if, by this list, a segment with this base offset does not belong to the log.</summary>
     public bool Excludes(long baseOffset) =>
         baseOffset < ActiveOffset && !Closed.ContainsKey(baseOffset) && !Leaving.Contains(baseOffset);
 }

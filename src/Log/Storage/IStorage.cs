@@ -30,7 +30,7 @@ public interface IStorage
     /// <summary>Creates and opens a new file for its owner only.</summary>
     IStorageFile CreatePrivate(string path) => Open(path, StorageOpenMode.CreateOrTruncate);
 
-    /// <summary>Returns the size of a file and the time of its last write, which only a real disk has.</summary>
+    /// <summary>Returns the size of a file and the time of its last write. Only a real disk knows that time.</summary>
     (long Size, DateTimeOffset WrittenAt) InfoOf(string path)
     {
         using IStorageFile file = Open(path, StorageOpenMode.Read);
@@ -67,8 +67,9 @@ public interface IStorage
     /// <summary>Deletes a directory recursively if it exists.</summary>
     void DeleteDirectory(string path);
 
-    /// <summary>Runs a deletion of files or directories that nothing waits for. A disk may delete the large files
-    /// first, at its own pace, and then call back on any thread. At a shutdown, it may not call back.</summary>
+    /// <summary>Runs a deletion of files or directories that nothing waits for. An implementation may first delete the
+    /// large files at its own pace, and then call <paramref name="delete"/> on any thread. At a shutdown, it may never
+    /// call it.</summary>
     void DeleteAtLeisure(IReadOnlyList<string> paths, Action delete) => delete();
 
     /// <summary>Makes creations, renames and deletions in the directory durable.</summary>

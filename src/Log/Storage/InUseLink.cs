@@ -2,8 +2,8 @@ namespace KRaftSharp.Log.Storage;
 
 /// <summary>A symbolic link that keeps Apache Kafka from opening a log while this process lives. Linux only.</summary>
 /// <remarks>Kafka writes to the metadata log before it takes a <see cref="DirectoryLock"/>. Still earlier it lists the
-/// producer snapshots, and exits at a name that is no offset. It skips a dangling link, so a killed node leaves nothing
-/// to clean up.</remarks>
+/// producer snapshots, and exits at a name that is no offset. It skips a dangling link. This link points into
+/// /proc/PID, so it dangles when the process ends, and a killed node leaves nothing to clean up.</remarks>
 public sealed class InUseLink : IDisposable
 {
     public const string Name = "in-use-by-kraftsharp" + SegmentFiles.ProducerSnapshot;

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Log.Storage;
 
-/// <summary>A disk failure. The file's owner takes it offline and never retries.</summary>
+/// <summary>A failed file operation. As a rule, the file's owner goes offline and does not retry. Some callers handle a
+/// <see cref="Kind"/> that is no failure of the disk, such as a missing file or a lack of space.</summary>
 public sealed class StorageException : IOException
 {
     public StorageException()

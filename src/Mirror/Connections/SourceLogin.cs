@@ -4,11 +4,11 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Mirror.Connections;
 
-/// <summary>The client properties for a source, with the content of each file that they name. All of it is secret, so
-/// this is no record, which would print its members.</summary>
+/// <summary>The client properties with which a mirror logs in to its source cluster, and the content of each file that
+/// they name. All of it is secret, so this is a class: a C# record would print its members.</summary>
 internal sealed class SourceLogin(Dictionary<string, string> properties, Dictionary<string, byte[]> files)
 {
-    /// <summary>The limit for its JSON. Every node keeps every login in its metadata.</summary>
+    /// <summary>The limit for the size of a serialized login. Every node keeps every login in its metadata.</summary>
     public const int MaxBytes = 1024 * 1024;
 
     public Dictionary<string, string> Properties => properties;
@@ -16,8 +16,9 @@ internal sealed class SourceLogin(Dictionary<string, string> properties, Diction
     /// <summary>The files by the paths that the properties have.</summary>
     public Dictionary<string, byte[]> Files => files;
 
-    /// <summary>Completes a properties file on the user's machine: applies its own config providers, and reads its
-    /// files. Other variables stay, for the providers of the nodes.</summary>
+    /// <summary>Makes a login from a properties file, on the user's machine. It resolves the variables of the config
+    /// providers that the file itself declares, and reads the files that it names. Variables of other providers stay in
+    /// the values, for the nodes to resolve.</summary>
     /// <param name="warn">Receives the error of a file. A node rejects the login if it needs that file.</param>
     /// <exception cref="ConfigProviderException">A provider cannot read a value.</exception>
     public static SourceLogin Read(IReadOnlyDictionary<string, string> written, Action<string> warn)

@@ -31,7 +31,8 @@ internal static class TopicSubscriptions
     {
         if (Re2Syntax.Translate(regex, out _) is not { } translated)
         {
-            return ImmutableSortedSet<string>.Empty; // written by another version
+            // A heartbeat with such a pattern is rejected, so Apache Kafka or another release has stored this one.
+            return ImmutableSortedSet<string>.Empty;
         }
 
         Regex compiled = Compile(translated);

@@ -10,7 +10,7 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Handlers.Configs;
 
 /// <summary>DescribeConfigs v1-4: topics, this broker and its loggers, the defaults of all brokers, groups, client
-/// metrics. v1 synonyms; v3 types and documentation.</summary>
+/// metrics. New in v1: synonyms; v3: types and documentation.</summary>
 internal sealed class DescribeConfigsHandler(
     EffectiveConfigs configs, Func<MetadataImage> image, NodeLoggers loggers, int nodeId) : IRequestHandler
 {

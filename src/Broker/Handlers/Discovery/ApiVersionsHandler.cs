@@ -6,8 +6,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Discovery;
 
-/// <summary>ApiVersions v0-5, served from the handler table. v3 client software (KIP-511) and features (KIP-584); v4
-/// features with minimum level 0 (KIP-1022); v5 the expected cluster id and node id.</summary>
+/// <summary>ApiVersions v0-5, served from the handler table. New in v3: client software (KIP-511) and features
+/// (KIP-584); v4: features with minimum level 0 (KIP-1022); v5: the expected cluster id and node id.</summary>
 internal sealed class ApiVersionsHandler(
     HandlerTable table, Func<MetadataImage> image, Func<short> kraftVersion, string clusterId, int nodeId)
     : IRequestHandler

@@ -6,8 +6,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Discovery;
 
-/// <summary>DescribeCluster v0-2 (KIP-700). v1 endpoint type, which must match the listener (KIP-919); v2 fenced
-/// brokers.</summary>
+/// <summary>DescribeCluster v0-2 (KIP-700). New in v1: endpoint type, which must match the listener (KIP-919); v2:
+/// fenced brokers.</summary>
 internal sealed class DescribeClusterHandler(
     ListenerKind kind, string clusterId, Func<MetadataImage> image, Func<int?> controllerId) : IRequestHandler
 {

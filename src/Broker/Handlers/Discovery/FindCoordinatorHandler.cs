@@ -8,8 +8,8 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Discovery;
 
-/// <summary>FindCoordinator v0-6: the leader of the partition that stores a key's state. v1 transactions; v4 several
-/// keys; v6 share groups.</summary>
+/// <summary>FindCoordinator v0-6: the leader of the partition that stores a key's state. New in v1: transactions; v4:
+/// several keys; v6: share groups.</summary>
 /// <param name="served">The internal topics that have a coordinator. Other keys get COORDINATOR_NOT_AVAILABLE.</param>
 internal sealed class FindCoordinatorHandler(
     Func<MetadataImage> image, TopicCreator topics, IReadOnlyCollection<string> served) : IRequestHandler

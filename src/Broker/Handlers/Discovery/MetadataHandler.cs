@@ -6,11 +6,9 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Discovery;
 
-/// <summary>
-/// Metadata v0-13. v1 controller, racks, null for all topics; v2 cluster id; v4 auto-creation flag; v5 offline
-/// replicas; v6 LISTENER_NOT_FOUND; v7 leader epochs; v8 authorized operations; v10 topic ids in the response, v12 in
-/// the request; v13 top-level error.
-/// </summary>
+/// <summary>Metadata v0-13. New in v1: controller, racks, null for all topics; v2: cluster id; v4: auto-creation flag;
+/// v5: offline replicas; v6: LISTENER_NOT_FOUND; v7: leader epochs; v8: authorized operations; v10: topic ids in the
+/// response, v12 in the request; v13: top-level error.</summary>
 internal sealed class MetadataHandler(
     Func<MetadataImage> image, string clusterId, int nodeId, TopicAutoCreator creator) : IRequestHandler
 {

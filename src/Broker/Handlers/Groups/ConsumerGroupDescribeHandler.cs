@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>ConsumerGroupDescribe v0-1 (KIP-848). v1 member types.</summary>
+/// <summary>ConsumerGroupDescribe v0-1 (KIP-848). New in v1: member types.</summary>
 internal sealed class ConsumerGroupDescribeHandler(GroupAdmin groups) : IFeatureHandler
 {
     public bool IsEnabled => groups.ServesConsumerProtocol;

@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>ConsumerGroupHeartbeat v0-1 (KIP-848). v1 regular expressions, and member ids that clients choose.
+/// <summary>ConsumerGroupHeartbeat v0-1 (KIP-848). New in v1: regular expressions, and member ids that clients choose.
 /// </summary>
 internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups) : IFeatureHandler
 {
@@ -14,6 +14,8 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups) : I
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var heartbeat = (ConsumerGroupHeartbeatRequest)request;
+
+        // The coordinator would compile the pattern, and a complex one would cost it much memory and time.
         return heartbeat.SubscribedTopicRegex is { } regex && PatternCost.Check(regex) is { } reason
             ? new ConsumerGroupHeartbeatResponse
             {

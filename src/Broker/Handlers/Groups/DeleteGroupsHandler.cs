@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>DeleteGroups v0-3. v3 error messages.</summary>
+/// <summary>DeleteGroups v0-3. New in v3: error messages.</summary>
 internal sealed class DeleteGroupsHandler(GroupAdmin groups) : IRequestHandler
 {
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)

@@ -5,7 +5,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>DescribeGroups v0-6. v3 authorized operations; v4 instance ids; v6 an error for missing groups.</summary>
+/// <summary>DescribeGroups v0-6. New in v3: authorized operations; v4: instance ids; v6: an error for missing groups.
+/// </summary>
 internal sealed class DescribeGroupsHandler(GroupAdmin groups) : IRequestHandler
 {
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)

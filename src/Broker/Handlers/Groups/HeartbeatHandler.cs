@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>Heartbeat v0-4. v3 static members.</summary>
+/// <summary>Heartbeat v0-4. New in v3: static members.</summary>
 internal sealed class HeartbeatHandler(GroupCoordinator groups) : IRequestHandler
 {
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request) =>

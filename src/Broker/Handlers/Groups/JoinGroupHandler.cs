@@ -5,8 +5,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>JoinGroup v0-9. v1 rebalance timeout; v4 MEMBER_ID_REQUIRED (KIP-394); v5 static members (KIP-345); v7
-/// protocol type in the response; v8 reasons; v9 skipped assignment (KIP-814).</summary>
+/// <summary>JoinGroup v0-9. New in v1: rebalance timeout; v4: MEMBER_ID_REQUIRED (KIP-394); v5: static members
+/// (KIP-345); v7: protocol type in the response; v8: reasons; v9: skipped assignment (KIP-814).</summary>
 internal sealed class JoinGroupHandler(GroupCoordinator groups) : IRequestHandler
 {
     private const short WithNullProtocol = 7;

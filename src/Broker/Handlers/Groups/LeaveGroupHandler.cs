@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>LeaveGroup v0-5. v3 several members and instance ids; v5 reasons.</summary>
+/// <summary>LeaveGroup v0-5. New in v3: several members and instance ids; v5: reasons.</summary>
 internal sealed class LeaveGroupHandler(GroupCoordinator groups) : IRequestHandler
 {
     private const short WithSeveralMembers = 3;

@@ -5,8 +5,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>StreamsGroupDescribe v0-1 (KIP-1071). v1 assignors and topology descriptions, which this broker does not
-/// store.</summary>
+/// <summary>StreamsGroupDescribe v0-1 (KIP-1071). New in v1: assignors and topology descriptions, which this broker
+/// does not store.</summary>
 internal sealed class StreamsGroupDescribeHandler(StreamsCoordinator groups) : IFeatureHandler
 {
     public bool IsEnabled => groups.IsEnabled;

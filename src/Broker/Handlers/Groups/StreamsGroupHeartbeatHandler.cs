@@ -6,8 +6,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>StreamsGroupHeartbeat v0-1 (KIP-1071). Creates missing internal topics on behalf of the client. v1 missing
-/// client tags and a 64-bit recovery lag.</summary>
+/// <summary>StreamsGroupHeartbeat v0-1 (KIP-1071). Creates missing internal topics on behalf of the client. New in v1:
+/// missing client tags and a 64-bit recovery lag.</summary>
 internal sealed class StreamsGroupHeartbeatHandler(StreamsCoordinator groups, StreamsTopicCreator creator)
     : IFeatureHandler
 {

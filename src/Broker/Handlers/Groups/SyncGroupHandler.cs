@@ -5,7 +5,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 
-/// <summary>SyncGroup v0-5. v3 static members; v5 protocol type and name, which are required (KIP-559).</summary>
+/// <summary>SyncGroup v0-5. New in v3: static members; v5: protocol type and name, which are required (KIP-559).
+/// </summary>
 internal sealed class SyncGroupHandler(GroupCoordinator groups) : IRequestHandler
 {
     private const short NeedsProtocol = 5;

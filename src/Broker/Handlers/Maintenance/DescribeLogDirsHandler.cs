@@ -9,7 +9,7 @@ using KRaftSharp.Protocol.Topics;
 namespace KRaftSharp.Broker.Handlers.Maintenance;
 
 /// <summary>DescribeLogDirs v1-5 (KIP-113): the replicas in this node's log directories.</summary>
-/// <remarks>v3 top-level error; v4 total and usable bytes (KIP-827); v5 cordoned flag (KIP-1066).</remarks>
+/// <remarks>New in v3: top-level error; v4: total and usable bytes (KIP-827); v5: cordoned flag (KIP-1066).</remarks>
 internal sealed class DescribeLogDirsHandler(LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned)
     : IRequestHandler
 {

@@ -7,7 +7,7 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Offsets;
 
-/// <summary>DescribeShareGroupOffsets v0-1 (KIP-932). v1 the lag (KIP-1226).</summary>
+/// <summary>DescribeShareGroupOffsets v0-1 (KIP-932). New in v1: the lag (KIP-1226).</summary>
 internal sealed class DescribeShareGroupOffsetsHandler(ShareGroupOffsets offsets, ShareGroups shares) : IFeatureHandler
 {
     public bool IsEnabled => shares.IsEnabled;

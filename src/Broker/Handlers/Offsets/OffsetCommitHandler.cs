@@ -9,10 +9,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Offsets;
 
-/// <summary>
-/// OffsetCommit v2-10. v2-4 carry a retention; v6 leader epochs; v7 static members; v9 member epochs (KIP-848); v10
-/// topic ids.
-/// </summary>
+/// <summary>OffsetCommit v2-10. v2-4 carry a retention. New in v6: leader epochs; v7: static members; v9: member epochs
+/// (KIP-848); v10: topic ids.</summary>
 internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image) : IRequestHandler
 {
     private const short WithTopicIds = 10;

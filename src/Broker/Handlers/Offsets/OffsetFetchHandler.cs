@@ -8,8 +8,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Offsets;
 
-/// <summary>OffsetFetch v1-10. v2 all topics; v5 leader epochs; v7 require-stable flag (KIP-447); v8 several groups; v9
-/// member epochs (KIP-848); v10 topic ids.</summary>
+/// <summary>OffsetFetch v1-10. New in v2: all topics; v5: leader epochs; v7: require-stable flag (KIP-447); v8: several
+/// groups; v9: member epochs (KIP-848); v10: topic ids.</summary>
 internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image) : IRequestHandler
 {
     private const short WithGroupError = 2;

@@ -11,11 +11,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
-/// <summary>
-/// Fetch v4-18. v5 log start; v7 sessions (KIP-227); v9 leader epochs (KIP-320); v11 reading from followers (KIP-392);
-/// v12 divergence (KIP-595); v13 topic ids; v15 the follower's broker epoch (KIP-903); v16 leader hints (KIP-951). Only
-/// the quorum uses v17 directory ids and the v18 high watermark.
-/// </summary>
+/// <summary>Fetch v4-18. New in v5: log start; v7: sessions (KIP-227); v9: leader epochs (KIP-320); v11: reading from
+/// followers (KIP-392); v12: divergence (KIP-595); v13: topic ids; v15: the follower's broker epoch (KIP-903); v16:
+/// leader hints (KIP-951). Only the quorum uses v17 directory ids and the v18 high watermark.</summary>
 /// <remarks>The handler resolves the request's fetch session, and a <see cref="FetchOperation"/> reads the records or
 /// waits for them.</remarks>
 /// <param name="quotas">Null disables fetch quotas.</param>

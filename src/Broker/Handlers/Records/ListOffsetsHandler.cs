@@ -11,11 +11,9 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
-/// <summary>
-/// ListOffsets v1-11. v2 isolation; v4 leader epochs; v5 OFFSET_NOT_AVAILABLE; v7 max timestamp (-3); v8 local log
-/// start (-4); v9 last tiered offset (-5); v10 remote timeout; v11 earliest pending upload (-6). Lookups in tiered
-/// storage run side by side (KIP-1075).
-/// </summary>
+/// <summary>ListOffsets v1-11. New in v2: isolation; v4: leader epochs; v5: OFFSET_NOT_AVAILABLE; v7: max timestamp
+/// (-3); v8: local log start (-4); v9: last tiered offset (-5); v10: remote timeout; v11: earliest pending upload (-6).
+/// Lookups in tiered storage run side by side (KIP-1075).</summary>
 public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandler
 {
     private const long Latest = -1;

@@ -8,7 +8,7 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
-/// <summary>OffsetForLeaderEpoch v2-4 (KIP-101, KIP-320). v3 replica id; v4 flexible.</summary>
+/// <summary>OffsetForLeaderEpoch v2-4 (KIP-101, KIP-320). New in v3: replica id; v4: the flexible encoding.</summary>
 public sealed class OffsetForLeaderEpochHandler(ReplicaManager replicas) : IRequestHandler
 {
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)

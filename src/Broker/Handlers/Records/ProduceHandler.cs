@@ -12,8 +12,8 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
-/// <summary>Produce v3-13. v5 log start; v7 zstd; v8 record errors; v10 leader hints (KIP-951); v11
-/// TRANSACTION_ABORTABLE; v12 adds partitions to the transaction implicitly (KIP-890); v13 topic ids.</summary>
+/// <summary>Produce v3-13. New in v5: log start; v7: zstd; v8: record errors; v10: leader hints (KIP-951); v11:
+/// TRANSACTION_ABORTABLE; v12 adds partitions to the transaction implicitly (KIP-890); v13: topic ids.</summary>
 /// <param name="transactions">Null disables transaction verification.</param>
 internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProduce? transactions = null)
     : IRequestHandler

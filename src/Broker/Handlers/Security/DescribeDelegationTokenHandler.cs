@@ -6,7 +6,7 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Security;
 
-/// <summary>DescribeDelegationToken v1-3. v3 requesters (KIP-373).</summary>
+/// <summary>DescribeDelegationToken v1-3. New in v3: requesters (KIP-373).</summary>
 /// <param name="secretKey">Null or empty if tokens are disabled.</param>
 internal sealed class DescribeDelegationTokenHandler(Func<MetadataImage> image, string? secretKey) : IRequestHandler
 {

@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.ShareState;
 
-/// <summary>WriteShareGroupState v0-1 (KIP-932). v1 delivery complete count (KIP-1226).</summary>
+/// <summary>WriteShareGroupState v0-1 (KIP-932). New in v1: delivery complete count (KIP-1226).</summary>
 internal sealed class WriteShareGroupStateHandler(ShareStateCoordinator coordinator) : IRequestHandler
 {
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)

@@ -11,7 +11,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Sharing;
 
-/// <summary>ShareAcknowledge v1-2 (KIP-932): acknowledges acquired records. v2 lock renewal (KIP-1222).</summary>
+/// <summary>ShareAcknowledge v1-2 (KIP-932): acknowledges acquired records. New in v2: lock renewal (KIP-1222).
+/// </summary>
 internal sealed class ShareAcknowledgeHandler(
     ShareGroups shares, ReplicaManager replicas, Func<MetadataImage> image) : IFeatureHandler
 {

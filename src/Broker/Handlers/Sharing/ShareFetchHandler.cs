@@ -11,8 +11,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Sharing;
 
-/// <summary>ShareFetch v1-2 (KIP-932): acknowledges records and acquires new ones. v2 strict limits (KIP-1206) and lock
-/// renewal (KIP-1222).</summary>
+/// <summary>ShareFetch v1-2 (KIP-932): acknowledges records and acquires new ones. New in v2: strict limits (KIP-1206)
+/// and lock renewal (KIP-1222).</summary>
 internal sealed class ShareFetchHandler(
     ShareGroups shares, ReplicaManager replicas, Func<MetadataImage> image) : IFeatureHandler
 {

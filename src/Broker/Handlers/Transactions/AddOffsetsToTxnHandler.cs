@@ -8,7 +8,8 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Transactions;
 
-/// <summary>AddOffsetsToTxn v0-4: adds a group's offsets partition to a transaction. v2 PRODUCER_FENCED.</summary>
+/// <summary>AddOffsetsToTxn v0-4: adds a group's offsets partition to a transaction. New in v2: PRODUCER_FENCED.
+/// </summary>
 /// <param name="offsetsPartitions">The configured partition count of the offsets topic.</param>
 internal sealed class AddOffsetsToTxnHandler(
     TransactionCoordinator coordinator, Func<MetadataImage> image, int offsetsPartitions) : IRequestHandler

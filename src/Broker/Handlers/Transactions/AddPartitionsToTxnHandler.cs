@@ -8,10 +8,8 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Transactions;
 
-/// <summary>
-/// AddPartitionsToTxn v0-5. v2 PRODUCER_FENCED; v4 several transactions and verification only, for brokers (KIP-890);
-/// v5 TRANSACTION_ABORTABLE.
-/// </summary>
+/// <summary>AddPartitionsToTxn v0-5. New in v2: PRODUCER_FENCED; v4: several transactions and verification only, for
+/// brokers (KIP-890); v5: TRANSACTION_ABORTABLE.</summary>
 internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator, Func<MetadataImage> image)
     : IRequestHandler
 {

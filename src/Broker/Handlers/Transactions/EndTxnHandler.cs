@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Transactions;
 
-/// <summary>EndTxn v0-5. v2 PRODUCER_FENCED; v5 returns the next producer id and epoch (KIP-890).</summary>
+/// <summary>EndTxn v0-5. New in v2: PRODUCER_FENCED; v5 returns the next producer id and epoch (KIP-890).</summary>
 internal sealed class EndTxnHandler(TransactionCoordinator coordinator) : IRequestHandler
 {
     private const short FirstVersionWithFenced = 2;

@@ -7,7 +7,7 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Broker.Handlers.Transactions;
 
 /// <summary>InitProducerId v0-5. An idempotent producer gets a new id at epoch 0 (KIP-98). A transactional producer
-/// keeps its id and gets a new epoch. v3 recovery after an error (KIP-360); v4 PRODUCER_FENCED.</summary>
+/// keeps its id and gets a new epoch. New in v3: recovery after an error (KIP-360); v4: PRODUCER_FENCED.</summary>
 internal sealed class InitProducerIdHandler(ProducerIdSource ids, TransactionCoordinator transactions) : IRequestHandler
 {
     private const short FirstVersionWithProducer = 3;

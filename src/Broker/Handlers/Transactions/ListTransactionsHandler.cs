@@ -7,7 +7,8 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Handlers.Transactions;
 
-/// <summary>ListTransactions v0-2 (KIP-664). v1 by duration (KIP-994); v2 by a pattern of ids (KIP-1152).</summary>
+/// <summary>ListTransactions v0-2 (KIP-664). New in v1: a filter by duration (KIP-994); v2: by a pattern of ids
+/// (KIP-1152). </summary>
 internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator, TimeProvider time) : IRequestHandler
 {
     private const long MaxMatchingBytes = 32 * 1024 * 1024;

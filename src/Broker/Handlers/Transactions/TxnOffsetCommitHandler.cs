@@ -12,10 +12,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Handlers.Transactions;
 
-/// <summary>
-/// TxnOffsetCommit v0-6: offsets that take effect when their transaction commits. v2 leader epochs and retriable
-/// loading; v3 members (KIP-447); v5 adds the partition to the transaction implicitly (KIP-890); v6 topic ids.
-/// </summary>
+/// <summary>TxnOffsetCommit v0-6: offsets that take effect when their transaction commits. New in v2: leader epochs and
+/// retriable loading; v3: members (KIP-447); v5 adds the partition to the transaction implicitly (KIP-890); v6: topic
+/// ids.</summary>
 internal sealed class TxnOffsetCommitHandler(
     GroupCoordinator groups, PartitionVerifier verifier, Func<MetadataImage> image) : IRequestHandler
 {

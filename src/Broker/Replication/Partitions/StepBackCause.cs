@@ -52,14 +52,17 @@ internal enum FetchRule
     Never,
 }
 
-/// <summary>The roles in which an unfit replica leaves the ISR only if acks=all is possible without it.</summary>
+/// <summary>Says if an unfit replica stays in the ISR when the other members are fewer than min.insync.replicas, so
+/// that its leaving would stop writes with acks=all.</summary>
 internal enum MinIsrRule
 {
     /// <summary>The replica always asks, and the controller decides. The replica's own view of the ISR can be old, or
     /// it must also leave the eligible leader replicas (ELR).</summary>
     LeftToController,
 
+    /// <summary>A follower stays in that case. A leader leaves as soon as one in-sync replica can succeed it.</summary>
     AsFollower,
 
+    /// <summary>The replica stays in that case, as a leader and as a follower.</summary>
     Always,
 }

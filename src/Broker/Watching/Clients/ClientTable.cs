@@ -4,7 +4,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Watching.Clients;
 
-/// <summary>The clients that are connected to a node, and the last ones that have left. Thread-safe.</summary>
+/// <summary>The clients that are connected to a node, and the last ones that have left. All connections with the same
+/// user, host and client id (an <see cref="Actor"/>) count as one client. Thread-safe.</summary>
 internal sealed class ClientTable(TimeProvider time)
 {
     public const int MaxIdle = 500;
@@ -42,6 +43,7 @@ internal sealed class ClientTable(TimeProvider time)
                 return;
             }
 
+            // The first idle entry is the one that is dropped, so a broker goes to the front, and is dropped at once.
             client.Idle = isClient ? _idle.AddLast(client) : _idle.AddFirst(client);
             if (_idle.Count > MaxIdle || !isClient)
             {

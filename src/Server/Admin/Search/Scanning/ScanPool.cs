@@ -2,7 +2,7 @@ using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
-/// <summary>The threads that all searches of a node share. They start on demand and end when idle.</summary>
+/// <summary>The threads that all record searches of a node share. They start on demand and end when idle.</summary>
 /// <remarks>They run at normal priority: a starved thread would delay each garbage collection, and so all clients.
 /// </remarks>
 internal sealed class ScanPool(CpuShare share, int maxThreads)

@@ -92,7 +92,7 @@ internal sealed class LocalScan(
         int chunkBytes = FirstChunkBytes;
         await pool.RunAsync(options.Owner, Step, cancellation);
 
-        bool Step(ScanThread thread)
+        bool Step(ScanThreadState thread)
         {
             for (int i = 0; i < ChunksPerTurn && Continues; i++)
             {
@@ -136,7 +136,7 @@ internal sealed class LocalScan(
         }
     }
 
-    private bool Scan(RemoteRecords chunk, ScanThread thread)
+    private bool Scan(RemoteRecords chunk, ScanThreadState thread)
     {
         HashSet<long> aborted = FetchScan.AbortedIn(chunk.Records.Span, chunk.Aborted.Select(static one =>
             new FetchResponse.AbortedTransaction { ProducerId = one.ProducerId, FirstOffset = one.FirstOffset }));

@@ -40,7 +40,7 @@ internal sealed class PartitionScan
 
     /// <summary>Scans whole batches that adjoin those scanned before.</summary>
     /// <param name="isAborted">Takes the producer id and base offset of a transactional batch.</param>
-    public void Scan(ReadOnlySpan<byte> chunk, Func<long, long, bool> isAborted, ScanThread thread)
+    public void Scan(ReadOnlySpan<byte> chunk, Func<long, long, bool> isAborted, ScanThreadState thread)
     {
         List<int> positions = thread.BatchPositions;
         positions.Clear();
@@ -80,7 +80,7 @@ internal sealed class PartitionScan
         ? (Result.From, Math.Clamp(from, Result.From, Result.To))
         : (Math.Clamp(to, Result.From, Result.To), Result.To);
 
-    private void Scan(RecordBatchView batch, Func<long, long, bool> isAborted, ScanThread thread)
+    private void Scan(RecordBatchView batch, Func<long, long, bool> isAborted, ScanThreadState thread)
     {
         bool isInRange = batch.BaseOffset < Result.To && batch.LastOffset >= Result.From;
         long before = Result.To - Result.From;
@@ -113,7 +113,7 @@ internal sealed class PartitionScan
     }
 
     /// <summary>Notes the matches that come first in scan order.</summary>
-    private bool FindMatches(RecordBatchView stored, RecordBatchView batch, bool mayMatch, ScanThread thread)
+    private bool FindMatches(RecordBatchView stored, RecordBatchView batch, bool mayMatch, ScanThreadState thread)
     {
         int wanted = _maxHits - Result.Hits.Count;
         thread.Matches.Clear();
@@ -168,7 +168,7 @@ internal sealed class PartitionScan
         return thread.Matches.Count > 0;
     }
 
-    private void CopyMatches(RecordBatchView stored, RecordBatchView records, ScanThread thread)
+    private void CopyMatches(RecordBatchView stored, RecordBatchView records, ScanThreadState thread)
     {
         if (!stored.IsCrcValid())
         {
@@ -205,7 +205,7 @@ internal sealed class PartitionScan
     }
 
     /// <summary>Returns an uncompressed copy of a batch, or the batch itself if none is needed or possible.</summary>
-    private static RecordBatchView Decompress(RecordBatchView batch, ScanThread thread)
+    private static RecordBatchView Decompress(RecordBatchView batch, ScanThreadState thread)
     {
         if (batch.Compression == CompressionCodec.None)
         {

@@ -19,7 +19,7 @@ internal sealed class ScanPool(CpuShare share, int maxThreads)
     public SemaphoreSlim RemoteTurns { get; } = new(MaxRemoteScans);
 
     /// <summary>Repeats a step, in turns with other owners and other jobs, until it returns false.</summary>
-    public Task RunAsync(object owner, Func<ScanThread, bool> step, CancellationToken cancellation)
+    public Task RunAsync(object owner, Func<ScanThreadState, bool> step, CancellationToken cancellation)
     {
         Job job = new(owner, step, new(TaskCreationOptions.RunContinuationsAsynchronously), cancellation);
         lock (_jobs)
@@ -39,14 +39,14 @@ internal sealed class ScanPool(CpuShare share, int maxThreads)
 
     private void Work()
     {
-        using ScanThread thread = new(share);
+        using ScanThreadState thread = new(share);
         for (Job? job = Exchange(null); job is not null;)
         {
             job = Exchange(Step(job, thread) ? job : null);
         }
     }
 
-    private static bool Step(Job job, ScanThread thread)
+    private static bool Step(Job job, ScanThreadState thread)
     {
         try
         {
@@ -103,5 +103,5 @@ internal sealed class ScanPool(CpuShare share, int maxThreads)
     private void Enqueue(Job job) => (_jobs.GetValueOrDefault(job.Owner) ?? (_jobs[job.Owner] = new())).Enqueue(job);
 
     private sealed record Job(
-        object Owner, Func<ScanThread, bool> Step, TaskCompletionSource Done, CancellationToken Cancellation);
+        object Owner, Func<ScanThreadState, bool> Step, TaskCompletionSource Done, CancellationToken Cancellation);
 }

@@ -94,7 +94,7 @@ public sealed class ScanTests
     public void Scan_DamagedRecords_AreReportedAndNotReturned()
     {
         using LogFixture fixture = new();
-        using ScanThread thread = new(Unlimited);
+        using ScanThreadState thread = new(Unlimited);
         Random random = new(4);
         for (int i = 0; i < 500; i++)
         {

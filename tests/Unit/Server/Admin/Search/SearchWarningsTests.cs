@@ -60,7 +60,7 @@ public sealed class SearchWarningsTests
     [Fact]
     public void Text_WithoutARegistry_NamesTheFirstRecordWithASchemaIdWhereverItIs()
     {
-        using ScanThread thread = new(new CpuShare(100, () => 0, TimeProvider.System));
+        using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
         Random random = new(1);
         for (int run = 0; run < 500; run++)
         {
@@ -132,7 +132,7 @@ public sealed class SearchWarningsTests
     /// <summary>Scans each value in a partition and a round of its own.</summary>
     private static SearchWarnings Scan(RecordFilter filter, string[] values)
     {
-        using ScanThread thread = new(new CpuShare(100, () => 0, TimeProvider.System));
+        using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
         SearchWarnings warnings = new(filter, hasRange: true, isContinued: false);
         foreach ((int partition, string value) in values.Index())
         {

@@ -5,7 +5,7 @@ using KRaftSharp.Server.Admin.Budget;
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
 /// <summary>The buffers and the CPU account of one search thread.</summary>
-internal sealed class ScanThread(CpuShare share) : IDisposable
+internal sealed class ScanThreadState(CpuShare share) : IDisposable
 {
     private const int CheckBytes = 32 * 1024;
     private static readonly TimeSpan Slice = TimeSpan.FromMicroseconds(40);

@@ -51,7 +51,12 @@ internal static partial class DatabaseLogMessages
     public static partial void PartitionPaused(ILogger logger, string name, string partition, string cause);
 
     [LoggerMessage(
-        912, LogLevel.Information, "A {Context} has dropped {Count} events of a failed attempt, the first for topic "
-        + "{Topic}, because their changes were given up")]
-    public static partial void Dropped(ILogger logger, string context, int count, string topic);
+        EventId = 912, Message = "A {Context} had {Count} unsaved events, the first for topic {Topic}. {Fate}")]
+    public static partial void Settled(
+        ILogger logger, LogLevel level, string context, int count, string topic, string fate);
+
+    [LoggerMessage(
+        913, LogLevel.Warning, "A rollback of {Context} has undone the save of an event for topic {Topic} that was "
+        + "added before the transaction, so it is not sent. If you repeat the transaction, add the event inside it")]
+    public static partial void Undone(ILogger logger, string context, string topic);
 }

@@ -28,7 +28,7 @@ internal sealed class AmbientTransaction : IEnlistmentNotification
     public TransactionStatus Status => _status;
 
     /// <summary>Returns the reason why the transaction must not commit, or null.</summary>
-    public required Func<Exception?> Objection { get; set; }
+    public Func<Exception?> Objection { get; set; } = () => null;
 
     public Action? Committed { get; set; }
 

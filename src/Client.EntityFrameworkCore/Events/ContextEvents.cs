@@ -1,37 +1,34 @@
 using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Follows the events of one context through its saves and transactions, so that exactly those of committed
-/// work are stored.</summary>
-/// <remarks>This list decides which events a save writes. Their rows are also tracked, so that EF Core writes them in
-/// the save's transaction, and so that <c>ChangeTracker.Clear</c> drops them with their changes.</remarks>
-/// <param name="hasHooks">False for a context that did not get <see cref="ContextHooks"/>. It reports its saves through
-/// its .NET events, and does not report its transactions.</param>
+/// <summary>Follows the events of one context through its saves and transactions. Each failure ends an
+/// <see cref="Attempt"/>, which holds the rule for the events that the failure leaves behind.</summary>
+/// <param name="hasHooks">False for a context that did not get the outbox's extension of its options. Such a context
+/// reports its saves through its .NET events, and does not report its transactions.</param>
 internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableService, IDisposable
 {
-    private const string Remedy = "Begin each attempt with ChangeTracker.Clear(), and create the entities and their "
-        + "events inside it. Or take back the events that no longer hold, with IOutbox.Remove";
-
     private static readonly ConditionalWeakTable<DbContext, ContextEvents> WithoutHooks = [];
 
-    // The events for which no save has failed, and those that SaveChanges(false) has written in the open transaction.
-    private readonly List<UnsavedEvent> _unsaved = [];
-    private readonly List<UnsavedEvent> _unaccepted = [];
-    private readonly List<UndoneSave> _undone = [];
-    private FailedAttempt? _failed;
-    private object[] _insertsAtFirstEvent = [];
-    private int _insertsAtInterruption;
-    private OpenTransaction? _transaction;
+    private readonly EventList _events = new(db, hasHooks);
+    private readonly Attempts _attempts = new();
+    private readonly HashSet<object> _trackedAfterRollback = new(ReferenceEqualityComparer.Instance);
+    private (UnsavedEvent Event, string Type)? _detachedAfter;
+    private List<UnsavedEvent> _writing = [];
+    private Work? _saving;
+    private TransactionPart? _part;
     private ContextOutbox? _outbox;
-    private IUpdateAdapter? _tracker;
-    private bool _isSavingOnlyEvents;
+    private Action? _announce;
+    private int _statements;
+    private bool _isSavingAlone;
 
     public bool HasHooks => hasHooks;
 
@@ -39,23 +36,21 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     /// </summary>
     public bool IsWriting { get; private set; }
 
-    /// <summary>True if the next save would store an event for which none was tried.</summary>
     public bool HasUnsaved
     {
         get
         {
             Observe();
-            return _unsaved.Count > 0;
+            return _events.All.Exists(one => !one.IsWritten);
         }
     }
 
+    private ContextListener Listener => field ??= new(db, this);
+
+    private ILogger Logger => _outbox!.Contexts.Logger;
+
     private static InvalidOperationException UnsavedAtCommit => new("The transaction would commit without an event "
         + "that was added to the outbox and never saved. Call SaveChanges before the commit");
-
-    private static InvalidOperationException LostByRetry => new("An earlier attempt has saved an event together with "
-        + $"these changes, and has failed. This attempt would commit without it. {Remedy}");
-
-    private bool HasEventsOfTransaction => _unsaved.Exists(one => one.IsInTransaction);
 
     public static ContextEvents Of(DbContext db) => db.GetInfrastructure().GetService<ContextEvents>()
         ?? WithoutHooks.GetValue(db, static context => new(context, hasHooks: false));
@@ -63,285 +58,279 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     /// <returns>The id of the event.</returns>
     public Guid Add(UnsavedEvent added, ContextOutbox outbox)
     {
-        // Only hooks can make a save wait for a serializer. After a failure, events are compared by their bytes.
-        Observe(isQuick: true);
-        bool mayRepeat = _unsaved is [{ MayComeAgain: true }, ..];
-        if (added.Serializing.IsCompleted || !hasHooks || _failed is not null || mayRepeat)
+        added.Part = Observe();
+
+        // Only hooks can make a save wait for a serializer, and a repeated event is recognized by its bytes.
+        List<Attempt> repeated = _attempts.Failed.FindAll(attempt => attempt.IsRunAgain);
+        if (added.Serializing.IsCompleted || !hasHooks || repeated is [_, ..])
         {
             added.Serializing.GetAwaiter().GetResult();
         }
 
-        OpenTransaction? transaction = JoinTransaction();
-        added.FollowsWrite = transaction is { HasUnannouncedWrite: true }
-            || (transaction is { HasWrites: true } && _unsaved is [] && !PendingChange.ExistsIn(db));
-        if (_unsaved is [] || (AreInsertsGone() && PendingChange.InsertsOf(db) is []))
+        if (repeated.Select(attempt => attempt.TakeRepeated(added)).FirstOrDefault(one => one is not null) is { } old)
         {
-            Subscribe(outbox);
-            _insertsAtFirstEvent = PendingChange.InsertsOf(db);
+            old.Part = added.Part;
+            return old.Row.EventId;
         }
 
-        if (mayRepeat || _failed is not null)
+        if (_events.All is [])
         {
-            SerializeAsync([.. _failed?.Leftovers ?? [], .. _unsaved.TakeWhile(one => one.MayComeAgain)], default)
-                .GetAwaiter().GetResult();
-            UnsavedEvent? repeated = _unsaved.TakeWhile(one => one.MayComeAgain).FirstOrDefault(added.IsEqualTo);
-
-            // An equal event that comes with a further insert, such as a second deposit, is no repetition.
-            if (repeated is not null && PendingChange.InsertsOf(db).Length <= _insertsAtInterruption)
+            _outbox = outbox;
+            Listener.Listen();
+            Listener.ListenToTracker();
+            (hasHooks ? null : outbox)?.WarnOfMissingHooks();
+            if (added.Part is { Writes: EarlierWrites.Announced } && !Work.HasDetectedChanges(db))
             {
-                Drop(_unsaved, one => one == repeated);
-            }
-            else
-            {
-                _failed?.Replace(added);
+                added.Part.Writes = EarlierWrites.PerhapsAnnounced;
             }
         }
 
-        (added.IsInTransaction, added.IsAfterSavepoint) = (transaction is not null, transaction?.HasSavepoint == true);
-        db.Add(added.Row);
-        _unsaved.Add(added);
+        _events.Add(added);
         return added.Row.EventId;
     }
 
     public bool Remove(Guid id)
     {
-        Observe(isQuick: true);
-        _undone.RemoveAll(save => save.Events.RemoveAll(one => one.Row.EventId == id) > 0 && save.Events is []);
-        _insertsAtFirstEvent = [];
-        if (_failed is not null && Drop(_failed.Leftovers, one => one.Row.EventId == id))
-        {
-            return _failed.IsSortedOut = true;
-        }
-
-        _failed?.IsSortedOut |= _failed.Leftovers is [];
-        return Drop(_unsaved, one => one.Row.EventId == id);
+        Observe();
+        List<UnsavedEvent> others = _events.All.FindAll(one => one.Row.EventId != id);
+        bool isFound = others.Count < _events.All.Count;
+        _events.Replace(others);
+        _attempts.All.ToList().ForEach(attempt => attempt.TakeBack(id));
+        _detachedAfter = null;
+        return isFound;
     }
 
     /// <summary>Chooses the events of a save. It runs after the application's interceptors, which can add some.
     /// </summary>
     public async Task OnSavingAsync(CancellationToken cancellation)
     {
-        Observe();
-        OpenTransaction? transaction = JoinTransaction();
-        RequireClearEvents();
-        await SerializeAsync(_unsaved, cancellation).NoContext();
-        if (_undone.Count > 0 && PendingChange.AllOf(db) is var now && _undone.Exists(it => it.IsLostBy(now, _unsaved)))
+        TransactionPart? part = Observe();
+        try
         {
-            throw LostByRetry;
+            await _events.SerializeAsync(cancellation).NoContext();
+        }
+        catch
+        {
+            OnSaveFailed();
+            throw;
         }
 
-        if (_unsaved.Count > 0 && transaction is { RemembersNextSave: true })
+        bool needsWork = _attempts.All.Any() || (part is not null && _events.All is [_, ..]);
+        _saving = needsWork ? new(db, part, _statements) : null;
+        if (_saving is not null)
         {
-            ExecutionStrategy? strategy = ExecutionStrategy.Current;
-            transaction.NextSave = new(
-                PendingChange.AllOf(db), [.. _unsaved],
-                _unsaved.Exists(one => one.Strategy != strategy) ? strategy : null);
+            List<UnsavedEvent> events = [.. _events.All];
+            var notices = _attempts.Settle(events, _saving).ToLookup(one => one.Notice, one => one.Event);
+            _events.Replace(events);
+            notices.ToList().ForEach(same => Log(same.Key, [.. same]));
         }
+
+        CheckDetached(part);
     }
 
-    public void OnWriting()
+    /// <summary>Returns the inserts that a save must write beside those of the change tracker.</summary>
+    public IEnumerable<IUpdateEntry> OnWriting()
     {
         // A handler of the change tracker's events can have added an event since OnSavingAsync.
-        SerializeAsync(_unsaved, CancellationToken.None).GetAwaiter().GetResult();
-        _unsaved.ForEach(one => one.IsBeingWritten = true);
-        ListenForFailures();
-        IsWriting = true;
+        _events.SerializeAsync(CancellationToken.None).GetAwaiter().GetResult();
+        (_writing, IsWriting) = ([.. _events.All], true);
+        Listener.Listen();
+        return _events.CreateInserts();
     }
 
     /// <param name="count">The number of rows that the save has written.</param>
     public void OnSaved(int count)
     {
-        IsWriting = false;
-        OpenTransaction? transaction = JoinTransaction();
-        List<UnsavedEvent> written = _unsaved.FindAll(one => one.IsBeingWritten);
-        (count > 0 ? transaction : null)?.OnWritten(hasEvents: written.Count > 0);
-        _unsaved.RemoveAll(one => one.IsBeingWritten);
-        _insertsAtFirstEvent = [];
+        (List<UnsavedEvent> written, Work? work) = (_writing, _saving);
+        (_writing, _saving, IsWriting) = ([], null, false);
+        TransactionPart? part = JoinTransaction();
+        (count > 0 ? part : null)?.OnWritten(hasEvents: written is [_, ..]);
+        if (written is [])
+        {
+            return;
+        }
 
-        // After a rollback, SQLite gives a saved row's number to the next event, which EF Core would refuse to track.
-        bool areAccepted = written is [var first, ..] && !IsTracked(first);
-        (areAccepted ? written : []).ForEach(one => db.Entry(one.Row).State = EntityState.Detached);
-        Action? announce = written is [] ? null : _outbox!.AnnouncementOf(db);
-        if (transaction is null)
+        written.ForEach(one => one.IsWritten = true);
+        if (!_events.IsUnsaved(written[0].Row))
         {
-            _undone.Clear();
-            announce?.Invoke();
+            _events.Replace(_events.All.FindAll(one => !one.IsWritten));
         }
-        else if (announce is not null)
+
+        Action announce = _outbox!.AnnouncementOf(db);
+        if (part is null)
         {
-            // The owner of a foreign transaction may commit it unseen.
-            transaction.Announce = announce;
-            (transaction.IsForeign ? announce : null)?.Invoke();
-            _unaccepted.AddRange(areAccepted ? [] : written);
+            _attempts.Past.Clear();
         }
+        else if (work is not null)
+        {
+            _attempts.Remember(new(written, [], work, isSave: true));
+        }
+
+        // The owner of a foreign transaction may commit it unseen.
+        _announce = part is { Ambient: null } ? announce : null;
+        part?.Ambient?.Committed = announce;
+        (part is null or { IsForeign: true } ? announce : null)?.Invoke();
     }
 
-    /// <summary>Saves the events that an interceptor has added after a save. They announce changes that are saved
-    /// already, so no later failure or <c>Clear</c> may drop them.</summary>
-    public async Task AfterSaveAsync(bool isAsync, CancellationToken cancellation)
+    public void OnSavedWithoutHooks(int count, bool isAccepted)
     {
-        if (_unsaved.Count > 0 && !_isSavingOnlyEvents
-            && !await TrySaveOnlyEventsAsync(isAsync, cancellation).NoContext())
+        _writing = _events.All.FindAll(one => !isAccepted || !_events.IsUnsaved(one.Row));
+        OnSaved(count);
+    }
+
+    /// <summary>Saves events whose changes are saved already, such as those that an interceptor adds after a save.
+    /// Returns false if that save would also write changes that the application has not asked to save.</summary>
+    public async Task<bool> TrySaveAloneAsync(bool isAsync, CancellationToken cancellation)
+    {
+        if (_events.All is [] || _isSavingAlone || _events.All.Exists(one => one.IsWritten) || Work.HasChanges(db))
         {
-            _unsaved.ForEach(one => one.FollowsWrite = true);
+            return false;
+        }
+
+        _isSavingAlone = true;
+        try
+        {
+            _ = isAsync ? await db.SaveChangesAsync(cancellation).NoContext() : db.SaveChanges();
+            return _events.All is [];
+        }
+        finally
+        {
+            _isSavingAlone = false;
         }
     }
 
-    /// <summary>Notes a write without a save. The unsaved events of its transaction may announce it.</summary>
-    public void OnWritten()
+    /// <summary>Notes a write without a save, such as that of <c>ExecuteUpdate</c>.</summary>
+    public void OnStatement()
     {
-        Observe(isQuick: true);
-        if (JoinTransaction() is { } transaction)
-        {
-            transaction.OnWritten(hasEvents: false);
-            _unsaved.ForEach(one => one.FollowsWrite |= one.IsInTransaction);
-        }
+        Observe()?.OnWritten(hasEvents: false);
+        _statements++;
     }
 
-    public void ForgetWrites() => _transaction?.ForgetWrites();
+    public void ForgetWrites() => _part?.ForgetWrites();
 
-    /// <summary>Ends an attempt, because its save has failed.</summary>
-    public void OnFailed(Exception? error)
+    public void OnSaveFailed()
     {
-        IsWriting = false;
-        _transaction?.NextSave = null;
-        EndAttempt(_ => true, error is DbUpdateConcurrencyException);
+        (_writing, _saving, IsWriting) = ([], null, false);
+        EndAttempt(Observe(), _ => true, isSave: true);
     }
+
+    public void OnQueryFailed() => EndAttempt(Observe(), one => !one.IsWritten, isSave: false);
 
     public void OnStrategyRetrying()
     {
-        Observe();
-        EndAttempt(one => one.Strategy is not null, isConflict: false);
-        _failed?.IsRetried |= _failed.Leftovers.Exists(one => one.Strategy is not null);
+        EndAttempt(Observe(), one => one.Strategy is not null, isSave: false);
+        _attempts.All.ToList().ForEach(attempt => attempt.OnRetrying());
     }
 
-    /// <summary>Notes a failure of a query or a connection, after which the application may go on or begin again.
-    /// </summary>
-    public void OnInterrupted()
+    /// <summary>Keeps an entity out of the work of a <c>TransactionScope</c> that has ended. That end is noticed late,
+    /// when a catch block may have added an entry to a log of errors.</summary>
+    public void OnTracked(object entity) => _ = _part is { IsUndone: true } && _trackedAfterRollback.Add(entity);
+
+    public void OnInsertDetached(EntityEntry entry)
     {
-        _unsaved.ForEach(one => one.MayComeAgain = true);
-        _insertsAtInterruption = _unsaved is [] ? 0 : PendingChange.InsertsOf(db).Length;
+        if (_events.All is [var first, var second, ..] && hasHooks && entry.Entity == first.Row)
+        {
+            DatabaseLogMessages.Cleared(Logger, db.GetType().Name, second.Row.Topic);
+        }
+        else if (_events.All is [.., var last] && entry.Entity is not KafkaOutboxRow
+            && _attempts.Failed.TrueForAll(attempt => attempt.Precedes(last)))
+        {
+            _detachedAfter = (last, entry.Metadata.DisplayName());
+        }
     }
 
     public void OnBegun(Guid transactionId, bool isForeign)
     {
         Observe();
-        _transaction = new() { Id = transactionId, IsForeign = isForeign };
+        _part = new(transactionId, isForeign);
     }
 
     public void OnDisposed(Guid transactionId)
     {
-        if (_transaction?.Id == transactionId)
+        if (_part?.Id == transactionId)
         {
-            OnRolledBack(isToSavepoint: false);
+            OnRolledBack(isWhole: true);
         }
     }
 
-    /// <summary>Saves the events that are unsaved at a commit, or fails.</summary>
-    /// <remarks>An event from before the transaction waits if its changes do. The transaction may only draw a number
-    /// for them.</remarks>
+    /// <summary>Saves the events that were added in the transaction, or fails.</summary>
+    /// <remarks>An event from before the transaction waits for the next save, because the transaction may only draw a
+    /// number for its order.</remarks>
     public async Task OnCommittingAsync(bool isAsync, CancellationToken cancellation)
     {
         Observe();
-        if (_unsaved.Count > 0 && !PendingChange.ExistsIn(db))
-        {
-            _unsaved.ForEach(one => one.IsInTransaction = true);
-        }
-
-        if (HasEventsOfTransaction
-            || (_failed?.Leftovers.Exists(one => one.IsInTransaction) == true && !_failed.WaitsWithItsChanges))
-        {
-            RequireClearEvents();
-        }
-
-        if (HasEventsOfTransaction
-            && (!await TrySaveOnlyEventsAsync(isAsync, cancellation).NoContext() || HasEventsOfTransaction))
+        if (_events.All.Exists(IsDueAtCommit) && !await TrySaveAloneAsync(isAsync, cancellation).NoContext()
+            && HasEventThatCannotWait(IsDueAtCommit))
         {
             throw UnsavedAtCommit;
         }
 
-        if (_transaction is { MayHaveLostEvents: true })
+        foreach (UnsavedEvent missed in _attempts.Past.Select(attempt => attempt.CheckCommit()).OfType<UnsavedEvent>())
         {
-            throw new InvalidOperationException("An event was added before a savepoint, and the rollback to that "
-                + "savepoint may have undone it. Call SaveChanges before you create a savepoint");
-        }
-
-        if (_transaction is { HasSavedEvents: false } && _undone.Exists(save => save.IsBeingRetried))
-        {
-            throw LostByRetry;
+            DatabaseLogMessages.Undone(Logger, db.GetType().Name, missed.Row.Topic);
         }
     }
 
     public void OnCommitted()
     {
-        OpenTransaction? ended = _transaction;
-        EndTransaction();
-        _undone.Clear();
-        ended?.OnCommitted();
+        _part?.End(TransactionStatus.Committed, isWhole: true);
+        Action? announce = _announce;
+        (_part, _announce) = (null, null);
+        _attempts.Past.Clear();
+        announce?.Invoke();
     }
 
-    /// <summary>Saves the events that were added before a savepoint, so that a rollback to it keeps them.</summary>
+    /// <summary>Saves the events that announce writes before a savepoint, so that a rollback to it keeps them.
+    /// </summary>
     public async Task OnCreatingSavepointAsync(bool isAsync, CancellationToken cancellation)
     {
-        Observe();
-        bool areSaved = !HasEventsOfTransaction || await TrySaveOnlyEventsAsync(isAsync, cancellation).NoContext();
-        _transaction?.OnSavepoint(hasUnsavedEvents: !areSaved && _unsaved.Exists(one => one.FollowsWrite));
+        if (Observe() is { MayLackAnEvent: true } && _events.All.Exists(IsDueAtCommit))
+        {
+            await TrySaveAloneAsync(isAsync, cancellation).NoContext();
+        }
+
+        _part = _part?.Next();
     }
 
-    /// <summary>Ends an attempt, like a failed save, but only for the events that were added or written in it.
-    /// </summary>
-    /// <param name="isLate">True if the application may have made further changes since the rollback.</param>
-    public void OnRolledBack(bool isToSavepoint, bool isLate = false)
+    /// <param name="isWhole">False for a rollback to a savepoint.</param>
+    public void OnRolledBack(bool isWhole)
     {
-        _transaction?.UndoSaves(isToSavepoint).ForEach(Remember);
-        _unsaved.InsertRange(0, _unaccepted);
-        _unaccepted.Clear();
+        if (_part is not { } part)
+        {
+            return;
+        }
+
         ForgetCleared();
-        if (_failed is { Changes: [] })
+        part.End(TransactionStatus.Aborted, isWhole);
+        _part = isWhole ? null : part.Previous?.Next();
+        _announce = isWhole ? null : _announce;
+        EndAttempt(part, one => one.IsUndone || one.IsWritten, isSave: false);
+        _trackedAfterRollback.Clear();
+
+        // An event from before the transaction stays. Without a change of its own, it may announce what was undone.
+        if (isWhole && part.HasLostWrites && Unbound().ToList() is [_, ..] earlier && !Work.HasChanges(db))
         {
-            Drop(_failed.Leftovers, IsUndone);
+            Log(EventNotice.Kept, earlier);
         }
-
-        // Without pending changes, an event can only announce work that the rollback has undone. Changes that are
-        // found late may be those of a catch block, such as an entry in a log of errors.
-        if (_unsaved.Find(IsUndone) is { } first)
-        {
-            bool mayBeAlone = isLate && _insertsAtFirstEvent is [] && !first.IsBeingWritten;
-            if (!PendingChange.ExistsIn(db) || (mayBeAlone && first.FollowsWrite))
-            {
-                Drop(_unsaved, IsUndone);
-            }
-
-            first.FollowsWrite |= mayBeAlone;
-        }
-
-        EndAttempt(one => IsUndone(one) || one.IsBeingWritten, isConflict: false);
-        _failed?.OnRolledBack(IsUndone);
-        if (!isToSavepoint)
-        {
-            EndTransaction();
-        }
-
-        bool IsUndone(UnsavedEvent one) => one.IsInTransaction && (!isToSavepoint || one.IsAfterSavepoint);
     }
 
     /// <summary>Runs when the context is disposed, or returns to its pool.</summary>
     public void ResetState()
     {
-        // The context can no longer be used, but its tracker still shows whether the application has cleared it.
-        bool isLost = _unsaved.Count > 0 && _tracker!.Entries.Any(
-            entry => entry.EntityState == EntityState.Added && entry.ToEntityEntry().Entity == _unsaved[^1].Row);
-        if (isLost)
+        // The application knows of a failure, but not of an event that it has added after its last save.
+        UnsavedEvent? lost = Unbound().LastOrDefault(one => one is { IsWritten: false, IsUndone: false });
+        lost = lost is null || _events.WasCleared ? null : lost;
+        if (lost is not null)
         {
-            DatabaseLogMessages.NeverSaved(_outbox!.Contexts.Logger, db.GetType().Name, _unsaved[^1].Row.Topic);
+            DatabaseLogMessages.NeverSaved(Logger, db.GetType().Name, lost.Row.Topic);
         }
 
-        bool isInTransaction = isLost && _unsaved[^1].IsInTransaction;
-        _transaction?.Ambient?.Objection = () => isInTransaction ? UnsavedAtCommit : null;
-        (_failed, _transaction, _insertsAtFirstEvent, IsWriting) = (null, null, [], false);
-        _unsaved.Clear();
-        _unaccepted.Clear();
-        _undone.Clear();
+        _part?.Ambient?.Objection = () => lost?.Part?.Ambient is null ? null : UnsavedAtCommit;
+        (_part, _announce, _detachedAfter, _saving, _writing, IsWriting) = (null, null, null, null, [], false);
+        _events.Forget();
+        _attempts.Failed.Clear();
+        _attempts.Past.Clear();
+        _trackedAfterRollback.Clear();
     }
 
     public Task ResetStateAsync(CancellationToken cancellationToken = default)
@@ -352,199 +341,99 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
 
     public void Dispose() => ResetState();
 
-    private static async Task SerializeAsync(List<UnsavedEvent> events, CancellationToken cancellation)
+    private static bool IsDueAtCommit(UnsavedEvent one) => one is { IsWritten: false, Part.IsOpen: true };
+
+    private bool HasEventThatCannotWait(Func<UnsavedEvent, bool> isDue) => _events.All
+        .Except(_attempts.Failed.Where(attempt => attempt.CanWait).SelectMany(attempt => attempt.Events)).Any(isDue);
+
+    private IEnumerable<UnsavedEvent> Unbound() =>
+        _events.All.Except(_attempts.Failed.SelectMany(attempt => attempt.Events));
+
+    private void EndAttempt(TransactionPart? part, Func<UnsavedEvent, bool> isAffected, bool isSave)
     {
-        foreach (UnsavedEvent one in events)
+        if (Unbound().Where(isAffected).ToList() is [_, ..] events)
         {
-            await one.SerializeAsync().WaitAsync(cancellation).NoContext();
+            events.ForEach(one => one.IsWritten = false);
+
+            // A strategy is no longer the current one when it reports its retry.
+            Work work = new(db, part, _statements, _trackedAfterRollback)
+            {
+                Strategy = ExecutionStrategy.Current ?? events[^1].Strategy,
+            };
+            _attempts.Failed.Add(new(events, _events.All, work, isSave));
         }
     }
 
-    // A pool removes the handlers of a context's events, so they are added again with each first event.
-    private void Subscribe(ContextOutbox outbox)
+    /// <summary>Handles an insert that the application has detached without a failure, and without a word on the events
+    /// before it. The insert may be that of an order, or only one line of it.</summary>
+    private void CheckDetached(TransactionPart? part)
     {
-        (_outbox, _tracker) = (outbox, _tracker ?? db.GetService<IUpdateAdapterFactory>().Create());
-        if (!hasHooks)
+        if (_detachedAfter is var (last, type) && _events.All.Contains(last))
         {
-            ListenForFailures();
-            outbox.WarnOfMissingHooks();
-            db.SavingChanges -= OnSavingChanges;
-            db.SavingChanges += OnSavingChanges;
-            db.SavedChanges -= OnSavedChanges;
-            db.SavedChanges += OnSavedChanges;
+            if (_events.All[^1] == last && part is not { MayLackAnEvent: true } && !Work.HasChanges(db))
+            {
+                throw new InvalidOperationException($"The {type} that was added with an event for '{last.Row.Topic}' "
+                    + $"is detached, but the event would be sent. {Attempt.Remedy}");
+            }
+
+            Log(EventNotice.Kept, [last]);
         }
+
+        _detachedAfter = null;
     }
 
-    private void ListenForFailures()
-    {
-        db.SaveChangesFailed -= OnSaveChangesFailed;
-        db.SaveChangesFailed += OnSaveChangesFailed;
-    }
-
-    private void OnSaveChangesFailed(object? sender, SaveChangesFailedEventArgs failed) => OnFailed(failed.Exception);
-
-    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving) =>
-        OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
-
-    private void OnSavedChanges(object? sender, SavedChangesEventArgs saved)
-    {
-        _unsaved.ForEach(one => one.IsBeingWritten = !saved.AcceptAllChangesOnSuccess || !IsTracked(one));
-        OnSaved(saved.EntitiesSavedCount);
-    }
+    private void Log(EventNotice notice, List<UnsavedEvent> events) => DatabaseLogMessages.Settled(
+        Logger, notice.Level, db.GetType().Name, events.Count, events[0].Row.Topic, notice.Text);
 
     /// <summary>Catches up with what EF Core does not report: a cleared tracker, and the end of a
-    /// <c>TransactionScope</c> or of a foreign transaction.</summary>
-    /// <param name="isQuick">True to look only at the last event, so that adding many events stays linear.</param>
-    private void Observe(bool isQuick = false)
+    /// <c>TransactionScope</c> or of a foreign transaction. Returns the part in which the context works now.</summary>
+    private TransactionPart? Observe()
     {
-        switch (_transaction?.OutcomeIn(db))
+        ForgetCleared();
+        switch (_part?.StatusIn(db))
         {
             case TransactionStatus.Aborted:
-                OnRolledBack(isToSavepoint: false, isLate: true);
+                OnRolledBack(isWhole: true);
                 break;
             case TransactionStatus.Committed or TransactionStatus.InDoubt:
                 OnCommitted();
                 break;
         }
 
-        if (!isQuick || (_unsaved is [.., var last] ? !IsTracked(last) : _failed is not null))
+        return JoinTransaction();
+    }
+
+    private TransactionPart? JoinTransaction()
+    {
+        Transaction? current = db.Database.CurrentTransaction is null
+            ? db.Database.GetEnlistedTransaction() ?? Transaction.Current
+            : null;
+        if (current is not null && _part?.Ambient?.Is(current) != true)
         {
-            ForgetCleared();
+            AmbientTransaction ambient = new(current);
+            ambient.Objection = () =>
+                HasEventThatCannotWait(one => !one.IsWritten && one.Part?.Ambient == ambient) && !_events.IsCleared
+                    ? UnsavedAtCommit
+                    : null;
+            _part = new(id: null, ambient: ambient);
         }
+
+        return _part is { Ambient: not null } && current is null ? null : _part;
     }
 
     private void ForgetCleared()
     {
-        if (_unsaved.Find(one => one.FollowsWrite && !IsTracked(one)) is { } cleared)
+        if (IsWriting || !_events.IsCleared)
         {
-            DatabaseLogMessages.Cleared(_outbox!.Contexts.Logger, db.GetType().Name, cleared.Row.Topic);
+            return;
         }
 
-        _unsaved.RemoveAll(one => !IsTracked(one));
-        _failed?.Leftovers.RemoveAll(one => !IsTracked(one));
-        if (_failed is { IsOver: true })
+        if (_part is { MayLackAnEvent: true } && _events.All.Find(IsDueAtCommit) is { } cleared)
         {
-            _failed.End();
-            _failed = null;
-        }
-    }
-
-    private void Remember(UndoneSave undone)
-    {
-        _undone.Add(undone);
-        _undone.RemoveRange(0, Math.Max(0, _undone.Count - UndoneSave.MaxRemembered));
-    }
-
-    private void EndAttempt(Predicate<UnsavedEvent> isAffected, bool isConflict)
-    {
-        HashSet<UnsavedEvent> affected = [.. _unsaved.FindAll(isAffected), .. _failed?.Leftovers ?? []];
-        bool hasNewEvents = _unsaved.Exists(isAffected);
-        _unsaved.ForEach(one => one.IsBeingWritten = false);
-        if (hasNewEvents && TryEndFailedAttempt())
-        {
-            List<UnsavedEvent> leftovers = _unsaved.FindAll(affected.Contains);
-            _unsaved.RemoveAll(affected.Contains);
-            _failed = new(db, leftovers, _unsaved, isConflict);
-            Remember(new(_failed.Changes, [.. leftovers], RetriedBy: null));
-        }
-    }
-
-    private bool AreInsertsGone() => _insertsAtFirstEvent.Length > 0
-        && Array.TrueForAll(_insertsAtFirstEvent, entity => db.Entry(entity).State == EntityState.Detached);
-
-    private bool IsTracked(UnsavedEvent one) => db.Entry(one.Row).State == EntityState.Added;
-
-    private bool Drop(List<UnsavedEvent> events, Predicate<UnsavedEvent> isVoid)
-    {
-        events.FindAll(isVoid).ForEach(one => db.Entry(one.Row).State = EntityState.Detached);
-        return events.RemoveAll(isVoid) > 0;
-    }
-
-    /// <summary>Throws unless it is clear which events the next save must write.</summary>
-    private void RequireClearEvents()
-    {
-        if (_unsaved.Count > 0 && AreInsertsGone())
-        {
-            throw new InvalidOperationException($"The {_insertsAtFirstEvent[0].GetType().Name} that was added before "
-                + $"an event for '{_unsaved[0].Row.Topic}' is detached, but the event would be sent. {Remedy}");
+            DatabaseLogMessages.Cleared(Logger, db.GetType().Name, cleared.Row.Topic);
         }
 
-        if (!TryEndFailedAttempt())
-        {
-            throw new InvalidOperationException($"The context still has an event for '{_failed!.Topic}' from a failed "
-                + $"attempt, and it is not clear whether this save should send it. {Remedy}");
-        }
-    }
-
-    private bool TryEndFailedAttempt()
-    {
-        switch (_failed?.Judge(_unsaved))
-        {
-            case null:
-                return true;
-            case FailedAttempt.Verdict.Unclear:
-                return false;
-            case FailedAttempt.Verdict.Drop:
-                string context = db.GetType().Name;
-                DatabaseLogMessages.Dropped(_outbox!.Contexts.Logger, context, _failed.Leftovers.Count, _failed.Topic);
-                Drop(_failed.Leftovers, _ => true);
-                break;
-        }
-
-        _unsaved.InsertRange(0, _failed.Leftovers);
-        _unsaved.ForEach(one => one.MayComeAgain = false);
-        _failed.End();
-        _failed = null;
-        return true;
-    }
-
-    /// <returns>False if a save would also write changes that the application has not asked to save.</returns>
-    private async Task<bool> TrySaveOnlyEventsAsync(bool isAsync, CancellationToken cancellation)
-    {
-        if (PendingChange.ExistsIn(db) || _unaccepted.Exists(IsTracked))
-        {
-            return false;
-        }
-
-        _isSavingOnlyEvents = true;
-        try
-        {
-            _ = isAsync ? await db.SaveChangesAsync(cancellation).NoContext() : db.SaveChanges();
-            return true;
-        }
-        finally
-        {
-            _isSavingOnlyEvents = false;
-        }
-    }
-
-    /// <summary>Returns the transaction in which the context works now, if its end can be observed.</summary>
-    private OpenTransaction? JoinTransaction()
-    {
-        Transaction? ambient = db.Database.CurrentTransaction is null
-            ? db.Database.GetEnlistedTransaction() ?? Transaction.Current
-            : null;
-        if (ambient is not null && _transaction?.Ambient?.Is(ambient) != true)
-        {
-            _transaction = new() { Ambient = new(ambient) { Objection = ObjectToAmbientCommit } };
-        }
-
-        return _transaction is { Ambient: not null } && ambient is null ? null : _transaction;
-    }
-
-    private InvalidOperationException? ObjectToAmbientCommit() =>
-        _unsaved.Exists(one => one.IsInTransaction && IsTracked(one))
-        || _failed?.Leftovers.Exists(one => one.FollowsWrite && IsTracked(one)) == true
-            ? UnsavedAtCommit
-            : null;
-
-    private void EndTransaction()
-    {
-        _transaction = null;
-        _unaccepted.Clear();
-        foreach (UnsavedEvent one in _unsaved.Concat(_failed?.Leftovers ?? []))
-        {
-            one.IsInTransaction = false;
-        }
+        _events.Forget();
+        _attempts.OnCleared();
     }
 }

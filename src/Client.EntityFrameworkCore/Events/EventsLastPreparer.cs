@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore.Update;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Makes the rows of the outbox the last statements of a save.</summary>
+/// <summary>Adds the events of a context to a save, as its last statements.</summary>
 /// <remarks>EF Core sorts statements by the name of their table. If two requests set the price of one product, each
 /// event would get its number before its update waits for the product's lock. The last event could then have another
 /// price than the database. An event that is inserted after the update follows the order of that lock.</remarks>
@@ -12,9 +12,8 @@ internal sealed class EventsLastPreparer(ICommandBatchPreparer inner, ContextEve
     public IEnumerable<ModificationCommandBatch> BatchCommands(
         IList<IUpdateEntry> entries, IUpdateAdapter updateAdapter)
     {
-        events.OnWriting();
-        List<IUpdateEntry> rows = [.. entries.Where(IsEvent)];
-        return rows.Count == 0 || rows.Count == entries.Count
+        List<IUpdateEntry> rows = [.. entries.Where(IsEvent), .. events.OnWriting()];
+        return rows is []
             ? inner.BatchCommands(entries, updateAdapter)
             : InTurn([.. entries.Where(entry => !IsEvent(entry))], rows, updateAdapter);
     }

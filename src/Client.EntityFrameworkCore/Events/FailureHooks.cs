@@ -49,7 +49,7 @@ internal sealed class FailureHooks(IDbContextLogger application, ContextEvents e
         }
         else
         {
-            events.OnInterrupted();
+            events.OnQueryFailed();
         }
     }
 }

@@ -16,15 +16,16 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
         try
         {
             result = _inner.SavingChanges(eventData, result);
-            events.OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
-            return result;
         }
-        catch (Exception error)
+        catch
         {
             // EF Core does not report a save that an interceptor has refused, for example after a validation.
-            events.OnFailed(error);
+            events.OnSaveFailed();
             throw;
         }
+
+        events.OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
+        return result;
     }
 
     public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
@@ -33,21 +34,22 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
         try
         {
             result = await _inner.SavingChangesAsync(eventData, result, cancellationToken).NoContext();
-            await events.OnSavingAsync(cancellationToken).NoContext();
-            return result;
         }
-        catch (Exception error)
+        catch
         {
-            events.OnFailed(error);
+            events.OnSaveFailed();
             throw;
         }
+
+        await events.OnSavingAsync(cancellationToken).NoContext();
+        return result;
     }
 
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         events.OnSaved(result);
         result = _inner.SavedChanges(eventData, result);
-        events.AfterSaveAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
+        events.TrySaveAloneAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
         return result;
     }
 
@@ -56,31 +58,31 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
     {
         events.OnSaved(result);
         result = await _inner.SavedChangesAsync(eventData, result, cancellationToken).NoContext();
-        await events.AfterSaveAsync(isAsync: true, cancellationToken).NoContext();
+        await events.TrySaveAloneAsync(isAsync: true, cancellationToken).NoContext();
         return result;
     }
 
     public void SaveChangesFailed(DbContextErrorEventData eventData)
     {
-        events.OnFailed(eventData.Exception);
+        events.OnSaveFailed();
         _inner.SaveChangesFailed(eventData);
     }
 
     public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken)
     {
-        events.OnFailed(eventData.Exception);
+        events.OnSaveFailed();
         return _inner.SaveChangesFailedAsync(eventData, cancellationToken);
     }
 
     public void SaveChangesCanceled(DbContextEventData eventData)
     {
-        events.OnFailed(error: null);
+        events.OnSaveFailed();
         _inner.SaveChangesCanceled(eventData);
     }
 
     public Task SaveChangesCanceledAsync(DbContextEventData eventData, CancellationToken cancellationToken)
     {
-        events.OnFailed(error: null);
+        events.OnSaveFailed();
         return _inner.SaveChangesCanceledAsync(eventData, cancellationToken);
     }
 

@@ -57,7 +57,7 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
     }
 
     public void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData) =>
-        Listener?.OnRolledBack(isToSavepoint: false);
+        Listener?.OnRolledBack(isWhole: true);
 
     public Task TransactionRolledBackAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken)
@@ -82,7 +82,7 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
     }
 
     public void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
-        Listener?.OnRolledBack(isToSavepoint: true);
+        Listener?.OnRolledBack(isWhole: false);
 
     public Task RolledBackToSavepointAsync(
         DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken)

@@ -15,24 +15,18 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Func<Task> serialize)
     /// <summary>Completes when the first attempt to fill the row has ended.</summary>
     public Task Serializing => _serializing;
 
-    /// <summary>True if the event was added in the transaction that is open now.</summary>
-    public bool IsInTransaction { get; set; }
-
-    /// <summary>True if that transaction had a savepoint by then.</summary>
-    public bool IsAfterSavepoint { get; set; }
+    /// <summary>The part of a transaction in which the event was added, or null.</summary>
+    public TransactionPart? Part { get; set; }
 
     /// <summary>The execution strategy whose code has added the event, or null.</summary>
     public ExecutionStrategy? Strategy { get; } = ExecutionStrategy.Current;
 
-    /// <summary>True if the event may announce what its transaction has written already, and not the changes that are
-    /// saved together with it.</summary>
-    public bool FollowsWrite { get; set; }
+    /// <summary>True once a save has written the row. After <c>SaveChanges(false)</c>, the event stays in its list, as
+    /// the changes stay in the tracker.</summary>
+    public bool IsWritten { get; set; }
 
-    /// <summary>True after a failure, such as that of a query, for which the application may repeat its code.</summary>
-    public bool MayComeAgain { get; set; }
-
-    /// <summary>True if the running save writes the row.</summary>
-    public bool IsBeingWritten { get; set; }
+    /// <summary>True if a rollback has undone the part in which the event was added.</summary>
+    public bool IsUndone => Part is { IsUndone: true };
 
     public bool HasKeyOf(UnsavedEvent other) => row.Topic == other.Row.Topic && AreEqual(row.Key, other.Row.Key);
 

@@ -11,7 +11,7 @@ internal sealed class WriteHooks(ContextEvents events) : IDbCommandInterceptor
     {
         if (events is { HasHooks: true, IsWriting: false })
         {
-            events.OnWritten();
+            events.OnStatement();
         }
 
         return result;

@@ -14,6 +14,9 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
     private readonly Dictionary<string, long> _refusalsLoggedAtMs = [];
     private bool _hasBacklog;
 
+    // The highest id when the head of a backlog was read, or null if the last read took the general query.
+    private long? _endOfBacklog;
+
     public RoundSize Size { get; } = new(options.MaxBatchSize);
 
     /// <summary>Returns all rows. A query filter that the application has put on each entity must not hide any.
@@ -31,6 +34,7 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
             // A scan of SQL Server is no snapshot: it can pass the place of a row, and then meet one that was added
             // after that row committed. Such a later row is above this limit.
             IQueryable<KafkaOutboxRow> all = RowsOf(db);
+            _endOfBacklog = null;
             bool readsHead = _hasBacklog && skippedTopics is [] && skippedTags is [];
             bool needsLimit = readsHead || SqlTable.DialectOf(db) == SqlDialect.Other;
             if ((needsLimit ? await all.MaxAsync(row => (long?)row.Id, cancellation) : long.MaxValue) is not { } lastId)
@@ -40,6 +44,7 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
 
             if (readsHead && await TryReadHeadAsync(all, lastId, cancellation) is { } head)
             {
+                _endOfBacklog = lastId;
                 return (head, _hasBacklog = head[^1].Id < lastId);
             }
 
@@ -54,6 +59,23 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
                 await TakeAsync(ready.OrderBy(row => row.Id).Take(Size.Rows), cancellation);
             return (rows, _hasBacklog);
         });
+
+    /// <summary>Reads the next round of a backlog while the current one is sent. Returns null if the backlog ends, or
+    /// if those rows must not go next.</summary>
+    /// <param name="current">The rows of the last read. They must not be deleted before this call has ended.</param>
+    /// <param name="deleting">Completes when the rounds before the current one are deleted.</param>
+    public async Task<List<KafkaOutboxRow>?> TryReadAheadAsync(
+        List<KafkaOutboxRow> current, Task deleting, CancellationToken cancellation)
+    {
+        if (_endOfBacklog is not { } lastId || current[^1].Id >= lastId)
+        {
+            return null;
+        }
+
+        (long firstId, int count) = (current[^1].Id + 1, current.Count);
+        return await contexts.UseAsync(
+            db => TryReadRangeAsync(RowsOf(db), firstId, lastId, count, deleting, cancellation));
+    }
 
     public Task DeleteAsync(List<KafkaOutboxRow> sent, CancellationToken cancellation) => ChangeAsync(
         sent, rows => rows.ExecuteDeleteAsync(cancellation), table => $"DELETE t FROM {table.ByPrimaryKey}",
@@ -123,25 +145,38 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
         return true;
     });
 
-    /// <summary>Reads the lowest rows by a range of ids. Returns null if one of them is refused, or if gaps in the ids
-    /// leave less than half a round.</summary>
-    /// <remarks>After a sudden backlog, the database's statistics still show a small table. For the general query, it
-    /// then reads and sorts all rows in each round. For a short range, it takes the index.</remarks>
     private async Task<List<KafkaOutboxRow>?> TryReadHeadAsync(
         IQueryable<KafkaOutboxRow> all, long lastId, CancellationToken cancellation)
     {
         // A refused row stays the lowest, and it can be large, so no round reads it before its retry is due.
         var first = await all.OrderBy(row => row.Id).Select(row => new { row.Id, row.BlockedKeyHash })
             .FirstOrDefaultAsync(cancellation);
-        if (first is not { BlockedKeyHash: null, Id: var firstId })
+        return first is { BlockedKeyHash: null }
+            ? await TryReadRangeAsync(all, first.Id, lastId, rowsBelow: 0, Task.CompletedTask, cancellation)
+            : null;
+    }
+
+    /// <summary>Reads a round by a range of ids. Returns null if one of its rows is refused, if gaps in the ids leave
+    /// less than half a round, or if an unexpected row lies below the range.</summary>
+    /// <remarks>After a sudden backlog, the database's statistics still show a small table. For the general query, it
+    /// then reads and sorts all rows in each round. For a short range, it takes the index.</remarks>
+    private async Task<List<KafkaOutboxRow>?> TryReadRangeAsync(
+        IQueryable<KafkaOutboxRow> all, long firstId, long lastId, int rowsBelow, Task deleting,
+        CancellationToken cancellation)
+    {
+        (int limit, long endId) = (Size.Rows, Math.Min(lastId, firstId + Size.Rows - 1));
+        (List<KafkaOutboxRow> rows, bool isFull) = await TakeAsync(
+            all.Where(row => row.Id >= firstId && row.Id <= endId).OrderBy(row => row.Id), cancellation);
+        if (!(isFull || rows.Count > limit / 2) || rows.Exists(row => row.BlockedKeyHash is not null))
         {
             return null;
         }
 
-        (int limit, long endId) = (Size.Rows, Math.Min(lastId, firstId + Size.Rows - 1));
-        (List<KafkaOutboxRow> rows, bool isFull) = await TakeAsync(
-            all.Where(row => row.Id >= firstId && row.Id <= endId).OrderBy(row => row.Id), cancellation);
-        return (isFull || rows.Count > limit / 2) && rows.TrueForAll(row => row.BlockedKeyHash is null) ? rows : null;
+        // A transaction can have committed meanwhile, with one row below the range and a later row of the same key in
+        // it. Only a count after the read shows that.
+        await deleting;
+        IQueryable<KafkaOutboxRow> below = all.Where(row => row.Id < firstId).OrderBy(row => row.Id);
+        return await below.Take(rowsBelow + 1).CountAsync(cancellation) == rowsBelow ? rows : null;
     }
 
     private async Task<(List<KafkaOutboxRow> Rows, bool HasMore)> TakeAsync(

@@ -10,7 +10,10 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <summary>Sends the rows of an outbox through one transactional producer, round by round.</summary>
 /// <remarks>A round commits in Kafka before it deletes its rows. If the relay dies in between, its successor sends them
 /// again with the same ids, and an inbox skips them. One refused row fails its whole transaction, so the round splits
-/// its rows, by topic and then into halves, until that row fails alone.</remarks>
+/// its rows, by topic and then into halves, until that row fails alone.
+/// <para>In a backlog, the database deletes the previous round and reads the next one while Kafka takes the current
+/// one. The deletes keep their order, so a successor never repeats an event without the later ones of its key.</para>
+/// </remarks>
 /// <param name="tenant">Returns the tenant that the records name, or null.</param>
 internal sealed class RelaySession(
     KafkaProducer producer, OutboxTable table, PausedPartitions partitions, TimeSpan retryInterval,
@@ -31,6 +34,10 @@ internal sealed class RelaySession(
     private readonly Dictionary<KafkaOutboxRow, int> _partitionsInRound = [];
     private Task _retryPause = Task.CompletedTask;
     private Task _refresh = Task.CompletedTask;
+    private Task _deleting = Task.CompletedTask;
+    private Task<List<KafkaOutboxRow>?> _readingAhead = Task.FromResult<List<KafkaOutboxRow>?>(null);
+    private List<KafkaOutboxRow>? _nextRound;
+    private int _sentInRound;
 
     public string? WaitReason => _pausedTopics.Values.Select(pause => pause.Reason).Min(StringComparer.Ordinal)
         ?? partitions.Reason ?? producer.WaitReason;
@@ -38,9 +45,38 @@ internal sealed class RelaySession(
     public async Task<(bool HadRows, bool HasMore)> RunRoundAsync(CancellationToken cancellation)
     {
         BeginRound(cancellation);
-        (List<KafkaOutboxRow> rows, bool hasMore) = await table.ReadAsync(
-            [.. _pausedTopics.Keys], partitions.SkippedTags, withRefused: _retryPause.IsCompleted, cancellation);
-        bool hadRows = rows.Count > 0;
+        (List<KafkaOutboxRow> rows, bool hasMore) = _nextRound is not null
+            ? (_nextRound, true)
+            : await table.ReadAsync(
+                [.. _pausedTopics.Keys], partitions.SkippedTags, withRefused: _retryPause.IsCompleted, cancellation);
+        (int count, long size) = (rows.Count, table.Size.Bytes);
+        _readingAhead = table.TryReadAheadAsync(rows, _deleting, cancellation);
+        try
+        {
+            await SendRoundAsync(rows, cancellation);
+            _nextRound = await _readingAhead;
+        }
+        catch
+        {
+            await Task.WhenAll(_deleting, _readingAhead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        // The next round must not overtake a row that this one has left, or be too large for a cluster that is slow.
+        _nextRound = _sentInRound == count && table.Size.Bytes >= size ? _nextRound : null;
+        await (_nextRound is null ? _deleting : Task.CompletedTask);
+        return (count > 0, hasMore);
+    }
+
+    private static bool IsRefusal(Exception error) => error is JsonException or ArgumentException
+        || IsRefusalOfTopic(error) || (error as KafkaException)?.Code is ErrorCode.MessageTooLarge
+            or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp;
+
+    private static bool IsRefusalOfTopic(Exception error) => (error as KafkaException)?.Code
+        is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopic or ErrorCode.PolicyViolation;
+
+    private async Task SendRoundAsync(List<KafkaOutboxRow> rows, CancellationToken cancellation)
+    {
         TopicView?[] topics =
             await Task.WhenAll(rows.DistinctBy(row => row.Topic).Select(row => FindOrPauseAsync(row, cancellation)));
         foreach (TopicView topic in topics.OfType<TopicView>().Where(partitions.Affects))
@@ -60,16 +96,7 @@ internal sealed class RelaySession(
             // However many rows are refused, their retries get a fifth of the time.
             _retryPause = Task.Delay(4 * Stopwatch.GetElapsedTime(start), cancellation);
         }
-
-        return (hadRows, hasMore);
     }
-
-    private static bool IsRefusal(Exception error) => error is JsonException or ArgumentException
-        || IsRefusalOfTopic(error) || (error as KafkaException)?.Code is ErrorCode.MessageTooLarge
-            or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp;
-
-    private static bool IsRefusalOfTopic(Exception error) => (error as KafkaException)?.Code
-        is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopic or ErrorCode.PolicyViolation;
 
     // A pause ends only between rounds. Otherwise a row could overtake one that its round has skipped.
     private void BeginRound(CancellationToken cancellation)
@@ -85,6 +112,7 @@ internal sealed class RelaySession(
             _pausedTopics.TryAdd(topic, (Task.CompletedTask, null));
         }
 
+        _sentInRound = 0;
         _keysRefusedInRound.Clear();
         _firstRefusalsInRound.Clear();
         _partitionsInRound.Clear();
@@ -169,7 +197,9 @@ internal sealed class RelaySession(
         if (await TryCommitAsync(rows, cancellation) is not { } refusal)
         {
             rows.FindAll(IsOnTrial).ForEach(row => partitions.Resume(new(row.Topic, _partitionsInRound[row])));
-            await table.DeleteAsync(rows, cancellation);
+            await ((Task)_readingAhead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _deleting;
+            (_deleting, _sentInRound) = (table.DeleteAsync(rows, cancellation), _sentInRound + rows.Count);
         }
         else if (rows is [var refused])
         {

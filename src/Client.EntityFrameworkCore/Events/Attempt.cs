@@ -1,0 +1,218 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace KRaftSharp.Client.EntityFrameworkCore;
+
+/// <summary>Binds events to the work that has failed with them, and holds the rule for what becomes of those events.
+/// </summary>
+/// <remarks>EF Core does not reset a context after a failure. Suppose that a sale meets a concurrency conflict, and the
+/// application reloads the product and sells it again, with a new event. The next save would store both events.
+/// <para>The rule is that an event shares the fate of its work. The work consists of the changes that were unsaved at
+/// the failure, and of what the open transaction had written without an event. The next save looks at that work:</para>
+/// <list type="bullet">
+/// <item>If the work is done again with a new event, the new event replaces the old one.</item>
+/// <item>If the work is still there, the event is saved.</item>
+/// <item>If the work is gone, the event is dropped.</item>
+/// <item>If the save cannot tell which events are meant, the save fails.</item>
+/// </list></remarks>
+/// <param name="events">The events that the attempt has left unsaved.</param>
+/// <param name="earlier">All events that the context had when the attempt ended.</param>
+/// <param name="work">The state of the context when the attempt ended.</param>
+/// <param name="isSave">False if a query has failed, or if a rollback or a retry has ended the attempt.</param>
+internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEvent> earlier, Work work, bool isSave)
+{
+    public const string Remedy = "Begin each attempt with ChangeTracker.Clear(), and create the entities and their "
+        + "events inside it. Or take back the events that no longer hold, with IOutbox.Remove";
+
+    private readonly HashSet<UnsavedEvent> _earlier = [.. earlier];
+    private bool _isSortedOut;
+    private bool _isRetried;
+
+    private enum Fate
+    {
+        Saved,
+
+        /// <summary>Saved with a warning, because most programs that come here mean the event.</summary>
+        Doubtful,
+        Dropped,
+        Unclear,
+    }
+
+    public List<UnsavedEvent> Events => events;
+
+    /// <summary>True if the events announce only changes that are still unsaved, so a commit may go without both.
+    /// </summary>
+    public bool CanWait => isSave && work.Writes <= EarlierWrites.Announced;
+
+    /// <summary>True while an execution strategy runs the code of this attempt again.</summary>
+    public bool IsRunAgain => _isRetried && work.Strategy is not null && work.Strategy == ExecutionStrategy.Current;
+
+    private bool IsRetriedWithoutAnEvent => IsRunAgain && events.Exists(one => one.Strategy != work.Strategy);
+
+    /// <summary>Returns true if an event was added after this attempt.</summary>
+    public bool Precedes(UnsavedEvent one) => !_earlier.Contains(one);
+
+    /// <summary>Notes that an execution strategy is about to run its code again.</summary>
+    public void OnRetrying() => _isRetried = true;
+
+    /// <summary>Forgets an event that the application has taken back. The application has then chosen the events that
+    /// remain, so the save does not ask which of them belong to the remaining changes.</summary>
+    public void TakeBack(Guid id) => _isSortedOut |= events.RemoveAll(one => one.Row.EventId == id) > 0;
+
+    /// <summary>Returns the old event that an execution strategy adds again, and unbinds that event. It keeps its id,
+    /// so that an inbox skips the repetition if the failed attempt has committed after all.</summary>
+    public UnsavedEvent? TakeRepeated(UnsavedEvent added)
+    {
+        foreach (UnsavedEvent old in events.Where(one => one.Strategy == work.Strategy))
+        {
+            old.SerializeAsync().GetAwaiter().GetResult();
+            if (old.IsEqualTo(added) && events.Remove(old))
+            {
+                return old;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Applies the rule before a save.</summary>
+    /// <param name="all">The events of the save. Those that must not be sent are removed from this list.</param>
+    /// <param name="now">The state of the context at the save.</param>
+    /// <param name="notices">Receives what the log must say about an event.</param>
+    /// <returns>True if all events of this attempt are dropped.</returns>
+    /// <exception cref="InvalidOperationException">It is not clear which events the application means.</exception>
+    public bool Settle(List<UnsavedEvent> all, Work now, List<(EventNotice, UnsavedEvent)> notices)
+    {
+        (List<UnsavedEvent> left, List<UnsavedEvent> added) = ([.. events], all.FindAll(Precedes));
+        bool hasNewEvents = added.Count > 0;
+        Work.Difference difference = work.CompareTo(now);
+
+        // A second deposit of the same amount has an equal event too, but it also brings a change of its own.
+        bool isRepeated = difference.IsReloaded || (!difference.HasMore && (isSave || work.Changes.Count > 0));
+        if (isRepeated)
+        {
+            Replace((old, one) => old.IsEqualTo(one), difference.IsReloaded ? null : EventNotice.Replaced);
+        }
+
+        // Work that is done again on a reloaded row has other values, such as the stock that is left.
+        if (difference.IsReloaded && left.Count(old => added.Exists(old.HasKeyOf)) <= added.Count)
+        {
+            Replace((old, one) => old.HasKeyOf(one), notice: null);
+        }
+
+        int dropped = 0;
+        var topics = added.Select(one => one.Row.Topic).ToHashSet();
+        foreach (UnsavedEvent old in left.Where(one => isSave || IsRunAgain || one.IsUndone))
+        {
+            Fate fate = FateOf(old, difference, now, hasNewEvents);
+
+            // A new event of the same topic may be this one again, with a new time or id in its content.
+            bool mayBeAddedAgain = topics.Contains(old.Row.Topic);
+            bool isRunAgain = IsRunAgain && old.Strategy == work.Strategy;
+            if (fate == Fate.Unclear
+                || (fate != Fate.Dropped && mayBeAddedAgain && (isRunAgain || (isRepeated && work.Changes.Count > 0))))
+            {
+                throw new InvalidOperationException($"The context still has an event for '{old.Row.Topic}' from a "
+                    + $"failed attempt, and it is not clear whether this save should send it. {Remedy}");
+            }
+
+            if (fate == Fate.Dropped)
+            {
+                dropped += all.Remove(old) ? 1 : 0;
+                notices.Add((old.IsUndone ? EventNotice.RolledBack : EventNotice.Dropped, old));
+            }
+            else if (fate == Fate.Doubtful || mayBeAddedAgain || difference.HasOtherValues)
+            {
+                notices.Add((EventNotice.Kept, old));
+            }
+        }
+
+        return dropped == events.Count;
+
+        void Replace(Func<UnsavedEvent, UnsavedEvent, bool> repeats, EventNotice? notice)
+        {
+            foreach (UnsavedEvent one in added.ToList())
+            {
+                if (left.Find(old => repeats(old, one)) is { } old)
+                {
+                    _ = (left.Remove(old), added.Remove(one), all.Remove(one));
+                    all[all.IndexOf(old)] = one;
+                    notices.AddRange(notice is { } text ? [(text, old)] : []);
+                }
+            }
+        }
+    }
+
+    /// <summary>Applies the rule after the events have left the context, by a <c>Clear</c> or with a save that was
+    /// undone. Returns true if a save does their work again.</summary>
+    /// <exception cref="InvalidOperationException">The save has fewer events. That happens if an order hands out its
+    /// domain events only once, and the first attempt has taken them.</exception>
+    public bool IsRepeatedBy(Work now, List<UnsavedEvent> all)
+    {
+        if (events is [{ IsWritten: true }, ..] && work.Part is { IsOpen: true })
+        {
+            return false;
+        }
+
+        bool isRepeated = events is [] || all.Contains(events[0]) || IsRetriedWithoutAnEvent
+            || work.AreInsertsIn(now, withSameValues: !IsRunAgain);
+        return isRepeated && all.Count < events.Count ? throw WouldBeLost() : isRepeated;
+    }
+
+    /// <summary>Applies the rule at a commit, to the events of a save that was undone. No repeated code adds an event
+    /// again that was added before the execution strategy, the savepoint or the transaction.</summary>
+    /// <returns>An event that is lost if the application has repeated its transaction in a loop, or null.</returns>
+    /// <exception cref="InvalidOperationException">The work of such an event commits without the event.</exception>
+    public UnsavedEvent? CheckCommit()
+    {
+        List<UnsavedEvent> undone = events.FindAll(one => one.IsWritten && work.Part is { IsUndone: true });
+        if (IsRetriedWithoutAnEvent || undone.Exists(one => one.Part is { IsOpen: true, MayLackAnEvent: true }))
+        {
+            throw WouldBeLost();
+        }
+
+        return work.Changes is [] ? undone.Find(one => one.Part is null) : null;
+    }
+
+    private InvalidOperationException WouldBeLost() => new("A failure or a rollback has undone an event for "
+        + $"'{events[0].Row.Topic}'. This attempt would commit without it. {Remedy}");
+
+    private Fate FateOf(UnsavedEvent one, Work.Difference difference, Work now, bool hasNewEvents)
+    {
+        if (one.IsUndone && difference.Remaining == 0)
+        {
+            return Fate.Dropped;
+        }
+
+        // A rollback has undone the writes of the transaction, but EF Core keeps the unsaved changes.
+        if (one.Part is { HasLostWrites: true } && !IsRunAgain && !now.HasWrittenSince(work))
+        {
+            return Fate.Unclear;
+        }
+
+        if (difference.GivenUp is [])
+        {
+            return Fate.Saved;
+        }
+
+        // A change of the same type may be the next item of an import, or a corrected copy of the failed one.
+        var types = difference.GivenUp.Select(change => change.Type).ToHashSet();
+        bool hasSimilarChange = now.Changes.Exists(change => types.Contains(change.Type));
+        if (difference.Remaining == 0 && work.Writes <= EarlierWrites.Announced)
+        {
+            return hasSimilarChange && !hasNewEvents && !_isSortedOut ? Fate.Unclear : Fate.Dropped;
+        }
+
+        if (_isSortedOut)
+        {
+            return Fate.Saved;
+        }
+
+        // Only a part of the work is gone. With events of one key, that is usually a row on the side, such as a tag
+        // that another request has created first. With one order of ten, nobody can tell which event is void.
+        bool isOnTheSide = difference.Remaining == 0
+            ? work.Writes == EarlierWrites.Unannounced
+            : difference.GivenUp.TrueForAll(change => change.State == EntityState.Added);
+        return isOnTheSide && !hasSimilarChange && events.TrueForAll(one.HasKeyOf) ? Fate.Doubtful : Fate.Unclear;
+    }
+}

@@ -1,0 +1,90 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Update;
+
+namespace KRaftSharp.Client.EntityFrameworkCore;
+
+/// <summary>The unsaved events of a context, in the order in which a save writes them.</summary>
+/// <remarks>The change tracker holds only the row of the first event, which stands for the whole list. That row makes
+/// <c>HasChanges</c> true, makes EF Core run a save without other changes, and shows whether the application has
+/// cleared the tracker.</remarks>
+/// <param name="hasHooks">False if no hook can add the list to a save, so that each row must be tracked.</param>
+internal sealed class EventList(DbContext db, bool hasHooks)
+{
+    private List<KafkaOutboxRow> _tracked = [];
+    private IUpdateAdapter? _tracker;
+
+    public List<UnsavedEvent> All { get; private set; } = [];
+
+    /// <summary>True if the application has cleared the tracker, or has accepted its changes.</summary>
+    public bool IsCleared => _tracked is [.., var last] && !IsUnsaved(last);
+
+    /// <summary>The same for a context that is being disposed, and so refuses each call.</summary>
+    public bool WasCleared => _tracked is [.., var last]
+        && !_tracker!.Entries.Any(entry => entry.ToEntityEntry().Entity == last);
+
+    public bool IsUnsaved(KafkaOutboxRow row) => db.Entry(row).State == EntityState.Added;
+
+    public void Add(UnsavedEvent added)
+    {
+        _tracker ??= db.GetService<IUpdateAdapterFactory>().Create();
+        if (!hasHooks || All is [])
+        {
+            _tracked.Add(db.Add(added.Row).Entity);
+        }
+
+        All.Add(added);
+    }
+
+    public void Replace(List<UnsavedEvent> events)
+    {
+        List<KafkaOutboxRow> old = _tracked;
+        (All, _tracked) = (events, [.. events.Take(hasHooks ? 1 : events.Count).Select(one => one.Row)]);
+        foreach (KafkaOutboxRow row in _tracked.Except(old))
+        {
+            EntityEntry entry = db.Add(row);
+            foreach (IProperty column in entry.Metadata.GetProperties().Where(column => column.IsShadowProperty()))
+            {
+                entry.CurrentValues[column] = db.Entry(old[0]).CurrentValues[column];
+            }
+        }
+
+        // A saved row leaves too: after a rollback, SQLite gives its number to the next row that EF Core tracks.
+        old.Except(_tracked).ToList().ForEach(row => db.Entry(row).State = EntityState.Detached);
+    }
+
+    public void Forget() => (All, _tracked) = ([], []);
+
+    public async Task SerializeAsync(CancellationToken cancellation)
+    {
+        foreach (UnsavedEvent one in All)
+        {
+            await one.SerializeAsync().WaitAsync(cancellation).NoContext();
+        }
+    }
+
+    /// <summary>Returns the inserts of the rows that are not tracked. They get the first row's values for any columns
+    /// that the application has added to the table.</summary>
+    public IEnumerable<IUpdateEntry> CreateInserts()
+    {
+        if (All.Count <= _tracked.Count)
+        {
+            yield break;
+        }
+
+        IUpdateAdapter inserts = db.GetService<IUpdateAdapterFactory>().CreateStandalone(db.Model);
+        EntityEntry first = db.Entry(_tracked[0]);
+        foreach (UnsavedEvent one in All.Skip(1))
+        {
+            IUpdateEntry insert = inserts.CreateEntry(
+                first.Metadata.GetProperties().ToDictionary(column => column.Name, column => column.IsShadowProperty()
+                    ? first.CurrentValues[column]
+                    : column.GetGetter().GetClrValue(one.Row)),
+                first.Metadata);
+            insert.EntityState = EntityState.Added;
+            yield return insert;
+        }
+    }
+}

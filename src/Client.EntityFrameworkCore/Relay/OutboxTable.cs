@@ -72,9 +72,20 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
             return null;
         }
 
-        (long firstId, int count) = (current[^1].Id + 1, current.Count);
-        return await contexts.UseAsync(
-            db => TryReadRangeAsync(RowsOf(db), firstId, lastId, count, deleting, cancellation));
+        (long firstId, long endId, int count) = (current[0].Id, current[^1].Id, current.Count);
+        return await contexts.UseAsync(async db =>
+        {
+            IQueryable<KafkaOutboxRow> all = RowsOf(db);
+            List<KafkaOutboxRow>? rows = await TryReadRangeAsync(all, endId + 1, lastId, cancellation);
+            await deleting;
+
+            // A transaction can also have filled a gap in the current round.
+            bool hasGaps = endId - firstId >= count;
+            return rows is not null && await IsLowestAsync(all, firstId, cancellation)
+                && (!hasGaps || await all.CountAsync(it => it.Id >= firstId && it.Id <= endId, cancellation) == count)
+                ? rows
+                : null;
+        });
     }
 
     public Task DeleteAsync(List<KafkaOutboxRow> sent, CancellationToken cancellation) => ChangeAsync(
@@ -112,6 +123,12 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
                     .SetProperty(row => row.Error, error).SetProperty(row => row.RetryAtMs, retryAtMs),
                 cancellation));
     }
+
+    /// <summary>Returns false if a row has appeared below a range that was read. Its transaction has committed during
+    /// the read, and can have a later row of the same key in the range.</summary>
+    private static async Task<bool> IsLowestAsync(
+        IQueryable<KafkaOutboxRow> all, long id, CancellationToken cancellation) =>
+        await all.MinAsync(row => (long?)row.Id, cancellation) == id;
 
     /// <summary>Deletes or updates rows that were read, if they still hold the same events.</summary>
     /// <param name="onMariaDb">Returns the same statement as text, up to its condition.</param>
@@ -152,31 +169,23 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
         var first = await all.OrderBy(row => row.Id).Select(row => new { row.Id, row.BlockedKeyHash })
             .FirstOrDefaultAsync(cancellation);
         return first is { BlockedKeyHash: null }
-            ? await TryReadRangeAsync(all, first.Id, lastId, rowsBelow: 0, Task.CompletedTask, cancellation)
-            : null;
+            && await TryReadRangeAsync(all, first.Id, lastId, cancellation) is { } rows
+            && await IsLowestAsync(all, first.Id, cancellation)
+                ? rows
+                : null;
     }
 
-    /// <summary>Reads a round by a range of ids. Returns null if one of its rows is refused, if gaps in the ids leave
-    /// less than half a round, or if an unexpected row lies below the range.</summary>
+    /// <summary>Reads a round by a range of ids. Returns null if one of its rows is refused, or if gaps in the ids
+    /// leave less than half a round.</summary>
     /// <remarks>After a sudden backlog, the database's statistics still show a small table. For the general query, it
     /// then reads and sorts all rows in each round. For a short range, it takes the index.</remarks>
     private async Task<List<KafkaOutboxRow>?> TryReadRangeAsync(
-        IQueryable<KafkaOutboxRow> all, long firstId, long lastId, int rowsBelow, Task deleting,
-        CancellationToken cancellation)
+        IQueryable<KafkaOutboxRow> all, long firstId, long lastId, CancellationToken cancellation)
     {
         (int limit, long endId) = (Size.Rows, Math.Min(lastId, firstId + Size.Rows - 1));
         (List<KafkaOutboxRow> rows, bool isFull) = await TakeAsync(
             all.Where(row => row.Id >= firstId && row.Id <= endId).OrderBy(row => row.Id), cancellation);
-        if (!(isFull || rows.Count > limit / 2) || rows.Exists(row => row.BlockedKeyHash is not null))
-        {
-            return null;
-        }
-
-        // A transaction can have committed meanwhile, with one row below the range and a later row of the same key in
-        // it. Only a count after the read shows that.
-        await deleting;
-        IQueryable<KafkaOutboxRow> below = all.Where(row => row.Id < firstId).OrderBy(row => row.Id);
-        return await below.Take(rowsBelow + 1).CountAsync(cancellation) == rowsBelow ? rows : null;
+        return (isFull || rows.Count > limit / 2) && rows.TrueForAll(row => row.BlockedKeyHash is null) ? rows : null;
     }
 
     private async Task<(List<KafkaOutboxRow> Rows, bool HasMore)> TakeAsync(

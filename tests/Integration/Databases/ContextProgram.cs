@@ -1,3 +1,4 @@
+using System.Data.Common;
 using KRaftSharp.Client.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -88,14 +89,24 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
     private async Task SellAsync()
     {
-        // The product is stored with a statement of its own, so that it saves nothing that is pending.
         string name = NewName();
         int id = LastId;
-        await _db.InsertProductAsync(id);
+        await RunUnseenAsync($"""INSERT INTO "Products" ("Id", "Version") VALUES ({id}, 0)""");
         Work work = new(name, await _db.Products.SingleAsync(product => product.Id == id), "by hand");
         Steps.Add($"sell {name}");
         _pending.Add(work);
         Apply(work);
+    }
+
+    /// <summary>Stands for another request, so the statement must not count as work of this context.</summary>
+    private async Task RunUnseenAsync(string sql)
+    {
+        await _db.Database.OpenConnectionAsync();
+        await using DbCommand command = _db.Database.GetDbConnection().CreateCommand();
+        command.CommandText = _db.IsMariaDb ? sql.Replace('"', '`') : sql;
+        command.Transaction = _transaction?.GetDbTransaction();
+        await command.ExecuteNonQueryAsync();
+        await _db.Database.CloseConnectionAsync();
     }
 
     private void Apply(Work work, bool withEvent = true, string detail = "")
@@ -136,8 +147,7 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         if (cause == "conflict")
         {
             int id = ((ShopDb.Product)sale!.Entity).Id;
-            await _db.Products.Where(it => it.Id == id)
-                .ExecuteUpdateAsync(set => set.SetProperty(it => it.Version, it => it.Version + 1));
+            await RunUnseenAsync($"""UPDATE "Products" SET "Version" = "Version" + 1 WHERE "Id" = {id}""");
         }
 
         Exception? error = await Record.ExceptionAsync(() => _db.SaveChangesAsync(new(cause == "cancellation")));
@@ -181,7 +191,11 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
             (reaction == "give all up" ? GiveUp : (Action<Work>)(one => Apply(one)))(work);
         }
 
-        await (reaction == "clear and repeat the work" ? SaveAsync() : Task.CompletedTask);
+        // Like each retry, a repetition ends with its save, which can fail again.
+        if (reaction.EndsWith("repeat the work", StringComparison.Ordinal))
+        {
+            await (_pending.Count > 0 && _random.Next(3) == 0 ? FailAsync() : SaveAsync());
+        }
     }
 
     private void GiveUp(Work work)

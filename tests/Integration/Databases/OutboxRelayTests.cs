@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Text;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.EntityFrameworkCore;
 using KRaftSharp.Client.Hosting;
@@ -39,6 +40,46 @@ public abstract class OutboxRelayTests(DatabaseFixture? server) : Shop(server)
 
         await AssertSentAsync(string.Join(' ', saves));
         Assert.InRange(rounds, 3, 4);
+    }
+
+    [Theory]
+    [InlineData(5, 7, 1)] // below the first range, and in it
+    [InlineData(5, 11, 2)] // below the current round, and in the one that is read ahead
+    [InlineData(6, 11, 2)] // in a gap of the current round
+    public async Task Backlog_TransactionCommitsBeforeARangeIsRead_KeepsItsOrder(int firstId, int lastId, int range)
+    {
+        // Each round has four rows. The first one takes the general query, and the later ones take ranges.
+        Options = Options with { MaxBatchSize = 4 };
+        IHost host = Build();
+        int[] late = [firstId, lastId];
+        await InsertAsync([.. Enumerable.Range(1, 24).Except(late)], "a");
+        int ranges = 0;
+        HooksOf(host).Before = sql =>
+        {
+            if (sql.Contains("\"Value\"") && !sql.Contains(RoundQuery) && ++ranges == range)
+            {
+                InsertAsync(late, "b").GetAwaiter().GetResult();
+            }
+        };
+
+        await host.StartAsync();
+
+        IReadOnlyList<TestRecord> sent = await Orders.WaitForAsync(24);
+        Assert.Equal(late.Select(id => $"{id}"), sent.Where(it => it.Key == "b").Select(it => it.Value));
+
+        Task<int> InsertAsync(int[] ids, string key) => QueryAsync(db =>
+        {
+            db.AddRange(ids.Select(id => new KafkaOutboxRow
+            {
+                Id = id,
+                EventId = Guid.NewGuid(),
+                Topic = "orders",
+                Key = Encoding.UTF8.GetBytes(key),
+                Value = Encoding.UTF8.GetBytes($"{id}"),
+                TimestampMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
+            }));
+            return db.SaveChangesAsync();
+        });
     }
 
     [Fact]

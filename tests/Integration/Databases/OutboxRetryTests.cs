@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
-using System.Text;
 using KRaftSharp.Client.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -229,7 +228,10 @@ public sealed class OutboxRetryTests() : Shop(null)
         await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
         db.Entry(optional).State = EntityState.Detached;
 
-        Assert.Contains("not clear", Assert.Throws<InvalidOperationException>(transaction.Commit).Message);
+        await transaction.CommitAsync();
+
+        Assert.Equal("product", await StoredAsync());
+        Assert.Contains(Warnings, text => text.Contains("They are sent, although"));
     }
 
     [Theory]
@@ -279,9 +281,6 @@ public sealed class OutboxRetryTests() : Shop(null)
         Assert.Equal(("tea", "tea"), (await ItemsAsync(), await StoredAsync()));
         Assert.Contains("replaces the services", Assert.Single(Warnings));
     }
-
-    private async Task<string> StoredAsync() =>
-        string.Join(' ', (await RowsAsync()).Select(row => Encoding.UTF8.GetString(row.Value!)));
 
     private sealed class AtCommit : DbTransactionInterceptor
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using KRaftSharp.Client.EntityFrameworkCore;
 using KRaftSharp.Client.Hosting;
 using KRaftSharp.Testing;
@@ -170,6 +171,10 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
 
     protected Task<List<KafkaOutboxRow>> RowsAsync() =>
         QueryAsync(db => db.Set<KafkaOutboxRow>().OrderBy(row => row.Id).ToListAsync());
+
+    /// <summary>Returns the values of the unsent events.</summary>
+    protected async Task<string> StoredAsync() =>
+        string.Join(' ', (await RowsAsync()).Select(row => Encoding.UTF8.GetString(row.Value!)));
 
     /// <summary>Waits until the relay has done its work, and compares all committed values of a topic.</summary>
     protected async Task AssertSentAsync(string words, int rowsLeft = 0, string topic = "orders")

@@ -30,7 +30,8 @@ internal class Outbox<TKey, TValue>(IServiceProvider scope, OutboxRelays relays)
         OutgoingRecord<TKey, TValue> record = new(key, value) { Headers = OutboxRecords.WithCurrentTrace(headers) };
         KafkaOutboxRow row = new() { EventId = Guid.CreateVersion7(), TimestampMs = outbox.Contexts.NowMs };
         return ContextEvents.Of(context).Add(
-            new(row, async () => OutboxRecords.Fill(row, await producer.SerializeAsync(record).NoContext())), outbox);
+            new(row, value, async () => OutboxRecords.Fill(row, await producer.SerializeAsync(record).NoContext())),
+            outbox);
     }
 
     public bool Remove(Guid id) => RemoveFrom(relays.Only.Contexts.ContextOf(scope), id);

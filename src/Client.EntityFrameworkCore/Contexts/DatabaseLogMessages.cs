@@ -27,8 +27,8 @@ internal static partial class DatabaseLogMessages
     public static partial void NeverSaved(ILogger logger, string context, string topic);
 
     [LoggerMessage(
-        907, LogLevel.Warning, "The change tracker of {Context} was cleared with an unsaved event for topic {Topic}, "
-        + "so it is not sent. If it belongs to changes that were saved before, call SaveChanges before Clear")]
+        907, LogLevel.Warning, "The change tracker of {Context} was cleared or accepted with an unsaved event for "
+        + "topic {Topic}, so that event is not sent. If it belongs to saved changes, call SaveChanges first")]
     public static partial void Cleared(ILogger logger, string context, string topic);
 
     [LoggerMessage(

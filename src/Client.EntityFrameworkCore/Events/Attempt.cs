@@ -102,15 +102,17 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
 
         int dropped = 0;
         var topics = added.Select(one => one.Row.Topic).ToHashSet();
-        foreach (UnsavedEvent old in left.Where(one => isSave || IsRunAgain || one.IsUndone))
+        foreach (UnsavedEvent old in left)
         {
-            Fate fate = FateOf(old, difference, now, hasNewEvents);
+            // A failed query undoes nothing, and most programs that catch its error simply go on.
+            bool hasFailed = isSave || IsRunAgain || old.IsUndone;
+            Fate fate = hasFailed ? FateOf(old, difference, now, hasNewEvents) : Fate.Saved;
 
             // A new event of the same topic may be this one again, with a new time or id in its content.
-            bool mayBeAddedAgain = topics.Contains(old.Row.Topic);
-            bool isRunAgain = IsRunAgain && old.Strategy == work.Strategy;
-            if (fate == Fate.Unclear
-                || (fate != Fate.Dropped && mayBeAddedAgain && (isRunAgain || (isRepeated && work.Changes.Count > 0))))
+            bool mayBeAddedAgain = fate != Fate.Dropped && topics.Contains(old.Row.Topic);
+            bool isSameCode =
+                (IsRunAgain && old.Strategy == work.Strategy) || (hasFailed && isRepeated && work.Changes.Count > 0);
+            if (fate == Fate.Unclear || (mayBeAddedAgain && isSameCode))
             {
                 throw new InvalidOperationException($"The context still has an event for '{old.Row.Topic}' from a "
                     + $"failed attempt, and it is not clear whether this save should send it. {Remedy}");
@@ -121,7 +123,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
                 dropped += all.Remove(old) ? 1 : 0;
                 notices.Add((old.IsUndone ? EventNotice.RolledBack : EventNotice.Dropped, old));
             }
-            else if (fate == Fate.Doubtful || mayBeAddedAgain || difference.HasOtherValues)
+            else if (fate == Fate.Doubtful || mayBeAddedAgain || (hasFailed && difference.HasOtherValues))
             {
                 notices.Add((EventNotice.Kept, old));
             }
@@ -195,12 +197,16 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             return Fate.Saved;
         }
 
-        // A change of the same type may be the next item of an import, or a corrected copy of the failed one.
-        var types = difference.GivenUp.Select(change => change.Type).ToHashSet();
-        bool hasSimilarChange = now.Changes.Exists(change => types.Contains(change.Type));
+        // An event whose value is one of the changed entities says itself which change is its own.
+        if (work.ChangeOf(one.Value) is { } own)
+        {
+            return now.Find(own) is null ? Fate.Dropped : Fate.Saved;
+        }
+
+        // A similar change without a new event may be a corrected copy of the one that has failed.
         if (difference.Remaining == 0 && work.Writes <= EarlierWrites.Announced)
         {
-            return hasSimilarChange && !hasNewEvents && !_isSortedOut ? Fate.Unclear : Fate.Dropped;
+            return difference.HasSimilar && !hasNewEvents && !_isSortedOut ? Fate.Unclear : Fate.Dropped;
         }
 
         if (_isSortedOut)
@@ -213,6 +219,6 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         bool isOnTheSide = difference.Remaining == 0
             ? work.Writes == EarlierWrites.Unannounced
             : difference.GivenUp.TrueForAll(change => change.State == EntityState.Added);
-        return isOnTheSide && !hasSimilarChange && events.TrueForAll(one.HasKeyOf) ? Fate.Doubtful : Fate.Unclear;
+        return isOnTheSide && !difference.HasSimilar && events.TrueForAll(one.HasKeyOf) ? Fate.Doubtful : Fate.Unclear;
     }
 }

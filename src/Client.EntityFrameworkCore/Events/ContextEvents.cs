@@ -36,14 +36,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     /// </summary>
     public bool IsWriting { get; private set; }
 
-    public bool HasUnsaved
-    {
-        get
-        {
-            Observe();
-            return _events.All.Exists(one => !one.IsWritten);
-        }
-    }
+    public bool HasUnsaved => !_events.IsCleared && _events.All.Exists(one => !one.IsWritten);
 
     private ContextListener Listener => field ??= new(db, this);
 
@@ -92,7 +85,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     public bool Remove(Guid id)
     {
         Observe();
-        List<UnsavedEvent> others = _events.All.FindAll(one => one.Row.EventId != id);
+        List<UnsavedEvent> others = _events.All.FindAll(one => one.Row.EventId != id || one.IsWritten);
         bool isFound = others.Count < _events.All.Count;
         _events.Replace(others);
         _attempts.All.ToList().ForEach(attempt => attempt.TakeBack(id));
@@ -428,9 +421,9 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             return;
         }
 
-        if (_part is { MayLackAnEvent: true } && _events.All.Find(IsDueAtCommit) is { } cleared)
+        if (_events.IsBypassed || (_part is { MayLackAnEvent: true } && _events.All.Exists(IsDueAtCommit)))
         {
-            DatabaseLogMessages.Cleared(Logger, db.GetType().Name, cleared.Row.Topic);
+            DatabaseLogMessages.Cleared(Logger, db.GetType().Name, _events.All[^1].Row.Topic);
         }
 
         _events.Forget();

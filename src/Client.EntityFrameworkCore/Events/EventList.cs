@@ -25,6 +25,11 @@ internal sealed class EventList(DbContext db, bool hasHooks)
     public bool WasCleared => _tracked is [.., var last]
         && !_tracker!.Entries.Any(entry => entry.ToEntityEntry().Entity == last);
 
+    /// <summary>True if the first row was stored without the others, for example by a library that replaces
+    /// <c>SaveChanges</c> with bulk inserts.</summary>
+    public bool IsBypassed =>
+        hasHooks && All is [{ IsWritten: false } first, _, ..] && db.Entry(first.Row).State == EntityState.Unchanged;
+
     public bool IsUnsaved(KafkaOutboxRow row) => db.Entry(row).State == EntityState.Added;
 
     public void Add(UnsavedEvent added)

@@ -6,11 +6,13 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <remarks>An event is normally serialized when it is added. The first events of a topic can have to wait for the
 /// schema registry. The save then waits for them, and fails if they fail.</remarks>
 /// <param name="serialize">Fills the row.</param>
-internal sealed class UnsavedEvent(KafkaOutboxRow row, Func<Task> serialize)
+internal sealed class UnsavedEvent(KafkaOutboxRow row, object? value, Func<Task> serialize)
 {
     private Task _serializing = serialize();
 
     public KafkaOutboxRow Row => row;
+
+    public object? Value => value;
 
     /// <summary>Completes when the first attempt to fill the row has ended.</summary>
     public Task Serializing => _serializing;

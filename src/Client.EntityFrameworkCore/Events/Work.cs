@@ -18,7 +18,7 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
     private ILookup<(IEntityType, string?), Change>? _byKey;
 
     public List<Change> Changes { get; } =
-        [.. EntriesOf(db).Where(entry => ignored?.Contains(entry.Entity) != true).Select(ChangeOf)];
+        [.. EntriesOf(db).Where(entry => ignored?.Contains(entry.Entity) != true).Select(Describe)];
 
     public TransactionPart? Part => part;
 
@@ -54,9 +54,26 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
         // After a rollback, further statements only repeat those that were undone.
         bool hasMore = hasOtherValues || now.Changes.Count > remaining
             || (now._statements > _statements && part is not { IsUndone: true });
-        return new(
-            remaining, [.. from pair in pairs where pair.Again is null select pair.Old], isReloaded, hasOtherValues,
-            hasMore);
+        List<Change> givenUp = [.. from pair in pairs where pair.Again is null select pair.Old];
+        var types = givenUp.Select(change => change.Type).ToHashSet();
+        bool hasSimilar = now.Changes.Exists(change => types.Contains(change.Type));
+        return new(remaining, givenUp, isReloaded, hasOtherValues, hasMore, hasSimilar);
+    }
+
+    public Change? ChangeOf(object? entity)
+    {
+        _byEntity ??= Changes.ToDictionary(change => change.Entity, ReferenceEqualityComparer.Instance);
+        return entity is null ? null : _byEntity.GetValueOrDefault(entity);
+    }
+
+    /// <summary>Returns the change that does an earlier one again. It has the same object or the same key, and at least
+    /// the same columns. An insert can have become an update, because its row turned out to exist.</summary>
+    public Change? Find(Change old)
+    {
+        _byKey ??= Changes.Where(change => change.Key is not null).ToLookup(change => (change.Type, change.Key));
+        return _byKey[(old.Type, old.Key)].Prepend(ChangeOf(old.Entity)).FirstOrDefault(change =>
+            change is not null && (change.State == EntityState.Deleted) == (old.State == EntityState.Deleted)
+            && (change.State != EntityState.Modified || old.Columns.TrueForAll(change.Columns.Contains)));
     }
 
     /// <summary>Returns true if this work has inserts, and a later save inserts all of those objects again.</summary>
@@ -68,7 +85,7 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
     private static IEnumerable<EntityEntry> EntriesOf(DbContext db) => db.ChangeTracker.Entries()
         .Where(entry => entry is { State: not EntityState.Unchanged, Entity: not KafkaOutboxRow });
 
-    private static Change ChangeOf(EntityEntry entry)
+    private static Change Describe(EntityEntry entry)
     {
         (HashCode values, HashCode token) = (default, default);
         (List<string> key, List<IProperty> columns, bool hasKey) = ([], [], true);
@@ -99,17 +116,6 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
 
     private static object? Comparable(object? value) => value is byte[] bytes ? Convert.ToBase64String(bytes) : value;
 
-    /// <summary>Returns the change that does an earlier one again. It has the same object or the same key, and at least
-    /// the same columns. An insert can have become an update, because its row turned out to exist.</summary>
-    private Change? Find(Change old)
-    {
-        _byEntity ??= Changes.ToDictionary(change => change.Entity, ReferenceEqualityComparer.Instance);
-        _byKey ??= Changes.Where(change => change.Key is not null).ToLookup(change => (change.Type, change.Key));
-        return _byKey[(old.Type, old.Key)].Prepend(_byEntity.GetValueOrDefault(old.Entity)).FirstOrDefault(change =>
-            change is not null && (change.State == EntityState.Deleted) == (old.State == EntityState.Deleted)
-            && (change.State != EntityState.Modified || old.Columns.TrueForAll(change.Columns.Contains)));
-    }
-
     /// <summary>An insert, update or delete of one of the application's entities.</summary>
     /// <param name="Key">Null if the database has yet to generate the key.</param>
     /// <param name="Columns">The properties that an update changes.</param>
@@ -125,6 +131,7 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
     /// </param>
     /// <param name="HasOtherValues">True if a remaining change has other values now.</param>
     /// <param name="HasMore">True if the application has done any further work.</param>
+    /// <param name="HasSimilar">True if the save has a change of the same entity type as one that was given up.</param>
     internal sealed record Difference(
-        int Remaining, List<Change> GivenUp, bool IsReloaded, bool HasOtherValues, bool HasMore);
+        int Remaining, List<Change> GivenUp, bool IsReloaded, bool HasOtherValues, bool HasMore, bool HasSimilar);
 }

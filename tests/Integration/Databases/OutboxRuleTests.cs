@@ -1,4 +1,6 @@
+using System.Text.Json;
 using KRaftSharp.Client.EntityFrameworkCore;
+using KRaftSharp.Client.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -16,7 +18,7 @@ public sealed class OutboxRuleTests() : Shop(null)
         // The work is still there.
         ("item a; event x; event y; fail; save", "x y"),
         ("item a; event x; fail; item b; event x; save", "x x, warned"),
-        ("event x; item a; query fails; event x; item b; save", "x x"),
+        ("event x; item a; query fails; event x; item b; save", "x x, warned"),
         ("event x; fail; event y; save", "x y, warned"),
         ("sell a; event x; fail; sell b; event x; save", "x x, warned"),
         ("begin; savepoint; item a; event x; savepoint; update; undo; save; commit", "x"),
@@ -82,6 +84,22 @@ public sealed class OutboxRuleTests() : Shop(null)
         Assert.True(wrong is [], string.Join('\n', wrong));
 
         int OwnWarnings() => Warnings.Count(text => text.Contains(" for topic orders"));
+    }
+
+    [Fact]
+    public async Task Batch_OneItemIsDetached_DropsTheEventThatHasItAsItsValue()
+    {
+        var (db, outbox) = Open<ShopDb.Item>(Build(services => services
+            .AddJsonSerde<ShopDb.Item>(JsonSerializerOptions.Default).AddTopicProducer<string, ShopDb.Item>("orders")));
+        ShopDb.Item[] items = [new("good") { Id = 1 }, new(null!) { Id = 2 }];
+        db.AddRange(items);
+        Array.ForEach(items, item => outbox.Add("a", item));
+        await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
+        db.Entry(items[1]).State = EntityState.Detached;
+
+        await db.SaveChangesAsync();
+
+        Assert.Equal("""{"Name":"good","Id":1}""", await StoredAsync());
     }
 
     private async Task RunAsync(string steps, IServiceProvider scope)

@@ -51,12 +51,11 @@ internal static partial class DatabaseLogMessages
     public static partial void PartitionPaused(ILogger logger, string name, string partition, string cause);
 
     [LoggerMessage(
-        EventId = 912, Message = "A {Context} had {Count} unsaved events, the first for topic {Topic}. {Fate}")]
-    public static partial void Settled(
-        ILogger logger, LogLevel level, string context, int count, string topic, string fate);
+        912, LogLevel.Warning, "A {Context} had {Count} unsaved events, the first for topic {Topic}. {Fate}")]
+    public static partial void Settled(ILogger logger, string context, int count, string topic, string fate);
 
     [LoggerMessage(
         913, LogLevel.Warning, "A rollback of {Context} has undone the save of an event for topic {Topic} that was "
-        + "added before the transaction, so it is not sent. If you repeat the transaction, add the event inside it")]
+        + "added before the transaction or the savepoint, so it is not sent. If it still holds, add it again")]
     public static partial void Undone(ILogger logger, string context, string topic);
 }

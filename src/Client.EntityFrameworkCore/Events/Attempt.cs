@@ -25,6 +25,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         + "events inside it. Or take back the events that no longer hold, with IOutbox.Remove";
 
     private readonly HashSet<UnsavedEvent> _earlier = [.. earlier];
+    private readonly HashSet<object> _reloaded = new(ReferenceEqualityComparer.Instance);
     private bool _isSortedOut;
     private bool _isRetried;
 
@@ -54,6 +55,9 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
 
     /// <summary>Notes that an execution strategy is about to run its code again.</summary>
     public void OnRetrying() => _isRetried = true;
+
+    /// <summary>Notes that the application has reset the update or the delete of an entity.</summary>
+    public void OnReloaded(object entity) => _reloaded.Add(entity);
 
     /// <summary>Forgets an event that the application has taken back. The application has then chosen the events that
     /// remain, so the save does not ask which of them belong to the remaining changes.</summary>
@@ -85,7 +89,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
     {
         (List<UnsavedEvent> left, List<UnsavedEvent> added) = ([.. events], all.FindAll(Precedes));
         bool hasNewEvents = added.Count > 0;
-        Work.Difference difference = work.CompareTo(now);
+        Work.Difference difference = work.CompareTo(now, _reloaded);
 
         // A second deposit of the same amount has an equal event too, but it also brings a change of its own.
         bool isRepeated = difference.IsReloaded || (!difference.HasMore && (isSave || work.Changes.Count > 0));
@@ -94,10 +98,12 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             Replace((old, one) => old.IsEqualTo(one), difference.IsReloaded ? null : EventNotice.Replaced);
         }
 
-        // Work that is done again on a reloaded row has other values, such as the stock that is left.
-        if (difference.IsReloaded && left.Count(old => added.Exists(old.HasKeyOf)) <= added.Count)
+        // Work that is done again on a reloaded row has other values, such as the stock that is left. If an insert is
+        // still there, the old event may be that of the insert.
+        bool isRedone = difference is { IsReloaded: true, KeepsAnInsert: false };
+        if (isRedone && left.Count(old => added.Exists(old.IsLike)) <= added.Count)
         {
-            Replace((old, one) => old.HasKeyOf(one), notice: null);
+            Replace((old, one) => old.IsLike(one), EventNotice.Replaced);
         }
 
         int dropped = 0;
@@ -105,14 +111,15 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         foreach (UnsavedEvent old in left)
         {
             // A failed query undoes nothing, and most programs that catch its error simply go on.
-            bool hasFailed = isSave || IsRunAgain || old.IsUndone;
+            bool isRunAgain = IsRunAgain && old.Strategy == work.Strategy;
+            bool hasFailed = isSave || isRunAgain || old.IsUndone;
             Fate fate = hasFailed ? FateOf(old, difference, now, hasNewEvents) : Fate.Saved;
 
             // A new event of the same topic may be this one again, with a new time or id in its content.
-            bool mayBeAddedAgain = fate != Fate.Dropped && topics.Contains(old.Row.Topic);
-            bool isSameCode =
-                (IsRunAgain && old.Strategy == work.Strategy) || (hasFailed && isRepeated && work.Changes.Count > 0);
-            if (fate == Fate.Unclear || (mayBeAddedAgain && isSameCode))
+            bool hasRival = fate != Fate.Dropped && topics.Contains(old.Row.Topic);
+            bool isSameCode = hasFailed && work.Changes.Count > 0 && (isRepeated || old.IsUndone);
+            if (fate == Fate.Unclear || (hasRival
+                && (isRunAgain || isRedone || fate == Fate.Doubtful || (isSameCode && added.Exists(old.IsLike)))))
             {
                 throw new InvalidOperationException($"The context still has an event for '{old.Row.Topic}' from a "
                     + $"failed attempt, and it is not clear whether this save should send it. {Remedy}");
@@ -121,9 +128,10 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             if (fate == Fate.Dropped)
             {
                 dropped += all.Remove(old) ? 1 : 0;
-                notices.Add((old.IsUndone ? EventNotice.RolledBack : EventNotice.Dropped, old));
+                notices.Add((EventNotice.Dropped, old));
             }
-            else if (fate == Fate.Doubtful || mayBeAddedAgain || (hasFailed && difference.HasOtherValues))
+            else if (fate == Fate.Doubtful
+                || (hasFailed ? hasRival || difference.HasOtherValues : hasRival && isRepeated))
             {
                 notices.Add((EventNotice.Kept, old));
             }
@@ -163,18 +171,22 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
 
     /// <summary>Applies the rule at a commit, to the events of a save that was undone. No repeated code adds an event
     /// again that was added before the execution strategy, the savepoint or the transaction.</summary>
-    /// <returns>An event that is lost if the application has repeated its transaction in a loop, or null.</returns>
-    /// <exception cref="InvalidOperationException">The work of such an event commits without the event.</exception>
+    /// <returns>An event whose work may commit without it, or null.</returns>
+    /// <exception cref="InvalidOperationException">The work of an event would commit without it.</exception>
     public UnsavedEvent? CheckCommit()
     {
         List<UnsavedEvent> undone = events.FindAll(one => one.IsWritten && work.Part is { IsUndone: true });
-        if (IsRetriedWithoutAnEvent || undone.Exists(one => one.Part is { IsOpen: true, MayLackAnEvent: true }))
+        if (IsRetriedWithoutAnEvent || undone.Exists(FollowsAnOpenWrite))
         {
             throw WouldBeLost();
         }
 
-        return work.Changes is [] ? undone.Find(one => one.Part is null) : null;
+        return undone.Find(
+            one => one.Part is { IsOpen: true, MayLackAnEvent: true } || (one.Part is null && work.Changes is []));
     }
+
+    private static bool FollowsAnOpenWrite(UnsavedEvent one) =>
+        one is { Follows: not EarlierWrites.None, Part.IsOpen: true };
 
     private InvalidOperationException WouldBeLost() => new("A failure or a rollback has undone an event for "
         + $"'{events[0].Row.Topic}'. This attempt would commit without it. {Remedy}");
@@ -187,12 +199,12 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         }
 
         // A rollback has undone the writes of the transaction, but EF Core keeps the unsaved changes.
-        if (one.Part is { HasLostWrites: true } && !IsRunAgain && !now.HasWrittenSince(work))
+        if (one.Part is { HasLostWrites: true } && !IsRunAgain && (now.Part is null || !now.HasWrittenSince(work)))
         {
             return Fate.Unclear;
         }
 
-        if (difference.GivenUp is [])
+        if (difference.GivenUp is [] || (_isSortedOut && work.ChangeOf(one.Value) is null))
         {
             return Fate.Saved;
         }
@@ -203,22 +215,24 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             return now.Find(own) is null ? Fate.Dropped : Fate.Saved;
         }
 
-        // A similar change without a new event may be a corrected copy of the one that has failed.
-        if (difference.Remaining == 0 && work.Writes <= EarlierWrites.Announced)
+        // An event that needs a generated id is added after its own save. The inserts that came later are not its work.
+        if (one.Follows == EarlierWrites.Unannounced
+            && difference.GivenUp.TrueForAll(change => change.State == EntityState.Added))
         {
-            return difference.HasSimilar && !hasNewEvents && !_isSortedOut ? Fate.Unclear : Fate.Dropped;
+            return Fate.Doubtful;
         }
 
-        if (_isSortedOut)
+        // A similar change or a statement without a new event may be the failed change in a new form.
+        if (difference.Remaining == 0 && work.Writes <= EarlierWrites.Announced)
         {
-            return Fate.Saved;
+            return (difference.HasSimilar || now.HasWrittenSince(work)) && !hasNewEvents ? Fate.Unclear : Fate.Dropped;
         }
 
         // Only a part of the work is gone. With events of one key, that is usually a row on the side, such as a tag
         // that another request has created first. With one order of ten, nobody can tell which event is void.
         bool isOnTheSide = difference.Remaining == 0
             ? work.Writes == EarlierWrites.Unannounced
-            : difference.GivenUp.TrueForAll(change => change.State == EntityState.Added);
+            : difference.GivenUp.TrueForAll(change => change.State != EntityState.Modified);
         return isOnTheSide && !difference.HasSimilar && events.TrueForAll(one.HasKeyOf) ? Fate.Doubtful : Fate.Unclear;
     }
 }

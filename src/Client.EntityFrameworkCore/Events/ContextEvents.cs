@@ -21,12 +21,15 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     private readonly EventList _events = new(db, hasHooks);
     private readonly Attempts _attempts = new();
     private readonly HashSet<object> _trackedAfterRollback = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _trackedByInterceptors = new(ReferenceEqualityComparer.Instance);
     private (UnsavedEvent Event, string Type)? _detachedAfter;
     private List<UnsavedEvent> _writing = [];
     private Work? _saving;
     private TransactionPart? _part;
     private ContextOutbox? _outbox;
     private Action? _announce;
+    private EarlierWrites _lastWrite;
+    private EarlierWrites _nextFollows;
     private int _statements;
     private bool _isSavingAlone;
 
@@ -72,12 +75,14 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             Listener.Listen();
             Listener.ListenToTracker();
             (hasHooks ? null : outbox)?.WarnOfMissingHooks();
-            if (added.Part is { Writes: EarlierWrites.Announced } && !Work.HasDetectedChanges(db))
+            _nextFollows = Work.HasDetectedChanges(db) ? EarlierWrites.None : added.Part?.Writes ?? _lastWrite;
+            if (_nextFollows == EarlierWrites.Announced)
             {
-                added.Part.Writes = EarlierWrites.PerhapsAnnounced;
+                added.Part?.Writes = EarlierWrites.PerhapsAnnounced;
             }
         }
 
+        added.Follows = _nextFollows;
         _events.Add(added);
         return added.Row.EventId;
     }
@@ -109,7 +114,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         }
 
         bool needsWork = _attempts.All.Any() || (part is not null && _events.All is [_, ..]);
-        _saving = needsWork ? new(db, part, _statements) : null;
+        _saving = needsWork ? new(db, part, _statements, _trackedByInterceptors.Contains) : null;
         if (_saving is not null)
         {
             List<UnsavedEvent> events = [.. _events.All];
@@ -136,8 +141,14 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     {
         (List<UnsavedEvent> written, Work? work) = (_writing, _saving);
         (_writing, _saving, IsWriting) = ([], null, false);
+        _trackedByInterceptors.Clear();
         TransactionPart? part = JoinTransaction();
-        (count > 0 ? part : null)?.OnWritten(hasEvents: written is [_, ..]);
+        if (count > 0)
+        {
+            // Events that announce the previous save leave the changes of this one without an event.
+            OnWritten(part, count == written.Count || written.Exists(one => one.Follows != EarlierWrites.Unannounced));
+        }
+
         if (written is [])
         {
             return;
@@ -195,7 +206,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     /// <summary>Notes a write without a save, such as that of <c>ExecuteUpdate</c>.</summary>
     public void OnStatement()
     {
-        Observe()?.OnWritten(hasEvents: false);
+        OnWritten(Observe(), hasEvents: false);
         _statements++;
     }
 
@@ -215,17 +226,34 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         _attempts.All.ToList().ForEach(attempt => attempt.OnRetrying());
     }
 
-    /// <summary>Keeps an entity out of the work of a <c>TransactionScope</c> that has ended. That end is noticed late,
-    /// when a catch block may have added an entry to a log of errors.</summary>
-    public void OnTracked(object entity) => _ = _part is { IsUndone: true } && _trackedAfterRollback.Add(entity);
+    public void OnTracked(EntityEntry entry)
+    {
+        if (entry is { State: EntityState.Added, Entity: not KafkaOutboxRow })
+        {
+            _nextFollows = EarlierWrites.None;
+        }
+
+        // The end of a TransactionScope is noticed late, when a catch block may have added an entry to a log of errors.
+        if (_part is { IsUndone: true })
+        {
+            _trackedAfterRollback.Add(entry.Entity);
+        }
+    }
+
+    /// <summary>Keeps an entity out of the work that an interceptor adds to each save, such as an audit row.</summary>
+    public void OnTrackedByInterceptor(object? sender, EntityTrackedEventArgs tracked) =>
+        _ = tracked.Entry.State == EntityState.Added && _trackedByInterceptors.Add(tracked.Entry.Entity);
+
+    public void OnReloaded(object entity) => _attempts.Failed.ForEach(attempt => attempt.OnReloaded(entity));
 
     public void OnInsertDetached(EntityEntry entry)
     {
-        if (_events.All is [var first, var second, ..] && hasHooks && entry.Entity == first.Row)
+        if (_events.All is [var first, var second, ..] && hasHooks && entry.Entity == first.Row
+            && _attempts.Failed is [])
         {
             DatabaseLogMessages.Cleared(Logger, db.GetType().Name, second.Row.Topic);
         }
-        else if (_events.All is [.., var last] && entry.Entity is not KafkaOutboxRow
+        else if (_events.All is [.., var last] && entry.Entity is not KafkaOutboxRow && !IsIgnored(entry.Entity)
             && _attempts.Failed.TrueForAll(attempt => attempt.Precedes(last)))
         {
             _detachedAfter = (last, entry.Metadata.DisplayName());
@@ -296,7 +324,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         ForgetCleared();
         part.End(TransactionStatus.Aborted, isWhole);
         _part = isWhole ? null : part.Previous?.Next();
-        _announce = isWhole ? null : _announce;
+        (_announce, _lastWrite) = (isWhole ? null : _announce, EarlierWrites.None);
         EndAttempt(part, one => one.IsUndone || one.IsWritten, isSave: false);
         _trackedAfterRollback.Clear();
 
@@ -320,9 +348,11 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
 
         _part?.Ambient?.Objection = () => lost?.Part?.Ambient is null ? null : UnsavedAtCommit;
         (_part, _announce, _detachedAfter, _saving, _writing, IsWriting) = (null, null, null, null, [], false);
+        _lastWrite = EarlierWrites.None;
         _events.Forget();
         _attempts.Failed.Clear();
         _attempts.Past.Clear();
+        _trackedByInterceptors.Clear();
         _trackedAfterRollback.Clear();
     }
 
@@ -335,6 +365,15 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     public void Dispose() => ResetState();
 
     private static bool IsDueAtCommit(UnsavedEvent one) => one is { IsWritten: false, Part.IsOpen: true };
+
+    private void OnWritten(TransactionPart? part, bool hasEvents)
+    {
+        _lastWrite = hasEvents ? EarlierWrites.Announced : EarlierWrites.Unannounced;
+        part?.OnWritten(_lastWrite);
+    }
+
+    private bool IsIgnored(object entity) =>
+        _trackedByInterceptors.Contains(entity) || _trackedAfterRollback.Contains(entity);
 
     private bool HasEventThatCannotWait(Func<UnsavedEvent, bool> isDue) => _events.All
         .Except(_attempts.Failed.Where(attempt => attempt.CanWait).SelectMany(attempt => attempt.Events)).Any(isDue);
@@ -349,7 +388,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             events.ForEach(one => one.IsWritten = false);
 
             // A strategy is no longer the current one when it reports its retry.
-            Work work = new(db, part, _statements, _trackedAfterRollback)
+            Work work = new(db, part, _statements, IsIgnored)
             {
                 Strategy = ExecutionStrategy.Current ?? events[^1].Strategy,
             };
@@ -375,8 +414,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         _detachedAfter = null;
     }
 
-    private void Log(EventNotice notice, List<UnsavedEvent> events) => DatabaseLogMessages.Settled(
-        Logger, notice.Level, db.GetType().Name, events.Count, events[0].Row.Topic, notice.Text);
+    private void Log(EventNotice notice, List<UnsavedEvent> events) =>
+        DatabaseLogMessages.Settled(Logger, db.GetType().Name, events.Count, events[0].Row.Topic, notice.Text);
 
     /// <summary>Catches up with what EF Core does not report: a cleared tracker, and the end of a
     /// <c>TransactionScope</c> or of a foreign transaction. Returns the part in which the context works now.</summary>

@@ -29,13 +29,17 @@ internal sealed class ContextListener(DbContext db, ContextEvents events)
         db.ChangeTracker.StateChanged += OnStateChanged;
     }
 
-    private void OnTracked(object? sender, EntityTrackedEventArgs tracked) => events.OnTracked(tracked.Entry.Entity);
+    private void OnTracked(object? sender, EntityTrackedEventArgs tracked) => events.OnTracked(tracked.Entry);
 
     private void OnStateChanged(object? sender, EntityStateChangedEventArgs change)
     {
         if (change is { OldState: EntityState.Added, NewState: EntityState.Detached })
         {
             events.OnInsertDetached(change.Entry);
+        }
+        else if (change is { OldState: EntityState.Modified or EntityState.Deleted, NewState: < EntityState.Deleted })
+        {
+            events.OnReloaded(change.Entry.Entity);
         }
     }
 

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Says whether an unsaved event may announce what its transaction has written already.</summary>
+/// <summary>Says whether an unsaved event may announce what its context has written already.</summary>
 internal enum EarlierWrites
 {
     None,

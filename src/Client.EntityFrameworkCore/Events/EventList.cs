@@ -50,9 +50,9 @@ internal sealed class EventList(DbContext db, bool hasHooks)
         foreach (KafkaOutboxRow row in _tracked.Except(old))
         {
             EntityEntry entry = db.Add(row);
-            foreach (IProperty column in entry.Metadata.GetProperties().Where(column => column.IsShadowProperty()))
+            foreach (PropertyEntry shared in SharedValuesOf(db.Entry(old[0])))
             {
-                entry.CurrentValues[column] = db.Entry(old[0]).CurrentValues[column];
+                entry.CurrentValues[shared.Metadata] = shared.CurrentValue;
             }
         }
 
@@ -70,8 +70,7 @@ internal sealed class EventList(DbContext db, bool hasHooks)
         }
     }
 
-    /// <summary>Returns the inserts of the rows that are not tracked. They get the first row's values for any columns
-    /// that the application has added to the table.</summary>
+    /// <summary>Returns the inserts of the rows that are not tracked.</summary>
     public IEnumerable<IUpdateEntry> CreateInserts()
     {
         if (All.Count <= _tracked.Count)
@@ -83,13 +82,19 @@ internal sealed class EventList(DbContext db, bool hasHooks)
         EntityEntry first = db.Entry(_tracked[0]);
         foreach (UnsavedEvent one in All.Skip(1))
         {
-            IUpdateEntry insert = inserts.CreateEntry(
-                first.Metadata.GetProperties().ToDictionary(column => column.Name, column => column.IsShadowProperty()
-                    ? first.CurrentValues[column]
-                    : column.GetGetter().GetClrValue(one.Row)),
-                first.Metadata);
+            var values = first.Metadata.GetProperties().Where(column => !column.IsShadowProperty())
+                .ToDictionary(column => column.Name, column => column.GetGetter().GetClrValue(one.Row));
+            SharedValuesOf(first).ToList().ForEach(shared => values[shared.Metadata.Name] = shared.CurrentValue);
+            IUpdateEntry insert = inserts.CreateEntry(values, first.Metadata);
             insert.EntityState = EntityState.Added;
             yield return insert;
         }
     }
+
+    /// <summary>Returns the columns that the application has added to the table and fills itself, such as a tenant.
+    /// All rows get the first row's values for them. EF Core generates the other values for each row.</summary>
+    private static IEnumerable<PropertyEntry> SharedValuesOf(EntityEntry row) => row.Properties.Where(property =>
+        property is { IsTemporary: false, Metadata: var column } && column.IsShadowProperty()
+        && column.GetValueGeneratorFactory() is null
+        && (column.ValueGenerated == ValueGenerated.Never || column.ClrType != typeof(Guid)));
 }

@@ -13,6 +13,7 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
 
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
+        eventData.Context!.ChangeTracker.Tracked += events.OnTrackedByInterceptor;
         try
         {
             result = _inner.SavingChanges(eventData, result);
@@ -23,6 +24,10 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
             events.OnSaveFailed();
             throw;
         }
+        finally
+        {
+            eventData.Context.ChangeTracker.Tracked -= events.OnTrackedByInterceptor;
+        }
 
         events.OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
         return result;
@@ -31,6 +36,7 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
     public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken)
     {
+        eventData.Context!.ChangeTracker.Tracked += events.OnTrackedByInterceptor;
         try
         {
             result = await _inner.SavingChangesAsync(eventData, result, cancellationToken).NoContext();
@@ -39,6 +45,10 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
         {
             events.OnSaveFailed();
             throw;
+        }
+        finally
+        {
+            eventData.Context.ChangeTracker.Tracked -= events.OnTrackedByInterceptor;
         }
 
         await events.OnSavingAsync(cancellationToken).NoContext();

@@ -44,8 +44,7 @@ internal sealed class TransactionPart(
         _ => TransactionStatus.Aborted,
     };
 
-    public void OnWritten(bool hasEvents) =>
-        (_hasOwnWrites, Writes) = (true, hasEvents ? EarlierWrites.Announced : EarlierWrites.Unannounced);
+    public void OnWritten(EarlierWrites write) => (_hasOwnWrites, Writes) = (true, write);
 
     /// <summary>Forgets the writes so far, because they are the inbox's and not the application's.</summary>
     public void ForgetWrites() => (_hasOwnWrites, Writes) = (false, EarlierWrites.None);

@@ -23,6 +23,10 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, object? value, Func<Task>
     /// <summary>The execution strategy whose code has added the event, or null.</summary>
     public ExecutionStrategy? Strategy { get; } = ExecutionStrategy.Current;
 
+    /// <summary>The write that came directly before the event, or <c>None</c> if a further change lay in between.
+    /// </summary>
+    public EarlierWrites Follows { get; set; }
+
     /// <summary>True once a save has written the row. After <c>SaveChanges(false)</c>, the event stays in its list, as
     /// the changes stay in the tracker.</summary>
     public bool IsWritten { get; set; }
@@ -31,6 +35,8 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, object? value, Func<Task>
     public bool IsUndone => Part is { IsUndone: true };
 
     public bool HasKeyOf(UnsavedEvent other) => row.Topic == other.Row.Topic && AreEqual(row.Key, other.Row.Key);
+
+    public bool IsLike(UnsavedEvent other) => HasKeyOf(other) && value?.GetType() == other.Value?.GetType();
 
     public bool IsEqualTo(UnsavedEvent other) => HasKeyOf(other) && AreEqual(row.Value, other.Row.Value);
 

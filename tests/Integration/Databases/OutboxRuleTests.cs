@@ -2,6 +2,7 @@ using System.Text.Json;
 using KRaftSharp.Client.EntityFrameworkCore;
 using KRaftSharp.Client.Hosting;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -18,7 +19,7 @@ public sealed class OutboxRuleTests() : Shop(null)
         // The work is still there.
         ("item a; event x; event y; fail; save", "x y"),
         ("item a; event x; fail; item b; event x; save", "x x, warned"),
-        ("event x; item a; query fails; event x; item b; save", "x x, warned"),
+        ("event x; item a; query fails; event x; item b; save", "x x"),
         ("event x; fail; event y; save", "x y, warned"),
         ("sell a; event x; fail; sell b; event x; save", "x x, warned"),
         ("begin; savepoint; item a; event x; savepoint; update; undo; save; commit", "x"),
@@ -27,20 +28,25 @@ public sealed class OutboxRuleTests() : Shop(null)
         // The work is done again.
         ("item a; event x; fail; event x; fail; event x; save", "x, warned"),
         ("begin; update; item a; event x; fail; roll back; begin; update; event x; save; commit", "x, warned"),
-        ("sell a; event x; conflict; sell a; event y; conflict; sell a; event z; save", "z"),
+        ("sell a; event x; conflict; sell a; event y; conflict; sell a; event z; save", "z, warned"),
 
         // The work is gone.
         ("item a; event x; fail; detach a; item b; event y; save", "y, warned"),
-        ("begin; update; event x; roll back; item a; save", ""),
+        ("begin; update; event x; roll back; item a; save", "warned"),
         ("begin; event x; savepoint; item a; save; undo; commit", ""),
         ("item a; event x; fail; clear; item b; save", ""),
+        ("begin; update; item a; event x; savepoint; save; undo; commit", "warned"),
 
         // A part of the work is gone.
         ("sell a; item b; event x; fail; detach b; save", "x, warned"),
+        ("item a; save; event x; item b; fail; detach b; save", "x, warned"),
         ("item a; item b; event x; fail; detach b; save", "refused"),
         ("sell a; item b; event x; conflict; save", "refused"),
         ("begin; update; item a; event x; roll back; save", "refused"),
         ("item a; event x; fail; event y; save", "refused"),
+        ("item a; sell a; event x; conflict; sell a; event y; save", "refused"),
+        ("sell a; event x; conflict; update; save", "refused"),
+        ("begin; sell a; event x; roll back; sell b; event y; save", "refused"),
         ("item a; event x; fail; clear; item a; save", "refused"),
         ("begin; update; event x; item a; savepoint; save; undo; commit", "refused"),
 
@@ -102,6 +108,23 @@ public sealed class OutboxRuleTests() : Shop(null)
         Assert.Equal("""{"Name":"good","Id":1}""", await StoredAsync());
     }
 
+    [Fact]
+    public async Task Save_IsRepeatedWithANewAuditRow_ReplacesTheEqualEvent()
+    {
+        var (db, outbox) = Open(Build(services => services.ConfigureDbContext<ShopDb>(
+            options => options.AddInterceptors(new Auditing()))));
+        ShopDb.Item item = new("tea");
+        db.Add(item);
+        outbox.Add("a", "tea");
+        await Assert.ThrowsAsync<TimeoutException>(() => db.SaveChangesAsync());
+
+        db.Add(item);
+        outbox.Add("a", "tea");
+        await db.SaveChangesAsync();
+
+        Assert.Equal(("tea audit audit", "tea"), (await ItemsAsync(), await StoredAsync()));
+    }
+
     private async Task RunAsync(string steps, IServiceProvider scope)
     {
         ShopDb db = scope.GetRequiredService<ShopDb>();
@@ -147,6 +170,19 @@ public sealed class OutboxRuleTests() : Shop(null)
                 other.Products.ExecuteUpdateAsync(set => set.SetProperty(it => it.Version, it => it.Version + 1)));
             await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync());
             await db.Entry(product).ReloadAsync();
+        }
+    }
+
+    /// <summary>Adds a row to each save, and fails the first save.</summary>
+    private sealed class Auditing : SaveChangesInterceptor
+    {
+        private int _saves;
+
+        public override ValueTask<InterceptionResult<int>> SavingChangesAsync(
+            DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+        {
+            eventData.Context!.Add(new ShopDb.Item("audit"));
+            return ++_saves == 1 ? throw new TimeoutException() : new(result);
         }
     }
 }

@@ -118,8 +118,9 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             // A new event of the same topic may be this one again, with a new time or id in its content.
             bool hasRival = fate != Fate.Dropped && topics.Contains(old.Row.Topic);
             bool isSameCode = hasFailed && work.Changes.Count > 0 && (isRepeated || old.IsUndone);
-            if (fate == Fate.Unclear || (hasRival
-                && (isRunAgain || isRedone || fate == Fate.Doubtful || (isSameCode && added.Exists(old.IsLike)))))
+            bool isUnclear = hasRival && (isRunAgain || isRedone || (isSameCode && added.Exists(old.IsLike))
+                || (fate == Fate.Doubtful && added.Exists(old.HasTypeOf)));
+            if (fate == Fate.Unclear || isUnclear)
             {
                 throw new InvalidOperationException($"The context still has an event for '{old.Row.Topic}' from a "
                     + $"failed attempt, and it is not clear whether this save should send it. {Remedy}");

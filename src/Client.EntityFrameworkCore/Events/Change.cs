@@ -5,12 +5,14 @@ using Microsoft.EntityFrameworkCore.Metadata;
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
 /// <summary>A snapshot of an unsaved insert, update or delete of one of the application's entities.</summary>
-/// <remarks>It leaves out times and opaque concurrency tokens, because each attempt may set those anew.</remarks>
+/// <remarks>It leaves out times and versions, because each attempt may set those anew.</remarks>
 internal sealed class Change
 {
     private readonly EntityEntry _entry;
+    private readonly int _values;
 
-    // The columns to which an update gives a new value.
+    // The columns that an update writes, and those of them to which it gives a new value.
+    private readonly IProperty[] _written;
     private readonly List<(IProperty Column, object? Value)> _updates = [];
 
     public Change(EntityEntry entry)
@@ -18,21 +20,22 @@ internal sealed class Change
         (_entry, State) = (entry, entry.State);
         PropertyEntry[] key = [.. Type.FindPrimaryKey()!.Properties.Select(entry.Property)];
         Key = key.Any(part => part.IsTemporary) ? null : string.Join('\0', key.Select(ValueOf));
+        PropertyEntry[] all = [.. Type.GetFlattenedProperties().Select(entry.Property)];
+        _written = [.. all.Where(property => property.IsModified).Select(property => property.Metadata)];
+        PropertyEntry[] telling = Array.FindAll(all, IsTelling);
+        bool setsOthers = telling.Any(property => property is { IsModified: true, Metadata.IsConcurrencyToken: false });
+        bool hasOriginals = Type.GetChangeTrackingStrategy() != ChangeTrackingStrategy.ChangingAndChangedNotifications;
         HashCode values = default;
-        bool setsOnlyTokens = true;
-        foreach (PropertyEntry property in Type.GetFlattenedProperties().Select(entry.Property).Where(IsTelling))
+        foreach (PropertyEntry property in telling.Where(property => !IsVersion(property, setsOthers)))
         {
-            values.Add(ValueOf(property));
-            setsOnlyTokens &= !property.IsModified || property.Metadata.IsConcurrencyToken;
-            if (property.IsModified && !Equals(property.CurrentValue, property.OriginalValue))
+            values.Add(property.Metadata.IsConcurrencyToken ? null : ValueOf(property));
+            if (property.IsModified && !(hasOriginals && Equals(property.CurrentValue, property.OriginalValue)))
             {
                 _updates.Add((property.Metadata, ValueOf(property)));
             }
         }
 
-        // Beside other columns, a token is a version. On its own, it is an amount, such as a balance.
-        _updates.RemoveAll(update => update.Column.IsConcurrencyToken && !setsOnlyTokens);
-        Values = values.ToHashCode();
+        _values = values.ToHashCode();
     }
 
     public object Entity => _entry.Entity;
@@ -44,17 +47,27 @@ internal sealed class Change
     /// <summary>Null if the database has yet to generate the key.</summary>
     public string? Key { get; }
 
-    /// <summary>A hash of the entity's values.</summary>
-    public int Values { get; }
+    /// <summary>Compares a hash of the values, and each token that the earlier change has used as an amount.</summary>
+    public bool HasValuesOf(Change old) => _values == old._values && old._updates.TrueForAll(
+        update => !update.Column.IsConcurrencyToken || HasValue(update));
 
     /// <summary>Returns true if this change of the same row does an earlier one again. An insert can have become an
     /// update. After a reload, an update need not set a column that has the wanted value already.</summary>
     public bool Repeats(Change old) => (State == EntityState.Deleted) == (old.State == EntityState.Deleted)
-        && (State != EntityState.Modified || old._updates.TrueForAll(update =>
-            _entry.Property(update.Column) is var now && (now.IsModified || Equals(ValueOf(now), update.Value))));
+        && (State != EntityState.Modified || old.State == EntityState.Added || (old._written.Intersect(_written).Any()
+            && old._updates.TrueForAll(update => _written.Contains(update.Column) || HasValue(update))));
 
     private static object? ValueOf(PropertyEntry property) =>
         property.CurrentValue is byte[] bytes ? Convert.ToBase64String(bytes) : property.CurrentValue;
+
+    private bool HasValue((IProperty Column, object? Value) update) =>
+        Equals(ValueOf(_entry.Property(update.Column)), update.Value);
+
+    // A token can also be an amount, such as a balance. A version is an integer that grows beside other columns.
+    private bool IsVersion(PropertyEntry property, bool setsOthers) =>
+        property is { Metadata.IsConcurrencyToken: true, CurrentValue: int or long or uint or short }
+        && (State == EntityState.Added
+            || (setsOthers && ((IComparable)property.CurrentValue).CompareTo(property.OriginalValue) >= 0));
 
     // The foreign keys of an insert can change when the database generates the key of its parent.
     private bool IsTelling(PropertyEntry property) => !property.Metadata.IsPrimaryKey() && !property.IsTemporary

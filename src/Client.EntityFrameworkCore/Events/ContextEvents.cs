@@ -241,8 +241,16 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     }
 
     /// <summary>Keeps an entity out of the work that an interceptor adds to each save, such as an audit row.</summary>
-    public void OnTrackedByInterceptor(object? sender, EntityTrackedEventArgs tracked) =>
-        _ = tracked.Entry.State == EntityState.Added && _trackedByInterceptors.Add(tracked.Entry.Entity);
+    /// <remarks>An entity with a relationship may be one that the application has put into a navigation, and that
+    /// EF Core finds only when the interceptor looks for changes.</remarks>
+    public void OnTrackedByInterceptor(object? sender, EntityTrackedEventArgs tracked)
+    {
+        if (tracked.Entry is { State: EntityState.Added, Metadata: var type }
+            && !type.GetForeignKeys().Concat(type.GetReferencingForeignKeys()).Any())
+        {
+            _trackedByInterceptors.Add(tracked.Entry.Entity);
+        }
+    }
 
     public void OnReloaded(object entity) => _attempts.Failed.ForEach(attempt => attempt.OnReloaded(entity));
 

@@ -36,7 +36,10 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, object? value, Func<Task>
 
     public bool HasKeyOf(UnsavedEvent other) => row.Topic == other.Row.Topic && AreEqual(row.Key, other.Row.Key);
 
-    public bool IsLike(UnsavedEvent other) => HasKeyOf(other) && value?.GetType() == other.Value?.GetType();
+    public bool HasTypeOf(UnsavedEvent other) =>
+        row.Topic == other.Row.Topic && value?.GetType() == other.Value?.GetType();
+
+    public bool IsLike(UnsavedEvent other) => HasKeyOf(other) && HasTypeOf(other);
 
     public bool IsEqualTo(UnsavedEvent other) => HasKeyOf(other) && AreEqual(row.Value, other.Row.Value);
 

@@ -53,7 +53,7 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
         // A row of a join table only follows the two rows that it connects.
         var types = givenUp.Select(change => change.Type).Where(type => !type.IsPropertyBag).ToHashSet();
         var counts = Changes.CountBy(change => change.Type).ToDictionary();
-        bool hasOtherValues = kept.Any(pair => pair.Again.Values != pair.Old.Values);
+        bool hasOtherValues = kept.Any(pair => !pair.Again.HasValuesOf(pair.Old));
         return new(kept.Length, givenUp)
         {
             IsReloaded = kept.Any(pair => !IsSameObject(pair) || reloaded.Contains(pair.Old.Entity)),
@@ -87,7 +87,7 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
     public bool AreInsertsIn(Work now, bool withSameValues) =>
         Changes.FindAll(change => change.State == EntityState.Added) is [_, ..] inserts
         && inserts.TrueForAll(old => now.Find(old) is { State: EntityState.Added } again
-            && ReferenceEquals(again.Entity, old.Entity) && (!withSameValues || again.Values == old.Values));
+            && ReferenceEquals(again.Entity, old.Entity) && (!withSameValues || again.HasValuesOf(old)));
 
     private static IEnumerable<EntityEntry> EntriesOf(DbContext db) => db.ChangeTracker.Entries()
         .Where(entry => entry is { State: not EntityState.Unchanged, Entity: not KafkaOutboxRow });

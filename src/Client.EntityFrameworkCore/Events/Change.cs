@@ -28,7 +28,11 @@ internal sealed class Change
         HashCode values = default;
         foreach (PropertyEntry property in telling.Where(property => !IsVersion(property, setsOthers)))
         {
-            values.Add(property.Metadata.IsConcurrencyToken ? null : ValueOf(property));
+            if (!property.Metadata.IsConcurrencyToken)
+            {
+                values.Add(ValueOf(property));
+            }
+
             if (property.IsModified && !(hasOriginals && Equals(property.CurrentValue, property.OriginalValue)))
             {
                 _updates.Add((property.Metadata, ValueOf(property)));

@@ -25,7 +25,8 @@ else
 
 if (args is ["balance" or "backup", ..])
 {
-    // After a signal, one cancels its moves and restores the throttles, and the other removes its unfinished files.
+    // After a signal, 'balance' needs time to cancel its moves and restore the throttles, and 'backup' to remove its
+    // unfinished files.
     invocation.ProcessTerminationTimeout = TimeSpan.FromSeconds(30);
 }
 

@@ -9,7 +9,7 @@ namespace KRaftSharp.Cli.Activity;
 /// <summary>Asks any broker for the events or the clients of the whole cluster.</summary>
 internal static class ActivityCalls
 {
-    /// <summary>Returns null if no broker knows the question.</summary>
+    /// <summary>Returns null if no broker supports this request, which only KRaftSharp has.</summary>
     public static async Task<T?> AskAsync<T>(
         KafkaAdmin admin, ActivityQuery query, JsonTypeInfo<T> type, CancellationToken cancellation)
         where T : class

@@ -6,7 +6,7 @@ using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Backups;
 
-/// <summary><c>backup</c>: creates, lists, verifies and prunes the points of a backup.</summary>
+/// <summary><c>backup</c>: creates, lists, verifies and prunes the restore points of a backup.</summary>
 internal static class BackupCommand
 {
     public static Command Create(ClusterOptions options) =>

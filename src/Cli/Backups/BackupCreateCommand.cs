@@ -14,7 +14,7 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Cli.Backups;
 
-/// <summary><c>backup create</c>: adds one point, or one after another.</summary>
+/// <summary><c>backup create</c>: adds a restore point to a backup, once or at an interval.</summary>
 internal sealed class BackupCreateCommand
 {
     private readonly Argument<string> _url = BackupSession.UrlArgument();

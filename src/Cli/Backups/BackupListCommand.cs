@@ -6,7 +6,7 @@ using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Backups;
 
-/// <summary><c>backup list</c>: shows all points, or those that have some topics.</summary>
+/// <summary><c>backup list</c>: shows all restore points, or those that have certain topics.</summary>
 internal static class BackupListCommand
 {
     public static Command Create(ClusterOptions options)

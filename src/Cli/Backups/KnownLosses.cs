@@ -17,6 +17,8 @@ internal static class KnownLosses
                 await admin.Cluster.DescribeHealthAsync(cancellation) ?? """{"reasons":[]}"""u8.ToArray());
             foreach (JsonElement reason in health.RootElement.GetProperty("reasons").EnumerateArray())
             {
+                // "records-cut" means that a replica has truncated committed records. "damaged-logs" is Red only if the
+                // corruption has cost records.
                 if ((reason.GetProperty("code").GetString(), reason.GetProperty("status").GetString())
                     is ("records-cut", _) or ("damaged-logs", "Red"))
                 {

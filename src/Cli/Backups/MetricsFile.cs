@@ -8,7 +8,8 @@ using KRaftSharp.Server.Admin.Metrics;
 
 namespace KRaftSharp.Cli.Backups;
 
-/// <summary>The newest point of a backup as a file in Prometheus's text format, for the node exporter.</summary>
+/// <summary>Writes metrics about a backup's newest restore point to a file in Prometheus's text format, for the node
+/// exporter.</summary>
 internal static class MetricsFile
 {
     private const string TimeMetric = "kraftsharp_backup_newest_point_timestamp_seconds";
@@ -34,7 +35,8 @@ internal static class MetricsFile
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The point matters more. The write after it reports the error.
+            // A metrics file that cannot be written must not prevent the backup. The write after the backup reports the
+            // error.
         }
     }
 

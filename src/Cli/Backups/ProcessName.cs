@@ -3,8 +3,10 @@ using System.Globalization;
 
 namespace KRaftSharp.Cli.Backups;
 
-/// <summary>A name of a process from which another process of the same machine and container can see its end.
-/// </summary>
+/// <summary>Names the process that runs a backup command, by host, PID namespace and process id. From that name, a
+/// later command can tell that the process has ended, as after a kill.</summary>
+/// <remarks>It can tell only on the same host and in the same container. For any other name, <c>HasEnded</c> is
+/// false.</remarks>
 internal static class ProcessName
 {
     public static string Own() => $"{Place()} {Environment.ProcessId}";

@@ -131,7 +131,8 @@ internal sealed class RestoreCommand
         }
     }
 
-    /// <summary>Returns the backup or the tier at the URL, and the options with what it is known to lack.</summary>
+    /// <summary>Opens the backup at the URL, or else the tiered storage there. The returned options list what that
+    /// source is known to lack (<c>Gaps</c>).</summary>
     private async Task<(BackupArchive, RestoreOptions)> OpenAsync(
         ToolContext context, BackupSession session, RestoreOptions options, CancellationToken cancellation)
     {

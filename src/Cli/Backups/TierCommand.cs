@@ -6,8 +6,8 @@ using KRaftSharp.Log.Remote.Stores;
 
 namespace KRaftSharp.Cli.Backups;
 
-/// <summary><c>tier</c>: lists and deletes the strays in the store of tiered storage, and takes the store over.
-/// </summary>
+/// <summary><c>tier</c>: lists and deletes the orphaned objects (strays) in the store of tiered storage, and makes this
+/// cluster the store's owner (see <c>TierOwner</c>).</summary>
 internal sealed class TierCommand
 {
     private readonly Argument<string> _url = BackupSession.UrlArgument();

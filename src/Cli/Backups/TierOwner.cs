@@ -13,6 +13,9 @@ using KRaftSharp.Tiering.Ownership;
 namespace KRaftSharp.Cli.Backups;
 
 /// <summary>Finds out whether a cluster owns the store of tiered storage, and makes it the owner.</summary>
+/// <remarks>The owner renews a token in the store (<c>OwnerToken</c>). The token names the incarnations of the owner's
+/// brokers: random ids that each broker process makes at its start. A cluster owns the store if the newest token names
+/// one of its running brokers.</remarks>
 internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierContents contents, KafkaAdmin admin)
 {
     private static readonly string[] Effects =
@@ -27,8 +30,8 @@ internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierCo
 
     private readonly OwnerTokens _tokens = new(store, contents.Own);
 
-    /// <summary>Fails if the store's token is not the cluster's. To a clone, the original's new topics look like
-    /// strays.</summary>
+    /// <summary>Fails if the store's token belongs to another cluster. A clone of a cluster lacks the topics that the
+    /// original has created since, and would take their objects for orphans (strays).</summary>
     public async Task RequireAsync(CancellationToken cancellation)
     {
         if (await IncarnationsAsync(cancellation) is [_, ..] own
@@ -41,7 +44,8 @@ internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierCo
         }
     }
 
-    /// <param name="strays">The partitions in the store that the cluster lacks, or that have a hold.</param>
+    /// <param name="strays">The partitions in the store that the cluster lacks, or whose retention is paused (a
+    /// hold).</param>
     public async Task TakeOverAsync(
         ToolContext context, BackupSession session, StrayTopic[] strays, Confirmation confirmation, bool executes,
         CancellationToken cancellation)
@@ -86,7 +90,8 @@ internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierCo
             return;
         }
 
-        // First, because the marks prove only what the former owner has seen. A broker writes its own again.
+        // The marks that prove deletions are removed before the token changes, because they prove only what the former
+        // owner has seen. This cluster's brokers write their own marks again.
         await session.Archive.DeleteAsync(contents.Marks, cancellation);
         await _tokens.WriteAsync(OwnerToken.Takeover(listing.Newest, own), cancellation);
         session.Note($"this cluster owns {store.Name} now. Its brokers continue in their next round");
@@ -95,8 +100,8 @@ internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierCo
     private static string PlaceOf(StoreAddress place) =>
         (place.Endpoint ?? place.Account) is { } server ? $"{place} at {server}" : $"{place}";
 
-    /// <summary>Returns a harm unless each broker has this URL. It can still be their store, under another name.
-    /// </summary>
+    /// <summary>Returns a warning that needs the user's consent, unless each broker has this store's URL. It is no
+    /// error, because another URL can lead to the same store.</summary>
     private async Task<Effect[]> CompareAsync(CancellationToken cancellation)
     {
         ClusterDescription cluster = await admin.Cluster.DescribeAsync(includeFenced: false, cancellation);
@@ -146,7 +151,7 @@ internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierCo
             var some => Array.TrueForAll(some, stray => stray.IsKnown) ? "held" : "unknown",
         };
 
-    /// <summary>Returns those of the live brokers that have tiered storage.</summary>
+    /// <summary>Returns the incarnations of the live brokers that have tiered storage.</summary>
     private async Task<string[]> IncarnationsAsync(CancellationToken cancellation)
     {
         ClusterDescription cluster = await admin.Cluster.DescribeAsync(includeFenced: false, cancellation);

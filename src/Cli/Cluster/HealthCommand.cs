@@ -68,8 +68,8 @@ internal static class HealthCommand
         return json;
     }
 
-    /// <summary>A node cannot know whether its clients reach the address that it advertises. After an attempt, the
-    /// command's <see cref="AddressFindings"/> do.</summary>
+    /// <summary>Connects to the addresses that the brokers advertise, because a node cannot know whether clients reach
+    /// them. The command's <see cref="AddressFindings"/> record the results.</summary>
     private static async Task TryAddressesAsync(ToolContext context, CancellationToken cancellation)
     {
         await using KafkaAdmin side = context.SideAdmin(ProbeTimeout);
@@ -80,7 +80,7 @@ internal static class HealthCommand
         }
         catch (KafkaException)
         {
-            // The findings have the cause, and the report stands.
+            // AddressFindings has recorded the cause, and the health report is still valid.
         }
     }
 

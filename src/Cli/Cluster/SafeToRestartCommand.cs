@@ -10,7 +10,8 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Cli.Cluster;
 
-/// <summary><c>cluster safe-to-restart</c>: returns when no wait can make the stop of a node any safer.</summary>
+/// <summary><c>cluster safe-to-restart</c>: waits until the other nodes can take over from a node. Risks that waiting
+/// cannot remove only get a warning.</summary>
 internal static class SafeToRestartCommand
 {
     private const int MaxExamples = 3;
@@ -85,7 +86,9 @@ internal static class SafeToRestartCommand
         return await admin.Cluster.AnnounceStopAsync(id, cancellation);
     }
 
-    /// <summary>Outlasts an election, but not a cluster that is down: that may need this very restart.</summary>
+    /// <summary>Asks the cluster about the restart, and retries up to the timeout, as during an election. If the
+    /// cluster stays down, it fails instead of waiting on, because the cluster may need this very restart to come
+    /// back.</summary>
     private static async Task<HealthResult> CheckAsync(ToolContext context, int id, CancellationToken cancellation)
     {
         TimeSpan patience = HttpLogin.TimeoutOf(context.Config(warns: false));

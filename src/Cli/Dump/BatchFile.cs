@@ -12,8 +12,8 @@ internal sealed class BatchFile(string path) : IDisposable
 
     public long Length => RandomAccess.GetLength(_file);
 
-    /// <summary>The codec and checksum that the batch just read has on disk. The view of an old message has others.
-    /// </summary>
+    /// <summary>The codec and checksum that the batch just read has on disk. For a message of format v0 or v1, the
+    /// <c>RecordBatchView</c> does not show the stored ones.</summary>
     public (CompressionCodec Codec, uint Crc) Stored { get; private set; }
 
     public bool TryRead(long position, out RecordBatchView batch) => Read(position, out batch) is null;

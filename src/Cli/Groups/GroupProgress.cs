@@ -51,7 +51,8 @@ internal sealed class GroupProgress
         return progress;
     }
 
-    /// <param name="now">The lag that is shown beside it. The endpoint has judged a sample, which is older.</param>
+    /// <param name="now">The current lag, which is shown beside the state. The endpoint's state comes from an older
+    /// sample, so it is replaced where this lag contradicts it.</param>
     public Cell StateOf(string group, GroupLag now) =>
         ($"{Field(_rows, group, "progress")}", Field(_rows, group, "progress_text")) switch
         {
@@ -66,8 +67,9 @@ internal sealed class GroupProgress
 
     public Cell OldestUnreadOf(string group) => Ago(Field(_ages, group, "lag_age_ms"));
 
-    /// <summary>Judges a lag that is newer than the endpoint's sample. Without a member or recent commits, nothing will
-    /// be measured, and the next sample says the same.</summary>
+    /// <summary>Returns the state for a lag that has appeared since the endpoint's sample: "Measuring", or "No
+    /// progress" if the group has neither members nor recent commits, because the next sample would say just
+    /// that.</summary>
     private Cell OfNewLag(string group) =>
         Field(_rows, group, "members")?.GetInt32() == 0 && Field(_rows, group, "rate")?.GetDouble() is null or 0
             ? Cell.Of("no_progress", "No progress")

@@ -16,7 +16,8 @@ internal sealed class GroupRebalances(EventsData? data)
     private readonly ILookup<string?, NodeEvent> _byGroup =
         (data?.Events ?? []).Where(static one => one.Kind == EventKinds.Rebalance).ToLookup(static one => one.Group);
 
-    /// <summary>A failure costs only these details, and gives a warning.</summary>
+    /// <summary>Asks the brokers for the rebalances. If that fails, it warns, and the command continues without
+    /// them.</summary>
     public static async Task<GroupRebalances> ReadAsync(
         ToolContext context, KafkaAdmin admin, string[] groups, CancellationToken cancellation)
     {

@@ -75,7 +75,8 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
         }
         else if (results.Values.Any(result => result.Error is ErrorCode.UnknownMemberId or ErrorCode.NonEmptyGroup))
         {
-            // The coordinator of a running group takes a reset for the commit of a member that it does not know.
+            // The coordinator of a running group rejects a reset as a commit from an unknown member. That error hides
+            // the cause, so this check tells the user that the group still has members.
             await checks.RequireEmptyGroupAsync(group);
         }
 

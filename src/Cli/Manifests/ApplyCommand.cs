@@ -55,8 +55,8 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         });
     }
 
-    /// <summary>Returns the invalid configs of a refused step. A broker's error has no field for the one that it means.
-    /// </summary>
+    /// <summary>Returns the invalid configs of a step that the broker has rejected. The broker's error has no field
+    /// that says which config it means.</summary>
     private static Setting[] SuspectsOf(Step step, ErrorCode error)
     {
         IEnumerable<Setting> sent = (step, error) switch

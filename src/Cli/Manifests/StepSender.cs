@@ -4,7 +4,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Manifests;
 
-/// <summary>Has a cluster validate or execute the steps of a plan.</summary>
+/// <summary>Sends the steps of <c>apply</c>'s plan to a cluster, which executes them, or only validates them.</summary>
 internal sealed class StepSender(KafkaAdmin admin, List<Step> steps, bool validateOnly, CancellationToken cancellation)
 {
     // A controller writes at most 10,000 records for a request. This is half of that, because a batch can exceed it by

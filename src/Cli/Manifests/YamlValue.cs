@@ -42,7 +42,8 @@ internal sealed record YamlValue(string Place, string Name, object? Content)
         }
     }
 
-    /// <summary>Runs a rule that knows no files, and adds the line to its error.</summary>
+    /// <summary>Runs a parser or check that does not know where its input comes from, and adds this node's file and
+    /// line to its error.</summary>
     public TResult Convert<T, TResult>(T input, Func<T, TResult> rule)
     {
         try

@@ -24,7 +24,8 @@ internal sealed class CopyProgress
 
     public bool IsDone { get; private set; }
 
-    /// <summary>True if the copy lacks more than its lag.</summary>
+    /// <summary>True if the copy would be incomplete even without lag: the mirror has errors, no topic, or a stopped
+    /// one.</summary>
     public bool IsIncomplete { get; private set; }
 
     /// <param name="hasErrors">True if a mirror has errors besides the states of its topics.</param>
@@ -35,7 +36,8 @@ internal sealed class CopyProgress
         bool isReachable = active.TrueForAll(topic => topic.State == TopicStates.Mirroring);
         if (active.Exists(topic => topic.Lag == TopicStatus.UnknownLag))
         {
-            // The sum is too small, and would spoil the next estimates too.
+            // The lag of a topic is unknown, so the sum is too small. As a sample, it would spoil the next estimates
+            // too.
             string cause = isReachable ? "" : ": the source is unreachable";
             (IsDone, Words) = (false, $"copied {Quantities.Count(copied)} offsets, lag and time left unknown{cause}");
             return;

@@ -37,7 +37,9 @@ internal sealed class MirrorCalls(ToolContext context) : IAsyncDisposable
         _ => $"'kraftsharp mirror status {command.Name}' shows the state of each topic",
     };
 
-    // The broker may use all of --timeout-ms. A cluster that does not respond must not take longer than that.
+    // The broker may work on the command for all of --timeout-ms, so the client for the command needs a longer timeout.
+    // A first client with the usual timeout checks that the cluster responds at all, so that the user does not wait
+    // longer than --timeout-ms for one that is down.
     private async Task<KafkaAdmin> ConnectAsync(TimeSpan limit, CancellationToken cancellation)
     {
         await using KafkaAdmin first = context.Admin();

@@ -20,7 +20,8 @@ internal sealed class MirrorChangeRun(ToolContext context)
         await using MirrorCalls calls = new(context);
         if (!command.IsDryRun && command.Action != MirrorAction.Delete)
         {
-            // A refusal of this plan is not final: the change decides by newer facts.
+            // First ask only for the plan, to print it. If the broker refuses that plan, still send the change: the
+            // broker decides again then, with newer facts.
             MirrorCommand plan = command with { IsDryRun = true, IsPlanOnly = true };
             PrintPlan((await calls.RunAsync(plan, cancellation)).Change!, isEarly: true);
         }

@@ -4,6 +4,7 @@ namespace KRaftSharp.Cli.Output;
 
 /// <summary>Writes some columns of a report below each other, without borders.</summary>
 /// <param name="widths">The width of each column of the report. A longer cell moves the rest of its line.</param>
+/// <param name="kept">The indexes of the columns to write.</param>
 internal sealed class AlignedLines(Report report, List<int> kept, int[] widths, string margin = "")
 {
     public const string Gap = "  ";

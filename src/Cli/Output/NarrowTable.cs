@@ -2,9 +2,11 @@ using Spectre.Console;
 
 namespace KRaftSharp.Cli.Output;
 
-/// <summary>Lays out a table that is too wide for its borders. If it still does not fit, it gets the report's headings.
-/// Then one column after the other moves below each row: first long texts, then zeros, then the widest. No word or
-/// number is cut, so that each can be copied.</summary>
+/// <summary>Lays out a table without borders, for a terminal that is too narrow for them. No word or number is cut, so
+/// that each can be copied.</summary>
+/// <remarks>If the table is still too wide, the columns in <c>Report.Heading</c> become a heading above the rows that
+/// share their values. Then one column after the other moves into a line below each row: first those with long texts,
+/// then those with only zeros, then the widest.</remarks>
 internal sealed class NarrowTable(Report report, int width, Func<Tone, Style> styleOf)
 {
     private const string Indent = "    ";

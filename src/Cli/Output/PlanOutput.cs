@@ -2,7 +2,8 @@ using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Cli.Output;
 
-/// <summary>The plan of a mirror or a restore for programs.</summary>
+/// <summary>Turns the plan of a mirror or a restore into a table with one row for each item, for scripts to
+/// read.</summary>
 internal static class PlanOutput
 {
     public static Report ReportOf(IEnumerable<PlanItem> items) =>

@@ -5,10 +5,11 @@ using KRaftSharp.Quorum.Placement;
 
 namespace KRaftSharp.Cli.Partitions;
 
-/// <summary>Asks the cluster for the facts that the planner needs.</summary>
+/// <summary>Asks the cluster for the facts that are needed to plan on which brokers replicas are placed.</summary>
 internal static class PlannerInput
 {
-    /// <summary>Returns the given live brokers, and whether they are cordoned.</summary>
+    /// <summary>Returns the given live brokers. One counts as cordoned (closed to new replicas) if each of its log
+    /// directories is cordoned or has failed.</summary>
     public static async Task<PlacementBroker[]> BrokersAsync(
         KafkaAdmin admin, IReadOnlyCollection<BrokerNode> live, CancellationToken cancellation = default)
     {
@@ -17,7 +18,9 @@ internal static class PlannerInput
             broker.Id, broker.Rack, IsCordoned: dirs[broker.Id].Value.All(dir => dir.IsCordoned || !dir.State.IsOk)))];
     }
 
-    /// <summary>Leaves out the replicas that a move in progress removes, so that the factor does not grow.</summary>
+    /// <summary>Returns the replicas that each partition will have after its reassignment in progress. During a move, a
+    /// partition lists both its old and its new replicas, so a plan from that list would raise the replication
+    /// factor.</summary>
     public static async Task<Dictionary<TopicPartition, IReadOnlyList<int>>> SettledAsync(
         KafkaAdmin admin, Dictionary<TopicPartition, IReadOnlyList<int>> current,
         CancellationToken cancellation = default)

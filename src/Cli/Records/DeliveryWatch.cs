@@ -48,7 +48,8 @@ internal sealed class DeliveryWatch(ToolContext context, KafkaProducer producer,
 
     private async Task WatchAsync(PeriodicTimer seconds)
     {
-        // A request without a response has no cause yet. The cause is told too when it becomes known.
+        // One warning is for a wait whose cause the producer knows. The other is for seconds without any result, as
+        // when a request gets no response. They are separate, so that a cause that becomes known later is printed too.
         WaitWarnings causes = new(context, Hints.Health), silences = new(context, Hints.Health);
         (long ended, int silent) = (0, 0);
         while (await seconds.WaitForNextTickAsync())

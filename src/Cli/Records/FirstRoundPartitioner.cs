@@ -3,8 +3,9 @@ using KRaftSharp.Client.Producer;
 
 namespace KRaftSharp.Cli.Records;
 
-/// <summary>Gives each available partition one run of records without a key, then defers to the sticky partitioner,
-/// which alone would put thousands of short lines into one partition.</summary>
+/// <summary>Spreads the first records without a key over the partitions: 256 in a row to each partition that has a
+/// leader. After that it leaves the choice to the sticky partitioner, which alone would put thousands of short lines
+/// into one partition.</summary>
 internal sealed class FirstRoundPartitioner(int start) : IPartitioner
 {
     private const int RecordsPerRun = 256;

@@ -30,7 +30,8 @@ internal sealed class PrintOptions(string description)
             return known;
         }
 
-        // A word such as csv would be printed in place of each record, and a group would commit them all.
+        // Reject an unknown word such as csv. Taken as a template, it would be printed in place of each record, and a
+        // consumer group would commit records that the user has never seen.
         return context.Screen.IsJson || !text.Any(char.IsLetter) || text.AsSpan().ContainsAny("%\\\n\t")
             ? text
             : throw new ArgumentException(

@@ -1,7 +1,7 @@
 namespace KRaftSharp.Cli.Records;
 
-/// <summary>Warns once of each wait of a client, which would otherwise look like a topic or an input without news.
-/// </summary>
+/// <summary>Prints one warning each time a producer or consumer begins to wait for the cluster. Without it, the user
+/// could not tell such a wait from a topic or an input that has no new records.</summary>
 internal sealed class WaitWarnings(ToolContext context, string? hint = null)
 {
     private bool _isWaiting;

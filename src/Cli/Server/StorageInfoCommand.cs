@@ -45,7 +45,8 @@ internal static class StorageInfoCommand
         return 0;
     }
 
-    /// <summary>Prints the directories, and returns their blocks.</summary>
+    /// <summary>Prints the directories, and returns the reasons for which they would keep the node from
+    /// starting.</summary>
     private static IReadOnlyList<string> Describe(NodeConfig config)
     {
         DiskStorage storage = new();

@@ -9,8 +9,9 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Cli;
 
-/// <summary>Reads the state from which the effects of a change follow. What the caller may not read is unknown, and
-/// the change itself then succeeds or names the missing right.</summary>
+/// <summary>Reads the cluster's state, from which a command works out the warnings about its change (see
+/// <c>Confirmation</c>). If the user may not read a part, it counts as unknown, and the command goes on: the change
+/// itself then succeeds, or names the missing permission.</summary>
 internal sealed class ChangeFacts(ToolContext context, KafkaAdmin admin, CancellationToken cancellation)
 {
     /// <summary>Returns null if the cluster does not allow or know the request.</summary>

@@ -6,7 +6,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli;
 
-/// <summary>Treats the effects of a command's change: it warns, asks or refuses, by their kind.</summary>
+/// <summary>Tells the user what a change will do, before a command makes it. Depending on the <c>EffectKind</c> of each
+/// effect, it warns, asks for consent, or refuses.</summary>
 internal sealed class Confirmation
 {
     public Option<bool> Yes { get; } = new("--yes", "-y")
@@ -41,8 +42,8 @@ internal sealed class Confirmation
         };
     }
 
-    /// <summary>Like <see cref="Tell"/>. On a terminal it then asks before a loss or a harm. Elsewhere a loss goes on,
-    /// and a harm needs <see cref="Yes"/>.</summary>
+    /// <summary>Like <see cref="Tell"/>. On a terminal it then asks before a loss (of data that the request names) or a
+    /// harm (damage beyond that). In a script, a loss needs no consent, and a harm needs <see cref="Yes"/>.</summary>
     /// <exception cref="ToolException">The request has a mistake, or the user has not agreed.</exception>
     public Task<ChangeReport> ReviewAsync(
         ToolContext context, IEnumerable<Effect> effects, bool isDryRun, CancellationToken cancellation) =>

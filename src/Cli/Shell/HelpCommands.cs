@@ -3,7 +3,8 @@ using KRaftSharp.Cli.Output;
 
 namespace KRaftSharp.Cli;
 
-/// <summary><c>help</c> and <c>version</c>: the options of the same names as commands.</summary>
+/// <summary>The commands <c>help</c> and <c>version</c>, which do the same as <c>--help</c> and
+/// <c>--version</c>.</summary>
 internal static class HelpCommands
 {
     public static void AddTo(RootCommand root)

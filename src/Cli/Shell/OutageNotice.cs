@@ -56,7 +56,8 @@ internal sealed class OutageNotice
         }
     }
 
-    /// <summary>Warns about the output of a command that has ended. Returns its lowest exit code.</summary>
+    /// <summary>Warns that the output of a command may be outdated, unless an error has named the outage already.
+    /// Returns the lowest exit code that the command may end with.</summary>
     public int Finish(ToolContext context)
     {
         if (Current is not { } outage)

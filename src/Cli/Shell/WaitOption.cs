@@ -13,7 +13,8 @@ internal static class WaitOption
         HelpName = "ms",
     };
 
-    /// <summary>Returns the limit, and names it to a user who may have taken the timeout of requests for it.</summary>
+    /// <summary>Returns the limit. A user who gave only <c>--timeout-ms</c> may expect that to end the wait, and gets a
+    /// warning that it does not.</summary>
     public static int Read(ToolContext context, Option<int> option)
     {
         int limitMs = context.Value(option);

@@ -2,7 +2,9 @@ using KRaftSharp.Registry.State;
 
 namespace KRaftSharp.Cli.Subjects;
 
-/// <summary>Tells the user where a registry is not as its source is. A scope is a subject or a context.</summary>
+/// <summary>Prints a warning for each thing that <c>schemas copy</c> has left out, or in which the target registry
+/// differs from the source, and remembers whether the copy is incomplete.</summary>
+/// <remarks>A scope is the name of a subject or of a context, which is a namespace of subjects.</remarks>
 internal sealed class CopyFindings(Action<string> warn)
 {
     private readonly HashSet<string> _skipped = [];

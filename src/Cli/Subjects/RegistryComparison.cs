@@ -14,7 +14,8 @@ internal sealed class RegistryComparison(RegistryContents source, RemoteRegistry
             here[scope] = await target.RulesAsync(scope);
             CompareLevels(scope, rules.Level, here[scope].Level);
 
-            // A move often freezes the whole source, or puts the whole target into the mode IMPORT.
+            // During a migration, the whole source is often read-only, or the whole target has the mode IMPORT. So a
+            // context's mode only gets a note, and a subject's counts only if it does not just follow its context.
             string context = SubjectNames.ScopeOf(scope);
             (string? Source, string? Here) modes = (rules.Mode, here[scope].Mode);
             if (modes.Source is null || modes.Source == modes.Here)

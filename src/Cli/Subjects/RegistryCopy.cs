@@ -3,8 +3,11 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Cli.Subjects;
 
-/// <summary>Gives a registry the versions of another, with their ids. It never replaces a schema.</summary>
-/// <param name="here">The versions of the target.</param>
+/// <summary>Does the work of <c>schemas copy</c>: registers the source's schema versions in the target registry under
+/// the same ids, so that records which carry those ids stay readable. It never replaces a schema.</summary>
+/// <remarks>A registry accepts a given id only while the subject has the mode IMPORT, so the copy sets that mode and
+/// removes it afterwards. In names and messages, "here" means the target.</remarks>
+/// <param name="here">The versions that the target has before the copy.</param>
 internal sealed class RegistryCopy(RemoteRegistry target, List<RemoteVersion> here, bool isDryRun, CopyFindings found)
 {
     private const int InvalidSchema = 42201;
@@ -24,7 +27,8 @@ internal sealed class RegistryCopy(RemoteRegistry target, List<RemoteVersion> he
         List<RemoteVersion> ordered = ReferencesFirst(source.Versions);
         foreach (RemoteVersion version in ordered)
         {
-            // A version with the same name and number here could be another schema.
+            // Skip a version if one that it references was not copied. The target may have that subject and version
+            // number, but with another schema, and the reference would then point to the wrong one.
             if (version.References.Where(one => !copied.Contains(one)).ToArray() is [var (subject, number), ..])
             {
                 found.Skip(version.Subject, $"version {version.Version}: it needs {subject} version {number}");
@@ -41,7 +45,8 @@ internal sealed class RegistryCopy(RemoteRegistry target, List<RemoteVersion> he
             await TryAsync(version.Subject, $"the deletion of version {version.Version}", () => DeleteAsync(version));
         }
 
-        // All subjects, because a run that was killed can have left one in that mode.
+        // End the mode IMPORT. Check all subjects, not only those that this run has written, because an earlier run
+        // that was killed can have left one in that mode.
         foreach (string subject in ordered.Select(one => one.Subject).Distinct())
         {
             string path = RemoteRegistry.PathOf("mode", subject);
@@ -150,7 +155,8 @@ internal sealed class RegistryCopy(RemoteRegistry target, List<RemoteVersion> he
         }
         catch (SchemaRegistryException error) when (error.ErrorCode == InvalidSchema)
         {
-            // Records have its id, and their consumers parse the text themselves.
+            // The target finds the schema invalid. Existing records still carry its id, and their consumers need only
+            // the text, which they parse themselves. So force=true stores it without the check.
             JsonMap stored = await WriteAsync(HttpMethod.Post, $"{path}?force=true", body);
             found.Note(
                 version.Subject, $"version {version.Version} is stored unchecked, so the registry here cannot compare "

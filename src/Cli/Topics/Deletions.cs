@@ -5,8 +5,9 @@ using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Topics;
 
-/// <summary>Counts the records for the effects of deleting topics or records. A script gets no warning that its own
-/// topic loses the records that it names.</summary>
+/// <summary>Counts the records that a deletion of topics or records would remove, for the warnings of
+/// <c>Confirmation</c>. A script gets no warning about records of an ordinary topic that it has asked to
+/// delete.</summary>
 internal static class Deletions
 {
     /// <summary>The limit with which DeleteRecords deletes up to the high watermark.</summary>

@@ -6,7 +6,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Cli.Topics;
 
-/// <summary>Names what topics are known to lack. Neither their partitions nor a read of them would show it.</summary>
+/// <summary>Warns of topics that were copied from elsewhere, and whose copy is known to be incomplete. Such a topic
+/// looks whole to a reader, so the warning comes from its metadata (see <c>CopyOrigins</c>).</summary>
 internal static class IncompleteTopics
 {
     public static async Task WarnAsync(ToolContext context, IEnumerable<string> topics, CancellationToken cancellation)
@@ -20,7 +21,7 @@ internal static class IncompleteTopics
         }
         catch (KafkaException)
         {
-            // The description is of use without them, above all during an outage.
+            // The command's output is useful without these warnings, above all during an outage.
         }
     }
 

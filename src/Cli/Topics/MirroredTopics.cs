@@ -4,10 +4,11 @@ using KRaftSharp.Mirror.Commands;
 
 namespace KRaftSharp.Cli.Topics;
 
-/// <summary>Finds the topics that are read-only copies.</summary>
+/// <summary>Finds the topics that a mirror copies from another cluster, and that are therefore read-only.</summary>
 internal static class MirroredTopics
 {
-    /// <summary>Returns the mirror of each copy; none if the cluster does not tell this user in time.</summary>
+    /// <summary>Returns the name of the mirror by topic. The result is empty if the request fails, as for a missing
+    /// permission or a timeout.</summary>
     public static async Task<ILookup<string, string>> ReadAsync(ToolContext context, CancellationToken cancellation) =>
         (await AskAsync(context, cancellation) ?? [])
             .SelectMany(mirror => mirror.Topics.Where(IsReadOnly).Select(topic => (topic.Topic, mirror.Mirror)))

@@ -36,7 +36,8 @@ internal static class FenceCommand
         });
     }
 
-    // A coordinator takes any id, as it does from a new producer.
+    // A coordinator accepts an unknown transactional id and creates it, as for a new producer. A misspelled id would so
+    // look like a success, and gets a notice.
     private static async Task<IEnumerable<Effect>> EffectsAsync(
         KafkaAdmin admin, string[] ids, CancellationToken cancellation)
     {

@@ -10,7 +10,8 @@ internal static class OpenTransactions
     public static AbortSpec AbortOf(TopicPartition partition, ProducerDescription producer) =>
         new(partition, producer.ProducerId, (short)producer.Epoch, Math.Max(producer.CoordinatorEpoch, 0));
 
-    /// <summary>Returns the open transactions without a write after a time that no coordinator tracks.</summary>
+    /// <summary>Returns the hanging transactions: those that are open in a partition, have had no write after
+    /// <c>latestMs</c>, and are not tracked by any coordinator.</summary>
     public static async Task<IEnumerable<(TopicPartition Partition, ProducerDescription Producer)>> FindHangingAsync(
         KafkaAdmin admin, IEnumerable<KeyValuePair<TopicPartition, IReadOnlyList<ProducerDescription>>> producers,
         long latestMs, CancellationToken cancellation)

@@ -9,8 +9,8 @@ internal static class ConfigBlock
     // The empty line ends a last value that has a backslash at its end.
     private const string End = "\n\n# The end of --config.\n";
 
-    /// <summary>Returns the config itself if it has these lines. New ones come last, where they override all others.
-    /// </summary>
+    /// <summary>Returns the config with these lines as its block. If the block is the same already, the config is
+    /// unchanged. Otherwise the new block comes last, where it overrides all other lines.</summary>
     public static string Put(string config, string lines)
     {
         string text = config.ReplaceLineEndings("\n");

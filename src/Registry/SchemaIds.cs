@@ -2,7 +2,8 @@ using KRaftSharp.Registry.State;
 
 namespace KRaftSharp.Registry;
 
-/// <summary>The meaning of each id in a registry, from the records of its topic.</summary>
+/// <summary>The schema that each id stands for in a registry, built from the records of its topic. A mirror uses it to
+/// compare the source's registry with that of its own cluster.</summary>
 public sealed class SchemaIds
 {
     private RegistryState _state = new();
@@ -22,7 +23,8 @@ public sealed class SchemaIds
         }
     }
 
-    /// <summary>Returns the ids that another registry lacks, or has taken for another schema.</summary>
+    /// <summary>Returns the ids of this registry that the other one lacks, or uses for a different schema
+    /// (<c>IsTaken</c>).</summary>
     public IEnumerable<(int Id, string Subject, bool IsTaken)> Except(SchemaIds other) =>
         from version in _state.Subjects.Values.SelectMany(versions => versions.Values)
             .DistinctBy(version => (version.Context, version.Id))

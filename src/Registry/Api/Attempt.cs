@@ -7,9 +7,9 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry.Api;
 
-/// <summary>The result of a route for one state.</summary>
+/// <summary>The result of running a request's route against one <c>RegistryState</c>.</summary>
 /// <param name="Change">The records that must be committed before the response is sent, if any.</param>
-/// <param name="Bytes">The memory that it keeps beside the state.</param>
+/// <param name="Bytes">The memory that this result holds in addition to the state.</param>
 internal sealed record Attempt(RegistryResponse Response, RegistryChange? Change, long Bytes)
 {
     /// <summary>The copies of a record before it is stored: in the state, in a batch and in a request.</summary>

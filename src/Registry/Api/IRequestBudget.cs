@@ -1,7 +1,8 @@
 namespace KRaftSharp.Registry.Api;
 
-/// <summary>The threads and the memory that a server gives to one request. It rejects the request with an exception
-/// of its own, which passes through the registry.</summary>
+/// <summary>The threads and the memory that the hosting server gives to one request of the registry; <c>RequestWork</c>
+/// uses them. If the server has none to give, it throws an exception of its own, which the registry lets
+/// pass.</summary>
 public interface IRequestBudget
 {
     /// <summary>Signals that the caller is gone.</summary>

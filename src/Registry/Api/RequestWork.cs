@@ -3,8 +3,10 @@ using KRaftSharp.Schemas.Core;
 namespace KRaftSharp.Registry.Api;
 
 /// <summary>Runs the computations of one request within its limits. Not thread-safe.</summary>
-/// <remarks>The cost is unknown beforehand, so work starts on the request's thread. If it outgrows that, it starts
-/// again in a short turn, and then in a long one. It must therefore have no side effects.</remarks>
+/// <remarks>To parse or compare schemas can take microseconds or seconds, and the cost is unknown beforehand. So work
+/// starts on the request's thread. After about 1 ms worth of steps (see <c>WorkLimit</c>), it is abandoned, and starts
+/// again through <c>IRequestBudget.RunAsync</c>: first as a short turn of about 10 ms, and if that is too little, as a
+/// long turn. Since it can run three times, it must have no side effects.</remarks>
 /// <param name="budget">Null runs all on the calling thread.</param>
 public sealed class RequestWork(IRequestBudget? budget)
 {

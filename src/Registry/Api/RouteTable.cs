@@ -12,7 +12,8 @@ internal sealed record RegistryRoute(string Method, string Pattern, Func<Registr
 
     public bool IsWrite { get; init; } = Method != "GET";
 
-    /// <summary>True when a successful response from a recent state needs no check for newer records.</summary>
+    /// <summary>True if a successful response may come from the state that this node has loaded recently, without first
+    /// reading the registry's topic for newer records.</summary>
     public bool IsStable { get; init; }
 
     public bool Matches(string[] path) =>

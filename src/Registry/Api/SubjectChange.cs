@@ -13,7 +13,7 @@ public sealed record SubjectChange(string? Subject, string Verb, string? Detail)
     /// <summary>True for a new version, which producers register by themselves.</summary>
     public bool IsRegistration => Verb == Registered;
 
-    /// <summary>Words a record that this registry has made.</summary>
+    /// <summary>Describes the change in a record that this registry has written to its topic.</summary>
     internal static SubjectChange Of(SchemaRecord record)
     {
         JsonMap key = (JsonMap)JsonText.Parse(record.Key)!;

@@ -78,8 +78,9 @@ internal sealed class RegistryChange(RegistryState state, RegistryOptions option
         }
     }
 
-    /// <summary>Returns the records. The last one names the highest ids that no version has any more, which compaction
-    /// would forget. It never removes the last record of a log, because that is in the active segment.</summary>
+    /// <summary>Returns the records to append. If the highest id of a context belongs to no version any more,
+    /// compaction would forget it, and it could be given out again. So the last record carries such ids. Compaction
+    /// never removes the last record of a log, because that is in the active segment.</summary>
     public List<SchemaRecord> ToBatch()
     {
         JsonMap ids = new(State.MaxIds.Where(max => !State.WithId(max.Key, max.Value).Any())

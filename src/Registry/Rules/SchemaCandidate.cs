@@ -161,8 +161,8 @@ internal sealed class SchemaCandidate
             && HasSameMeaning(one) && Numbered(one.Content, null).HasSameContract(Numbered(wanted, null)));
     }
 
-    /// <summary>Returns false if the texts differ by more than their order. Otherwise charges for a comparison.
-    /// </summary>
+    /// <summary>A quick test before a full comparison. Returns false if the checksums show that the two texts do not
+    /// have the same characters in some order. Otherwise it charges the work limit for the comparison.</summary>
     private bool IsSimilar(SchemaVersion version)
     {
         bool isSimilar = version.Checksum == _checksum;
@@ -200,7 +200,8 @@ internal sealed class SchemaCandidate
         catch (FormatException error) when (error is not LimitException
             && ((IsImport && _isForced) || State.VersionsOf(_subject, true).Any(one => one.Content.HasSameText(given))))
         {
-            // Another registry has accepted it, so records have its id, and their producers look it up.
+            // The text cannot be parsed here, but is being imported by force or is stored already. Another registry has
+            // accepted it, so records carry its id, and their producers must be able to look it up.
             return (null, given);
         }
 

@@ -8,7 +8,8 @@ internal enum Lifecycle
     Strong,
 }
 
-/// <summary>The binding of the keys or values of a resource to a subject.</summary>
+/// <summary>Binds the keys or values of a resource, such as a topic, to a subject, as in Confluent's API for
+/// associations.</summary>
 /// <param name="Stored">The whole record. Its other fields are kept, and shown to clients.</param>
 internal sealed record Association(
     Resource Resource, string? Type, string? Subject, StoredName<Lifecycle>? Lifecycle, JsonMap Stored)

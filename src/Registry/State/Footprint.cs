@@ -5,7 +5,8 @@ namespace KRaftSharp.Registry.State;
 /// <summary>Estimates the memory of JSON values.</summary>
 internal static class Footprint
 {
-    /// <summary>The memory of an entry of the state beside its texts, with its places in the indexes.</summary>
+    /// <summary>The memory that one entry of <c>RegistryState</c> needs in addition to its texts, including its places
+    /// in the indexes.</summary>
     public const int EntryBytes = 768;
 
     private const int ObjectBytes = 32;

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Schemas.Core;
 
-/// <summary>Compares two graphs of types that may have cycles, and collects the incompatibilities.</summary>
+/// <summary>The base of the compatibility checks: compares the types of a reader's schema with those of a writer's
+/// schema, and collects the incompatibilities. Types can be recursive, so both graphs may have cycles.</summary>
 internal abstract class GraphComparison<T>(WorkLimit? limit)
     where T : class
 {
@@ -73,7 +74,8 @@ internal abstract class GraphComparison<T>(WorkLimit? limit)
         return false;
     }
 
-    /// <summary>Compares a pair without reporting.</summary>
+    /// <summary>Returns true if the reader's type can read the writer's, and reports nothing. It serves to try
+    /// alternatives, such as the branches of a union.</summary>
     protected bool Reads(T reader, T writer)
     {
         int errors = _errors;

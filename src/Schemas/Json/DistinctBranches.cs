@@ -3,7 +3,8 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
 
-/// <summary>Removes repeated branches from combinations. Visits each object once, at any depth.</summary>
+/// <summary>Removes the repeated branches of a JSON Schema's <c>allOf</c>, <c>anyOf</c> or <c>oneOf</c>. Equal objects
+/// get the same number, so each object is visited only once, however deeply it is nested.</summary>
 internal sealed class DistinctBranches(WorkLimit limit)
 {
     private const int BytesPerObject = 100;

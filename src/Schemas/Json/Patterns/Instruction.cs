@@ -1,5 +1,7 @@
 namespace KRaftSharp.Schemas.Json.Patterns;
 
+/// <summary>The operations of the backtracking matcher for the regular expressions in JSON Schemas
+/// (<c>PatternMatcher</c>). Set, Min, Max, register and offset are the operands in <c>Instruction</c>.</summary>
 internal enum Operation
 {
     /// <summary>Takes Min to Max code points of the set, the longest run first.</summary>

@@ -15,6 +15,9 @@ internal sealed class HitMerge
 
     private readonly Dictionary<int, Lane> _lanes;
     private readonly bool _isBackward;
+
+    // The partition at which Take has last stopped. If it has no hit queued, the hits of the others must wait until it
+    // is scanned further, so the next round always includes it.
     private Lane? _blocking;
 
     public HitMerge(IReadOnlyList<(int Partition, long From, long To)> ranges, bool isBackward, long limit)
@@ -61,7 +64,8 @@ internal sealed class HitMerge
     /// <summary>Continues without the rest of a partition.</summary>
     public void Abandon(int partition) => _lanes[partition].IsAbandoned = true;
 
-    /// <summary>Removes the hits that no partition can precede any more.</summary>
+    /// <summary>Removes and returns the hits in time order, as long as no partition can still deliver one that would
+    /// come first.</summary>
     public IEnumerable<(int Partition, SearchHit Hit)> Take()
     {
         PriorityQueue<Lane, (long, int)> heads = new();
@@ -103,6 +107,8 @@ internal sealed class HitMerge
         }
     }
 
+    /// <summary>The state of the search in one partition: its last result, its hits that have not been taken, and the
+    /// number of hits to ask for in the next round (<c>Quota</c>).</summary>
     private sealed class Lane
     {
         public required ScanResult Last { get; set; }

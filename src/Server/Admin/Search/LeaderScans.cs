@@ -8,14 +8,17 @@ using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Search;
 
-/// <summary>Runs a round of a search at a leader: in this node, through its admin endpoint, or with Fetch.</summary>
+/// <summary>Runs one round of a record search (see <c>SearchRun</c>) for the partitions of one leader. If the leader is
+/// this node, it scans the local logs. Otherwise it asks the leader's admin endpoint to scan, and if that fails, it
+/// reads the records with Fetch and scans them here.</summary>
 internal sealed class LeaderScans(AdminServices services)
 {
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PeerBackoff = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FenceCheckInterval = TimeSpan.FromMilliseconds(250);
 
-    // Each has a probe in the background, so that searches wait for a blocked port only once.
+    // The brokers whose admin endpoint has failed, each with a background probe that removes the entry on success.
+    // Searches use Fetch meanwhile, so they wait for a blocked port only once.
     private readonly ConcurrentDictionary<int, Task> _unreachable = new();
 
     private readonly ScanPool _pool = new(services.Budget.Share, services.Budget.ScanThreads);
@@ -32,7 +35,8 @@ internal sealed class LeaderScans(AdminServices services)
             return await Task.WhenAll(ranges.Select(range => ScanAsync(query, range, hasTime, cancellation)));
         }
 
-        // A frozen broker is fenced long before the requests to it time out.
+        // Stop waiting as soon as the leader is fenced. If it is frozen, that happens long before the requests to it
+        // time out.
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task<ScanResult[]> call = CallAsync(leader, query, ranges, roundMs, abandon.Token);
         while (await Task.WhenAny(call, Task.Delay(FenceCheckInterval, services.Time, CancellationToken.None)) != call)

@@ -72,7 +72,8 @@ internal sealed class SearchRoutes(AdminServices services)
             throw AdminHttpException.BadRequest("The ranges exceed the limits of a round");
         }
 
-        // The loopback address of a broker on another machine leads to the wrong node.
+        // Reject a round that is meant for another broker. If a broker on another machine advertises a loopback
+        // address, a call to it arrives at the wrong node.
         int self = services.Node.Config.NodeId;
         int broker = (int)call.QueryLong("broker", self, self, self);
         int roundMs = (int)call.QueryLong("round_ms", 0, 0, SearchRun.MaxRoundMs);

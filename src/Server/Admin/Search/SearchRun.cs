@@ -8,13 +8,18 @@ using KRaftSharp.Server.Admin.Services;
 namespace KRaftSharp.Server.Admin.Search;
 
 /// <summary>One search, on the node that received it: sends rounds to the leaders and streams the hits.</summary>
+/// <remarks>A search scans the records of a topic on the brokers, so that only the matching ones (the hits) travel to
+/// the user. It works in rounds. In each round, this node sends a leader the remaining offset range of its partitions.
+/// The leader scans for a short time, and returns its hits and the ranges that still remain. <c>HitMerge</c> keeps the
+/// state between rounds, and <c>LeaderScans</c> runs one round.</remarks>
 internal sealed class SearchRun(
     AdminServices services, LeaderScans leaders, AdminCall call, SearchQuery query, SearchOutput output)
 {
     public const int MaxRoundMs = 200;
     public const int MaxRangesPerCall = 1000;
 
-    // A caller's 16 searches can then hold their hits together, and leave room for one large hit.
+    // The hits of a round may use at most this fraction of a caller's memory budget. The caller's 16 searches can then
+    // hold their hits together, and leave room for one large hit.
     private const int RoundsPerLease = 32;
     private const int SmallRoundBytes = 64 * 1024;
 

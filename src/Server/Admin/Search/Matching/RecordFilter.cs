@@ -3,7 +3,9 @@ using KRaftSharp.Server.Admin.Search.Decoding;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
-/// <summary>The conditions that a record must meet. Thread-safe.</summary>
+/// <summary>The conditions that a record must meet to be a hit of a search. Thread-safe.</summary>
+/// <remarks>In the methods, <c>seen</c> holds the bits of <c>Evidence</c>: facts about the scanned records, from which
+/// the search later warns of a condition that could not apply, such as a misspelled field.</remarks>
 internal sealed record RecordFilter(string Topic)
 {
     /// <summary>Each must occur in the key, the value or a header.</summary>

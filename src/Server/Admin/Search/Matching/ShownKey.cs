@@ -26,9 +26,11 @@ internal sealed class ShownKey
 
     public string Text => _text.Text;
 
-    /// <summary>Returns false if the bytes, which can be a whole batch, have this key at most with a schema.</summary>
+    /// <summary>Returns false if the bytes, which can be a whole batch, cannot contain this key as it is stored. A key
+    /// that a schema decodes can still match.</summary>
     public bool MayOccurIn(ReadOnlySpan<byte> bytes) => _anchor?.MayOccurIn(bytes) ?? _text.MayOccurIn(bytes);
 
+    /// <summary>Returns true if a record's key is this key, in any of its spellings.</summary>
     /// <param name="isDecoded">True if the key is the JSON that a decoder has made of the stored bytes.</param>
     public bool Names(ReadOnlySpan<byte> key, bool isDecoded)
     {

@@ -5,7 +5,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
-/// <summary>Runs one round of a search on a log of this node, on its disk and in tiered storage.</summary>
+/// <summary>Runs one round of a search (see <c>SearchRun</c>) on a log of this node, on its disk and in tiered
+/// storage.</summary>
 internal sealed class LocalScan(
     PartitionReader records, ScanOptions options, PartitionScan scan, ScanPool pool, Func<bool> hasTime,
     CancellationToken cancellation)

@@ -6,7 +6,8 @@ using KRaftSharp.Server.Admin.Search.Matching;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
-/// <summary>Finds the hits of one round in the batches of one partition. Allocates only for hits.</summary>
+/// <summary>Finds the matching records (hits) in the batches of one partition, for one round of a search (see
+/// <c>SearchRun</c>). Allocates only for hits.</summary>
 internal sealed class PartitionScan
 {
     private const string Damaged = "the log is corrupt, because the checksum of a batch is wrong";

@@ -5,7 +5,8 @@ using KRaftSharp.Server.Admin.Search.Matching;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
-/// <summary>The part of a search that is the same for all partitions.</summary>
+/// <summary>The part of a record search that is the same for all partitions. <c>SearchRun</c> explains the rounds in
+/// which a search works.</summary>
 /// <param name="StartMs">Starts each range at the first record of this time or later.</param>
 /// <param name="EndMs">Ends each range before the first record of this time or later.</param>
 internal sealed record ScanOptions(
@@ -23,7 +24,8 @@ internal sealed record ScanOptions(
 /// <param name="IsFirst">True in the first round, which looks up the offsets for the times.</param>
 internal sealed record ScanRange(int Partition, long From, long To, int MaxHits, int MaxBytes, bool IsFirst)
 {
-    /// <summary>The hits of another node arrive as base64, or within whole batches, before they are copied.</summary>
+    /// <summary>The factor by which hits from another node need more memory than their size: they arrive as base64, or
+    /// within whole batches, before they are copied.</summary>
     public const int CopiesOfRemoteHits = 3;
 
     /// <exception cref="FormatException">The text is not from <see cref="ToString"/>.</exception>

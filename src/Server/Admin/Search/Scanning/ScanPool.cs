@@ -2,7 +2,8 @@ using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
-/// <summary>The threads that all record searches of a node share. They start on demand and end when idle.</summary>
+/// <summary>The threads that scan records for all searches of topics on a node (see <c>SearchRun</c>). They start on
+/// demand and end when idle.</summary>
 /// <remarks>They run at normal priority: a starved thread would delay each garbage collection, and so all clients.
 /// </remarks>
 internal sealed class ScanPool(CpuShare share, int maxThreads)
@@ -14,11 +15,12 @@ internal sealed class ScanPool(CpuShare share, int maxThreads)
     private readonly OrderedDictionary<object, Queue<Job>> _jobs = [];
     private int _threads;
 
-    /// <summary>Limits the partitions that are read from tiered storage at a time, because each holds a chunk.
-    /// </summary>
+    /// <summary>Limits the partitions that are scanned in tiered storage at a time, because each such scan holds a
+    /// block of downloaded records in memory.</summary>
     public SemaphoreSlim RemoteTurns { get; } = new(MaxRemoteScans);
 
-    /// <summary>Repeats a step, in turns with other owners and other jobs, until it returns false.</summary>
+    /// <summary>Repeats a step until it returns false. After each step the thread goes on to the next owner, which is
+    /// the caller of a search, so one caller with many partitions cannot crowd out the others.</summary>
     public Task RunAsync(object owner, Func<ScanThreadState, bool> step, CancellationToken cancellation)
     {
         Job job = new(owner, step, new(TaskCreationOptions.RunContinuationsAsynchronously), cancellation);

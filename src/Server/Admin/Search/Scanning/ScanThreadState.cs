@@ -4,7 +4,8 @@ using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
-/// <summary>The buffers and the CPU account of one search thread.</summary>
+/// <summary>The buffers of one thread of the <c>ScanPool</c>, and its throttle: the thread measures how long it has
+/// worked, and pauses for the time that <c>CpuShare</c> asks for.</summary>
 internal sealed class ScanThreadState(CpuShare share) : IDisposable
 {
     private const int CheckBytes = 32 * 1024;

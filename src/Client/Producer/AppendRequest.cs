@@ -1,7 +1,9 @@
 namespace KRaftSharp.Client.Producer;
 
-/// <summary>The way in which the caller receives the result of a record.</summary>
-/// <param name="Completion">The task of a send that had to wait; the batch completes it.</param>
+/// <summary>Says how the caller wants the result of a record that is appended to a batch: as a task, by a callback, or
+/// not at all.</summary>
+/// <param name="Completion">The task that the caller already holds, if the send had to wait for metadata or memory (see
+/// <c>PendingSend</c>). The batch completes it.</param>
 internal readonly record struct AppendRequest(
     bool WantsTask, Action<RecordMetadata, KafkaException?>? Callback,
     TaskCompletionSource<RecordMetadata>? Completion = null);

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Client.Producer;
 
-/// <summary>Keeps the sends that wait for metadata or memory in order. One loop serves each lane.</summary>
+/// <summary>Keeps the sends that wait for metadata or memory in order, in queues called lanes (<c>SendLane</c>). One
+/// loop serves each lane.</summary>
 /// <remarks>Thread-safe. Every send enters the lane of its topic. A send to a partition that does not exist yet moves
 /// to a lane of that partition, so that it delays no other partition.</remarks>
 internal sealed class PendingSends(

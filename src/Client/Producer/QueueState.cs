@@ -3,7 +3,7 @@ namespace KRaftSharp.Client.Producer;
 /// <summary>The event that a partition queue waits for. Only <see cref="SendSchedule"/> changes it.</summary>
 internal enum QueueState
 {
-    /// <summary>Waits for a batch, and is not scanned.</summary>
+    /// <summary>Has no batch, so the sender does not look at it when it scans the queues for batches to send.</summary>
     Idle,
 
     /// <summary>Has got a batch, and waits for its first scan.</summary>

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Client.Producer;
 
-/// <summary>The pending sends of a topic, or of one partition that the metadata lacks, oldest first.</summary>
+/// <summary>A queue of the sends that wait for metadata or memory before they can join a batch, oldest first. It is for
+/// a whole topic, or for one partition that the metadata lacks.</summary>
 /// <remarks>The lock of <see cref="PendingSends"/> guards the queues. A send stays queued while it is served.</remarks>
 internal sealed class SendLane(string topic, int? partition, CancellationTokenSource abandoned)
 {

@@ -1,8 +1,10 @@
 namespace KRaftSharp.Client.Producer;
 
 /// <summary>Recognizes callers that send a fixed number of records, wait for all of them, and start again.</summary>
-/// <remarks>They add nothing after the last record of such a round, so lingering only delays them. A round begins with
-/// a batch that is the only one pending. All values are hints, so races are harmless.</remarks>
+/// <remarks>Take a caller that sends 10 records and awaits them, again and again. After the tenth record of such a
+/// round nothing more can come, so waiting for <c>linger.ms</c> would only delay it. After a series of equal rounds,
+/// the producer therefore expects the same size again. A round begins with a batch that is the only one pending. All
+/// values are hints, so races are harmless.</remarks>
 internal sealed class SendRounds
 {
     private const int MinEqualRounds = 8;

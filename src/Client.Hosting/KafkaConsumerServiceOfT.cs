@@ -45,8 +45,10 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
     /// <summary>The clock of the pauses between attempts.</summary>
     private protected TimeProvider Clock { get; set; } = TimeProvider.System;
 
+    /// <summary>The application's class that handles the records, for messages and the health check.</summary>
     private protected virtual Type Handler => GetType();
 
+    /// <summary>The options that the host checks at its start. Null if the service subscribes by itself.</summary>
     private protected virtual WorkerPlan? Plan => null;
 
     Type IConsumerService.Handler => Handler;

@@ -2,8 +2,9 @@ using KRaftSharp.Client.Consumer;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>Skips the <see cref="FinishedOffsets"/> of a partition's earlier owners, and carries them into each commit
-/// until it has passed them. Owned by the poll loop.</summary>
+/// <summary>Keeps a worker from repeating records that an earlier owner of the partition has finished above the
+/// committed offset. It skips those <see cref="FinishedOffsets"/>, and lists them again in each commit until the commit
+/// has passed them. Owned by the poll loop.</summary>
 internal sealed class Handover
 {
     private FinishedOffsets? _inherited;
@@ -12,14 +13,15 @@ internal sealed class Handover
     private long _lastTaken = -1;
     private bool _hasRewound;
 
-    /// <param name="epoch">The leader epoch of the fetch that has found the list's anchor.</param>
+    /// <param name="epoch">The leader epoch of the fetched anchor: the last finished record, by which
+    /// <c>HandoverReader</c> has checked that the list still fits the log.</param>
     public void Inherit(FinishedOffsets finished, long commit, int epoch) =>
         (_inherited, _lastTaken, _verifiedEpoch) = (finished, commit - 1, epoch);
 
     /// <summary>Returns true if an earlier owner has finished the record. It must see each fetched record.</summary>
     public bool Skips(ConsumerRecord record)
     {
-        // The consumer goes back only if the log was cut. From then on, an offset can stand for two records.
+        // The consumer goes back only if the log was truncated. From then on, an offset can stand for two records.
         _hasRewound |= record.Offset <= _lastTaken;
 
         // A later leader can also have replaced records ahead of the position, which the consumer does not notice.

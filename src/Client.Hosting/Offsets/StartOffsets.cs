@@ -5,8 +5,9 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Applies the reset policy to a group's first start on a topic, and to nothing later. Owned by the poll loop.
 /// </summary>
-/// <remarks>The first start commits an offset for every partition. One without a valid commit is therefore newer, or
-/// has lost records to retention, and the consumer reads it from its beginning.</remarks>
+/// <remarks>The first start commits an offset for every partition. A partition without a valid commit was therefore
+/// added later, or has lost records to retention, and the consumer reads it from its beginning. With the policy
+/// "latest", it would otherwise skip the first records of an added partition.</remarks>
 /// <param name="createdLater">The source topics that the service has waited for. All their records are new.</param>
 internal sealed class StartOffsets(KafkaConsumer consumer, RetryTopics topics, IReadOnlySet<string> createdLater)
 {

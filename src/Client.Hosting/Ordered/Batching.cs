@@ -17,8 +17,9 @@ internal sealed record Batching(
     public static IEnumerable<ArraySegment<ConsumerRecord>> Split(
         ArraySegment<ConsumerRecord> batch, Exception error, bool isWhole)
     {
-        // In an outage every part would fail, so the first record alone waits for its end. If the rest fails too,
-        // it may have a bad record, which halves find sooner.
+        // In an outage every part would fail, so only the first record is split off, and waits for the end of the
+        // outage. If the rest then fails too, it may have a bad record, which halving finds sooner. So a part needs a
+        // stronger sign of an outage than a whole batch.
         bool isOutage = Outages.SignOf(error) >= (isWhole ? OutageSign.Likely : OutageSign.Certain);
         return Split(batch, (error as RecordDeserializationException)?.Record ?? (isOutage ? batch[0] : null));
     }

@@ -2,8 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>Admits the calls to a handler: up to the concurrency limit, only one record's during a pause, and one for
-/// each retry pause during an outage. Thread-safe.</summary>
+/// <summary>Decides when a call to a worker's handler may start. Thread-safe.</summary>
+/// <remarks>Normally, up to <c>concurrency</c> calls run, each in a slot. During a pause
+/// (<c>RecordErrorAction.Pause</c>), only the record that began the pause is tried. While <c>OutageJudge</c> sees an
+/// outage, the waiting records take turns, and one of them is tried after each <c>retryPause</c>.</remarks>
 internal sealed class CallGate(
     int concurrency, OutageJudge judge, TimeSpan retryPause, TimeProvider time, ILogger logger) : IDisposable
 {
@@ -62,7 +64,8 @@ internal sealed class CallGate(
         _turns.Dispose();
     }
 
-    /// <summary>All who wait take turns, so that bad records cannot hide the end of an outage.</summary>
+    /// <summary>Waits for the caller's turn in an outage. If always the same record were tried, and that one were bad,
+    /// the worker would never notice that the outage has ended.</summary>
     /// <returns>False if the outage has ended.</returns>
     private async Task<bool> WaitForTurnAsync(CancellationToken closed)
     {

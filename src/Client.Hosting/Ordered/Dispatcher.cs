@@ -26,7 +26,8 @@ internal sealed class Dispatcher(RecordRunner runner, int concurrency, TimeProvi
         StartLoops();
     }
 
-    /// <summary>Replaces the loop of a lane that waits, so that other records run meanwhile.</summary>
+    /// <summary>Takes a <c>KeyLane</c> whose record has to wait, as for a retry, out of the count of loops, so that a
+    /// new loop can run other records meanwhile. The lane's own loop ends with its current records.</summary>
     public void StepAside(KeyLane lane)
     {
         _loops -= lane.IsAside ? 0 : 1;

@@ -2,8 +2,9 @@ using KRaftSharp.Client.Consumer;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>The current record or batch of one key in one partition, and the records of that key that other keys may
-/// overtake. A worker that keeps the order of the whole partition has one lane for it.</summary>
+/// <summary>Keeps the records of one key in one partition in order. It holds the record or batch that is being handled,
+/// and in <c>Behind</c> the later records of that key, which wait for it while other keys go ahead. A worker that keeps
+/// the order of the whole partition has one lane for it. <c>Dispatcher</c> runs the lanes.</summary>
 internal sealed class KeyLane(PendingRecords partition)
 {
     public PendingRecords Partition => partition;

@@ -2,13 +2,16 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Decides from the results of a service's calls whether a failed record is bad, or has met an outage.
 /// Thread-safe.</summary>
-/// <remarks>A record is bad if it fails before and after another call succeeds. Where no other call runs, the records
-/// behind it are tried as witnesses. A witness overtakes good records if the outage ends just before its call, so
-/// witnesses are few. Without this proof, the outage of a database lasts, and any other ends after
-/// <paramref name="grace"/>.</remarks>
+/// <remarks>If a handler's database is down, every record fails, and moving them all to a retry topic would only
+/// destroy their order. If one record is bad, waiting for it would block its partition. So a record counts as bad if it
+/// fails both before and after another call succeeds. Where no other call runs, the records behind it are tried as
+/// witnesses: if offset 7 fails, 8 succeeds and 7 fails again, then 7 is bad. A witness overtakes good records if the
+/// outage ends just before its call, so witnesses are few. Without this proof, a record that fails with a database's
+/// error keeps waiting, and one with any other error waits for at most <paramref name="grace"/>.</remarks>
 internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
 {
-    // The failed records in a row that look like an outage. More are needed for a kind that bad records have had.
+    // A row is the records that have failed since the last success. These are the lengths at which it looks like an
+    // outage. A longer row is needed for a familiar kind: a type of exception that bad records have had before.
     private const int ShortestRow = 2;
     private const int UsualRow = 3;
     private const int FamiliarRow = 16;

@@ -25,7 +25,7 @@ internal sealed class PendingRecords : IDisposable
     private readonly PriorityQueue<KeyLane, long> _ready = new();
     private readonly Stack<KeyLane> _spareLanes = [];
 
-    // The records that have succeeded before their turn, as witnesses of the outage rule.
+    // The records that have succeeded before their turn, as witnesses (see OutageJudge).
     private readonly HashSet<ConsumerRecord> _handledEarly = [];
     private int _gaps;
 
@@ -48,7 +48,7 @@ internal sealed class PendingRecords : IDisposable
         _closed = CancellationTokenSource.CreateLinkedTokenSource(Runner.Halted);
         _hasOneLane = options.MaxConcurrency == 1 || Runner.Batching is not null;
 
-        // A retry has failed before and has a time of its own, so it comes alone.
+        // A record of a retry topic has failed before and is due at its own time, so it is never put into a batch.
         _batchSize = stage.Delay is null ? Runner.Batching?.MaxSize ?? 1 : 1;
 
         // An abandoned call outlives the sources of its tokens.

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Makes the attempts for each record and applies the action after an error. Thread-safe.</summary>
-/// <remarks>A record has a slot only while the application's code runs, never while it waits or is copied.</remarks>
+/// <remarks>A record holds one of the concurrency slots of the <c>CallGate</c> only while the application's code runs,
+/// never while it waits or is copied to another topic. <c>OutageJudge</c> explains suspects and witnesses.</remarks>
 internal sealed class RecordRunner : IDisposable
 {
     private readonly RecordRunnerServices _services;

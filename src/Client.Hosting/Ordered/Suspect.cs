@@ -1,6 +1,10 @@
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>The history of a record that has failed alone, or was tried as a witness.</summary>
+/// <summary>The history of a failed record, from which <c>OutageJudge</c> decides whether the record is bad or a
+/// dependency is down.</summary>
+/// <remarks>A record gets one when it fails outside a batch, or is tried as a witness. A witness is a later record of
+/// the partition that is handled ahead of its turn, to see whether the handler can succeed at all. A trial is one
+/// attempt with such witnesses.</remarks>
 internal sealed class Suspect
 {
     public (long Sequence, long Timestamp)? LastFailure { get; set; }
@@ -16,7 +20,8 @@ internal sealed class Suspect
     /// <summary>True if another call has succeeded between the last two failures.</summary>
     public bool OthersSucceed { get; set; }
 
-    /// <summary>The time between its attempts. Without the calls, a slow failure brings no more witnesses.</summary>
+    /// <summary>The total time between its attempts. The calls themselves do not count, so that a call that fails
+    /// slowly does not bring the next trial closer.</summary>
     public TimeSpan Waited { get; set; }
 
     /// <summary>The transient failures since it was first seen to fail among successes, after the grace period.
@@ -29,7 +34,8 @@ internal sealed class Suspect
     /// <summary>The value of <see cref="Waited"/> at which the next trial is due.</summary>
     public TimeSpan NextTrial { get; set; }
 
-    /// <summary>The last row of failed records in which it is counted.</summary>
+    /// <summary>The number of the last row in which it is counted, so that it counts only once there. A row is the
+    /// records that have failed since the last successful call.</summary>
     public long RowNumber { get; set; }
 
     public bool IsWaiting { get; set; }

@@ -22,8 +22,8 @@ internal sealed record RetryStage(string Source, TimeSpan? Delay, string Next, s
         return left > TimeSpan.Zero && time == TimeProvider.System ? left + TimerResolution : left;
     }
 
-    /// <summary>Returns a retry as its handler sees it. In the topic, it has the time at which its delay began.
-    /// </summary>
+    /// <summary>Returns a record of a retry topic with its original timestamp, as the handler should see it. The stored
+    /// timestamp is the time at which its delay began.</summary>
     public ConsumerRecord WithOriginalTime(ConsumerRecord record) =>
         Delay is not null && DeadLetterHeaders.ReadTimestamp(record) is { } original
             ? record.WithTimestamp(original)
@@ -33,7 +33,8 @@ internal sealed record RetryStage(string Source, TimeSpan? Delay, string Next, s
     public int EarlierAttempts(ConsumerRecord record) =>
         ushort.TryParse(Inherited(record, DeadLetterHeaders.DeliveryCount), out ushort count) ? count : 0;
 
-    /// <summary>Returns a header of an earlier failure. In a source topic, it belongs to another application.</summary>
+    /// <summary>Returns a header that an earlier failure has added. Returns null in a source topic, where such a header
+    /// comes from another application.</summary>
     public string? Inherited(ConsumerRecord record, string name) =>
         Delay is null ? null : DeadLetterHeaders.Read(record, name);
 }

@@ -8,7 +8,8 @@ internal interface IConsumerService
 
     ServiceState State { get; }
 
-    /// <summary>Null for a service that subscribes by itself.</summary>
+    /// <summary>The group, topics and drain timeout that <c>HostStart</c> checks. Null for a service that subscribes by
+    /// itself.</summary>
     WorkerPlan? Plan { get; }
 
     /// <summary>Sets the clock of the pauses between attempts, before the service starts.</summary>

@@ -25,7 +25,9 @@ internal enum OutageSign
     Certain,
 }
 
-/// <summary>Reads from an exception whether the surroundings have failed, or the record.</summary>
+/// <summary>Judges from a handler's exception whether a dependency such as a database is down (an outage), or the
+/// record itself is bad. In an outage the record should wait in its place, because each later record would fail too.
+/// Where the exception does not settle it, <c>OutageJudge</c> decides from the results of other calls.</summary>
 internal static class Outages
 {
     /// <summary>True if the exception of a handler or a deserializer says nothing about its record.</summary>

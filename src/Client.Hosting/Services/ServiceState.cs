@@ -12,7 +12,8 @@ namespace KRaftSharp.Client.Hosting;
 /// <param name="hasFetched">Returns true if a broker has answered a fetch of that consumer.</param>
 internal sealed class ServiceState(Func<string?> consumerWait, Func<bool> hasFetched, ILogger logger)
 {
-    // An error that lasts does not fail every poll, because the consumer backs off in between.
+    // The steps of the poll loop without an error, after which the last error counts as over. One step proves nothing:
+    // an error that lasts does not fail every poll, because the consumer backs off in between.
     private const int StepsToRecover = 10;
     private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
 
@@ -51,7 +52,8 @@ internal sealed class ServiceState(Func<string?> consumerWait, Func<bool> hasFet
     public async Task DrainAsync(Task calls, TimeSpan timeout) =>
         await calls.WaitAsync(timeout, DrainEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>True if the service outlasts an error. A login that has never worked is a wrong option.</summary>
+    /// <summary>True if the service waits and tries again after this error, instead of stopping. That holds for a
+    /// transient error, except for a rejected login before the first fetch, which points to wrong options.</summary>
     public bool Outlasts(KafkaException error) =>
         error.IsTransient && (_hasFetched || error.Code != ErrorCode.SaslAuthenticationFailed);
 

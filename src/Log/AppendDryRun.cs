@@ -6,7 +6,7 @@ namespace KRaftSharp.Log;
 /// <summary>Checks a client's batch as the leader's log would, without a log.</summary>
 public static class AppendDryRun
 {
-    /// <param name="batch">May be changed.</param>
+    /// <param name="batch">The validation may overwrite its header, as an append does.</param>
     public static (ErrorCode Error, string? Message) Check(
         Memory<byte> batch, LogOptions options, string partitionName, long nowMs)
     {

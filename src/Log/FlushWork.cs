@@ -30,7 +30,8 @@ internal sealed record FlushWork(long EndOffset, int Truncations, bool IsDirecto
             (Segments ??= new List<LogSegment>(1)).Add(segment);
         }
 
-        // A recovery uses no entry of the active segment after the last snapshot.
+        // Flush the indexes of the active segment only together with a producer snapshot, because a recovery ignores
+        // their entries after the last snapshot.
         if (segment.HasDirtyIndex && (segment.IsSealed || Snapshot is not null))
         {
             segment.TakeDirtyIndexes(Indexes ??= []);

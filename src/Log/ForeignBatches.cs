@@ -7,7 +7,8 @@ using static KRaftSharp.Protocol.Records.RecordBatchLayout;
 
 namespace KRaftSharp.Log;
 
-/// <summary>Fits batches that were written under other metadata into a log of this cluster.</summary>
+/// <summary>Adapts batches from another cluster or another topic to a log of this cluster, for mirrors and restores.
+/// Their leader epochs and producer ids have no meaning here.</summary>
 public static class ForeignBatches
 {
     /// <summary>Each cluster issues producer ids from 0. Without a shift, the first batches of a new producer would
@@ -15,8 +16,9 @@ public static class ForeignBatches
     /// <remarks>This one is for batches without a known origin, and is the only one of older releases.</remarks>
     public const long CommonShift = 1L << 48;
 
-    /// <summary>Returns the shift for one way between two clusters, from 2^56 to 2^57. Shifts that are counted up
-    /// would give equal sums along different chains of copies.</summary>
+    /// <summary>Returns the shift of producer ids for one route between two clusters, from 2^56 to 2^57. It is a hash
+    /// of the route's name. If the shifts were counted up, two chains of copies could add up to the same shift, as 1 +
+    /// 4 and 2 + 3 do.</summary>
     public static long ShiftOf(string way) =>
         (1L << 56) + (long)(BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(way))) >> 8);
 
@@ -32,7 +34,7 @@ public static class ForeignBatches
         }
     }
 
-    /// <summary>On the owner's strand.</summary>
+    /// <summary>Returns the producers that have an open transaction in the log. On the owner's strand.</summary>
     public static IEnumerable<ProducerView> OpenTransactions(PartitionLog log) =>
         log.Producers.Active.Where(static producer => producer.CurrentTxnStartOffset >= 0);
 

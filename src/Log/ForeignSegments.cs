@@ -19,7 +19,8 @@ internal static class ForeignSegments
             ]
             : [];
 
-    /// <summary>True for the file of a known hole, which an operator may put back.</summary>
+    /// <summary>True if a file has the name of a segment that is known to be lost. An operator may have put it back, so
+    /// it must stay.</summary>
     public static bool IsPutBack(long baseOffset, IEnumerable<DamagedRange> damage) =>
         damage.Any(range => range.Kind == DamageKind.Hole && range.Segment == baseOffset);
 
@@ -34,7 +35,7 @@ internal static class ForeignSegments
         }
     }
 
-    /// <summary>Closes these segments too.</summary>
+    /// <summary>Closes these segments, and moves their files to a stray log.</summary>
     public static void SetAside(LogOpenOptions options, List<LogSegment> foreign)
     {
         try

@@ -92,7 +92,8 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             log.Damage.OnReplicated();
             if (batches.BytesUsed > 0 && batches.Current.IsLegacy)
             {
-                // It has no epoch, and with an earlier one the leader would take it for a divergence (KAFKA-7897).
+                // A message of format 0 or 1 has no leader epoch. If this follower reported an earlier epoch for it,
+                // the leader would see a divergence (KAFKA-7897). So the follower forgets all epochs.
                 log.Epochs.TruncateFromEnd(0);
             }
 

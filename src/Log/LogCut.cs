@@ -7,7 +7,8 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Log;
 
-/// <summary>Batches that are about to leave the end of a log although they may have been acknowledged.</summary>
+/// <summary>Batches that are about to be truncated from a log although they may have been acknowledged.
+/// <c>CutKeeper</c> saves them as a stray log first.</summary>
 /// <param name="Directory">The directory of the log.</param>
 /// <param name="Reason">The cause, as the end of a sentence.</param>
 internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Directory, string Reason)
@@ -18,7 +19,7 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
     /// <summary>The end of a segment whose file stays in the log.</summary>
     public SegmentTail? Tail { get; init; }
 
-    /// <summary>The later segments, whose files the receiver may take.</summary>
+    /// <summary>The later segments, which leave the log whole. Their files may be moved to the stray log.</summary>
     public IReadOnlyList<LogSegment> Segments { get; init; } = [];
 
     /// <summary>False for files that were never a part of the log.</summary>
@@ -27,8 +28,10 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
     /// <summary>The high watermark, and the digest of the batch before it, if the cut takes that batch.</summary>
     public (long EndOffset, long Digest)? Committed { get; init; }
 
-    /// <summary>Returns the bytes from the first intact batch at or after an invalid one on, or null.</summary>
-    /// <param name="wasFlushed">False if a crash can explain the damage. Only the next batch then counts.</param>
+    /// <summary>Returns the rest of the file from the first intact batch at or after a damaged position, or null if
+    /// there is none.</summary>
+    /// <param name="wasFlushed">True if the damaged bytes had been flushed, so that the whole rest of the file is
+    /// searched. Otherwise a crash can explain the damage, and only the batch right after it is tried.</param>
     public static SegmentTail? TailAfterDamage(IStorageFile file, long damagedAt, bool wasFlushed)
     {
         SegmentTail? tail = TailAfterBatch(file, damagedAt);

@@ -44,7 +44,8 @@ internal sealed class LogFlusher(LogState log)
         }
     }
 
-    /// <summary>Starts a flush that also completes the manifest, because no further roll may come to do that.</summary>
+    /// <summary>Starts a flush that also writes the manifest. A long log lists its rolls only from time to time, and an
+    /// idle log may never roll again.</summary>
     public Task FlushIdle()
     {
         lock (log.Recovery)

@@ -5,8 +5,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log;
 
-/// <summary>Reads the files of a closed log that has no gaps in its offsets. Unlike loading, it changes nothing, and
-/// reads on after damage.</summary>
+/// <summary>Reads the files of a closed log that has no gaps in its offsets, such as the metadata log before a repair.
+/// Unlike <c>LogLoader</c>, it changes nothing, and reads on after damage.</summary>
 public sealed class LogFolder(IStorage storage, string directory)
 {
     private const int SearchBytes = 4096;

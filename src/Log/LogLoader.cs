@@ -26,7 +26,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private HashSet<string> _names = [];
     private (long Offset, int Epoch)? _lastFlushed;
 
-    // Takes the batches of the scan, so that they are read once. Null again if a segment is scanned twice.
+    // The producer state, which the recovery scan updates so that each batch is read only once. It becomes null if a
+    // segment must be scanned again, and the state is then loaded separately.
     private ProducerReplay? _replay;
 
     private ProducerSnapshots Snapshots => field ??= new ProducerSnapshots(_storage, _directory, _names);
@@ -545,7 +546,8 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
         _epochs.TruncateFromStart(logStart);
         if (isRefuted && !_epochs.Entries.SequenceEqual(LeaderEpochCache.From(stored, logStart)))
         {
-            // The batch could be the damaged one. Outside the ISR, the leader then has it cut and sends it again.
+            // The epoch in the batch could be the damaged one, and not the file. So report an unclean stop. Once the
+            // replica is outside the ISR, it truncates such a batch and fetches it again.
             _damage.HasNewLoss = true;
             openOptions.Warn?.Invoke($"{_directory}/{SegmentFiles.LeaderEpochCheckpoint} contradicts the records, and "
                 + "is rebuilt from them. No record is lost.");

@@ -69,7 +69,7 @@ public sealed record LogOpenOptions
     /// <summary>Null outside a node.</summary>
     public ConditionBoard? Conditions { get; init; }
 
-    /// <summary>Takes the words for damage that was found or mended. Any thread.</summary>
+    /// <summary>Receives a warning about damage that was found or repaired. Any thread.</summary>
     public Action<string>? Warn { get; init; }
 
     /// <summary>Called with the duration of each flush, on any thread.</summary>
@@ -78,10 +78,12 @@ public sealed record LogOpenOptions
     /// <summary>False for the metadata log, which has its own checks and its own repair.</summary>
     internal bool IsReplica { get; init; }
 
-    /// <summary>The room of its disk. Null outside a node, and on a node without a reserve.</summary>
+    /// <summary>Tells whether the log's disk has free space. Null outside a node, and on a node without a
+    /// reserve.</summary>
     internal DirectorySpace? Space { get; init; }
 
-    /// <summary>Called before batches are cut that may have been acknowledged. Any thread.</summary>
+    /// <summary>Called before a truncation removes batches that may have been acknowledged, so that they can be kept as
+    /// a stray log. Any thread.</summary>
     internal Action<LogCut>? Cutting { get; init; }
 
     /// <summary>Called when a truncation has moved the recovery point back.</summary>

@@ -9,7 +9,8 @@ namespace KRaftSharp.Log;
 /// <summary>Finds records by offset. Any thread; takes no lock.</summary>
 internal sealed class LogReader(LogState log)
 {
-    // Even of fresh bytes, the first ones are checked. A client that fetches again at a damaged batch makes it known.
+    // A read of recently appended bytes (FreshBytes) checks only the batches in this many leading bytes. A client that
+    // meets a corrupt batch later in the response fetches again from there, and that read finds the damage.
     private const int CheckedFreshBytes = 16 * 1024;
 
     public LogReadResult Read(

@@ -16,7 +16,8 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         PatienceMs = 0,
     };
 
-    /// <summary>Null if the owner may wait for a flush.</summary>
+    /// <summary>Moves the flush before a deletion to another thread. Null if the log's owner may wait for that
+    /// flush.</summary>
     public RetentionClaim? Claim { get; set; }
 
     /// <summary>Null unless local retention takes the place of the topic's retention.</summary>
@@ -206,7 +207,8 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
         return (old, Math.Max(old, CountExcess(tiering.LocalRetentionBytes)));
     }
 
-    /// <summary>False if producers would wait while the segment is read. <see cref="ReadAges"/> does that.</summary>
+    /// <summary>False if the segment has not been loaded since the start, and appends would have to wait for that.
+    /// <see cref="ReadAges"/> loads it on another thread.</summary>
     private bool KnowsAge(LogSegment segment) => Claim is null || !segment.IsDeferred;
 
     private int CountOlder(long retentionMs, long nowMs, Func<LogSegment[], int, long> newestMs)

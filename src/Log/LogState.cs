@@ -105,10 +105,12 @@ internal sealed class LogState
     /// <summary>The copy of the last move between directories, or null.</summary>
     public PartitionLog? Future { private get; set; }
 
-    /// <summary>True while the cleaner must pause, because that copy would keep what it removes.</summary>
+    /// <summary>True while the log is copied to another log directory. The cleaner must pause then, because the copy
+    /// could keep a record and miss the tombstone that deletes it.</summary>
     public bool IsMoving => Future is { IsClosed: false };
 
-    /// <summary>True from the moment that a cut keeps records until the log no longer has them.</summary>
+    /// <summary>True from when a truncation begins to save its records as a stray log, until the log no longer has
+    /// them.</summary>
     public bool IsCutting { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The time for which the files of dropped segments stay. A full disk cannot wait.</summary>

@@ -189,8 +189,8 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
         return Math.Min(end, Math.Max(kept, log.StartOffset));
     }
 
-    /// <summary>Comes before any bytes are removed. After a crash, they would otherwise count as flushed and lost.
-    /// </summary>
+    /// <summary>Lowers the recovery point. Call it before any bytes are removed, or a start after a crash would report
+    /// them as flushed records that are lost.</summary>
     private void LowerRecoveryPoint(long end)
     {
         if (log.Recovery.Lower(end))

@@ -17,17 +17,18 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
 
     private ListedSegments _listed = new();
 
-    /// <summary>The end of the removed tombstones and markers. If the manifest does not have it, the end of the
-    /// compacted range is an upper bound.</summary>
+    /// <summary>The offset below which compaction may have removed tombstones and markers. If the manifest does not
+    /// have it, the end of the compacted range is an upper bound.</summary>
     public long RemovedTo => _listed.RemovedTo ?? Math.Max(0, openOptions.CleanedTo);
 
-    /// <summary>Reads the manifest, and returns the files that contradict it, as a copy in two passes leaves them.
-    /// </summary>
+    /// <summary>Reads the manifest, and returns the segments that contradict it. They appear when a directory is copied
+    /// twice to the same place, and the first copy has left files that the log has deleted since.</summary>
     public List<LogSegment> FindForeign(List<LogSegment> segments)
     {
         _listed = new SegmentManifest(openOptions.Storage, openOptions.Directory, () => openOptions.CleanedTo).Read();
 
-        // The manifest could be the old file itself. Then it would not fit the segments that it lists.
+        // The manifest itself could be the outdated file. It is trusted only if each segment that it lists has the
+        // listed size.
         bool isCurrent = segments.Count(segment => ListedSize(segment) == segment.SizeBytes) == _listed.Closed.Count
             && segments is [.., var last] && last.BaseOffset >= _listed.ActiveOffset;
         List<LogSegment> foreign = [.. segments.SkipLast(1).Where((segment, i) => isCurrent
@@ -41,8 +42,9 @@ internal sealed class LossCheck(LogOpenOptions openOptions, LogDamage damage)
     /// <param name="isTiered">True if earlier records may be in the store.</param>
     public void RestoreListed(List<LogSegment> segments, bool isTiered, Func<long, LogSegment> create)
     {
-        // Each deletion writes a manifest first. Without one, the log start stands for the first segment: a replica
-        // that began later in silence would have the others delete these records when it leads.
+        // Each deletion of a segment writes a manifest first. So without a manifest, the first segment must begin at
+        // the log start, or else it is lost. If the replica just began later, it would make the other replicas delete
+        // those records when it leads.
         if (!_listed.HasLines && openOptions.IsStartKnown && !isTiered
             && segments is [var first, ..] && first.BaseOffset > openOptions.LogStartOffset)
         {

@@ -72,7 +72,8 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The offset below which all records are flushed.</summary>
     public long RecoveryPoint => _state.Recovery.Point;
 
-    /// <summary>About the size of the records after the last resume point; 0 if there are none. Any thread.</summary>
+    /// <summary>About the size of the records that a start after a crash would have to read: those after the last
+    /// resume point (<c>ResumePoints</c>). 0 if there are none. Any thread.</summary>
     public long UnsavedBytes => Segments is [.., var active]
         ? Math.Max(active.SizeBytes - active.SavedBytes, RecoveryPoint < LogEndOffset ? 1 : 0)
         : 0;
@@ -349,8 +350,8 @@ public sealed class PartitionLog : IDisposable
     /// <param name="post">Posts to the owner's strand.</param>
     public void DeferRetention(Action<Action> post) => _retention.Claim = new RetentionClaim(_state, _flusher, post);
 
-    /// <summary>Ends the work that is under way on the files, before they pass to another owner. It may flush.
-    /// </summary>
+    /// <summary>Cancels a pending deletion by retention and finishes a swap of the cleaner, before the files pass to
+    /// another owner. It may block on a flush.</summary>
     public void Release()
     {
         _retention.Claim?.Cancel();

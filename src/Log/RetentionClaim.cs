@@ -15,6 +15,7 @@ namespace KRaftSharp.Log;
 /// <param name="post">Posts to the owner's strand.</param>
 internal sealed class RetentionClaim(LogState log, LogFlusher flusher, Action<Action> post)
 {
+    /// <summary>The segments that are marked as leaving and wait for the second run. Empty between claims.</summary>
     private LogSegment[] _claimed = [];
 
     // The current run has found the segments below this offset due for deletion.
@@ -43,7 +44,8 @@ internal sealed class RetentionClaim(LogState log, LogFlusher flusher, Action<Ac
         return count;
     }
 
-    /// <summary>Returns how many of these first segments can go now. The others are claimed.</summary>
+    /// <summary>Takes the number of oldest segments that a rule wants to delete, and returns how many of them it may
+    /// delete now. The others are claimed when the run ends.</summary>
     public int Admit(int count)
     {
         LogSegment[] segments = log.Segments.All;
@@ -100,7 +102,8 @@ internal sealed class RetentionClaim(LogState log, LogFlusher flusher, Action<Ac
         (_dueEnd, _listedEnd) = (0, truncations == log.Recovery.Truncations ? _claimed[^1].BaseOffset + 1 : 0);
         log.Guard(_again!);
 
-        // A dropped segment keeps its mark, because a flush may be listing it just now.
+        // A segment that the second run has kept is no longer leaving. A deleted segment stays marked, because a flush
+        // on another thread may be writing it into the manifest just now.
         foreach (LogSegment kept in _claimed.Intersect(log.Segments.All))
         {
             kept.IsLeaving = false;

@@ -3,13 +3,14 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log;
 
-/// <summary>Detects that another process has opened or resized a log. Not for preallocated logs.</summary>
+/// <summary>Detects that another process has opened or resized a log, as Apache Kafka does with the metadata log before
+/// it takes the directory's lock. Not for preallocated logs.</summary>
 public sealed class SecondWriterCheck(PartitionLog log)
 {
     // Kafka extends the active offset index to this size when it opens a log, before its first write.
     private const int KafkaIndexBytes = 10 * 1024 * 1024;
 
-    // A killed Kafka leaves such an index behind.
+    // An index of that size at the start does not count, because a killed Kafka leaves one behind.
     private bool _hadKafkaIndex = HasKafkaIndex(log);
 
     public bool IsDetected()

@@ -15,7 +15,8 @@ internal static class CheckpointSeal
         text.AsSpan().Count((byte)'\n') > HeaderLines ? [.. text.AsSpan(..^1), .. Of(text.AsSpan(..^1))] : text;
 
     /// <summary>True if the file has a checksum, and that is wrong.</summary>
-    /// <remarks>Damage can turn its first space into a further digit of the last offset.</remarks>
+    /// <remarks>The last 31 characters are enough to recognize a checksum. Damage can turn the first one into a digit,
+    /// which would otherwise pass as a part of the last offset.</remarks>
     public static bool IsBroken(ReadOnlySpan<byte> file) =>
         file.Length - Bits - 1 is > 0 and int end && !file.Slice(end + 1, Bits - 1).ContainsAnyExcept(" \t"u8)
         && !file[end..].SequenceEqual(Of(file[..end]));

@@ -7,8 +7,9 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Log.Checkpoints;
 
 /// <summary>The file that marks a clean shutdown of a log directory and stores the broker epoch (KIP-966).</summary>
-/// <remarks>It is hidden, so it survives when other files are put back from a copy. A further field, which Kafka
-/// ignores, ties it to the recovery points and the log starts. These vouch for both ends of each log.</remarks>
+/// <remarks>An operator who copies old files back with a wildcard leaves this hidden file in place, and the start would
+/// take those files for complete. So a further field, which Kafka ignores, has a checksum of the checkpoints with the
+/// recovery points and the log starts. If these have changed, the shutdown counts as unclean.</remarks>
 internal static class CleanShutdownMarker
 {
     public const string FileName = ".kafka_cleanshutdown";

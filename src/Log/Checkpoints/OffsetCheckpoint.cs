@@ -12,7 +12,9 @@ public static class OffsetCheckpoint
     public const string CleanedTo = "cleaner-offset-checkpoint";
     public const string HighWatermarks = "replication-offset-checkpoint";
 
-    /// <summary>The ends of records that may be committed above the high watermark. Kafka has no such file.</summary>
+    /// <summary>Kafka has no such file. After a crash, records above the checkpointed high watermark may have been
+    /// committed. If the node stops cleanly before it has learned whether they were, this file keeps their end
+    /// offsets.</summary>
     internal const string UnconfirmedEnds = "kraftsharp-unconfirmed-offset-checkpoint";
 
     private const int Fields = 3;

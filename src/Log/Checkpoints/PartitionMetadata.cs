@@ -19,7 +19,9 @@ internal static class PartitionMetadata
                 : Uuid.Zero;
     }
 
-    /// <summary>Tests for one wrong character in a random id. Two such ids are never so alike.</summary>
+    /// <summary>True if the stored id differs from the assigned one in exactly one character. Two random ids are never
+    /// so alike, so the file is corrupt and does not belong to another topic. An id with few distinct characters does
+    /// not look random, and does not count.</summary>
     public static bool IsDamagedId(Uuid stored, Uuid assigned) =>
         stored != assigned && assigned.ToString() is var text && text.Distinct().Count() > text.Length / 2
         && text.Zip(stored.ToString()).Count(static pair => pair.First != pair.Second) == 1;

@@ -22,7 +22,8 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
     /// <summary>The offset after the last tombstone or marker that has expired so far, or 0.</summary>
     public long RemovedTo { get; private set; }
 
-    /// <summary>The limit that would release all that has stayed only for other replicas, or null.</summary>
+    /// <summary>The limit that would let the cleaner remove all the expired tombstones and markers that it has kept for
+    /// other replicas (<c>IReplicaSet</c>). Null if it has kept none.</summary>
     public RemovalLimit? Held { get; private set; }
 
     /// <summary>Returns the bytes to write for a batch, or none to drop it. Valid until the next call.</summary>
@@ -64,11 +65,12 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
 
     public void Dispose() => _builder.Dispose();
 
-    /// <summary>Decides on a tombstone or an obsolete marker of a batch.</summary>
+    /// <summary>Returns true if a tombstone or an obsolete marker of this batch may be removed now.</summary>
     private bool TryExpire(RecordBatchView batch)
     {
-        // A horizon can come from the leader. Below the dirty part, an earlier round has removed what a tombstone
-        // deletes. So a copy that begins during this round does not need it.
+        // A follower can get a batch whose delete horizon the leader has set, before it has cleaned the batch itself.
+        // So the batch must also lie below the dirty part. There an earlier round has removed what the tombstone
+        // deletes, and a replica that begins to copy during this round does not need it.
         if (batch.DeleteHorizonMs is not { } horizonMs || horizonMs > round.NowMs
             || batch.NextOffset > round.FirstDirtyOffset)
         {

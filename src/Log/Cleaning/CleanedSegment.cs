@@ -41,8 +41,8 @@ internal sealed class CleanedSegment : IDisposable
     /// <summary>Bytes of all batches so far.</summary>
     public int SizeBytes => _position;
 
-    /// <summary>The size of the leading batches that <see cref="Skip"/> has left to <see cref="CopySkipped"/>.
-    /// </summary>
+    /// <summary>The size of the batches that <see cref="Skip"/> has added, and that <see cref="CopySkipped"/> has yet
+    /// to copy from the old file.</summary>
     public int OwedBytes => _skipped - _copied;
 
     public void Append(ReadOnlySpan<byte> batch)
@@ -65,7 +65,8 @@ internal sealed class CleanedSegment : IDisposable
         Index(batch);
     }
 
-    /// <summary>Adds a batch without writing it. All batches so far must be as in the old file.</summary>
+    /// <summary>Adds an unchanged batch to the indexes, but does not write it, because the new segment is not needed if
+    /// no batch changes. All batches so far must be as in the old file.</summary>
     public void Skip(ReadOnlySpan<byte> batch)
     {
         Index(batch);

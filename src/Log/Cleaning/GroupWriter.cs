@@ -4,8 +4,9 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Log.Cleaning;
 
 /// <summary>Rewrites a group of segments as one segment.</summary>
-/// <remarks>It writes nothing up to the first change, so a segment without one costs no space. Without room it only
-/// reads on, because the transactions of later segments begin here.</remarks>
+/// <remarks>It writes nothing until the first batch changes, so a segment that stays the same costs no disk space. If
+/// the disk has no room, it stops writing but reads on, because later segments can have the markers of transactions
+/// that begin here.</remarks>
 internal sealed class GroupWriter : IDisposable
 {
     private readonly CleaningPlan _plan;

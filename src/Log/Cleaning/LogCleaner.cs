@@ -205,7 +205,8 @@ public sealed class LogCleaner
                     continue;
                 }
 
-                // In a merged segment, readers would take a hole for a gap. And a repair would have to start again.
+                // A damaged log is not cleaned. After a merge, readers would take lost records for a gap of the
+                // compaction, and a running repair would have to start again.
                 if (log.Damage.Any(static range => range.Kind != DamageKind.LostEnd))
                 {
                     if (_uncleanable.ContainsKey(log))

@@ -80,7 +80,9 @@ internal sealed class LogCleaning(
         return true;
     }
 
-    /// <summary>Comes before the swap, which stores it. Returns false if a copy has begun since the plan.</summary>
+    /// <summary>Notes the offset below which tombstones or markers are removed. Call it before the swap, which stores
+    /// that offset in the manifest. Returns false if the cleaning is aborted, or a follower that still needs them has
+    /// begun to copy.</summary>
     private bool TryNoteRemoval(long removedTo)
     {
         if (IsAborted || target.Replicas?.CopiedTo < removedTo)
@@ -92,7 +94,8 @@ internal sealed class LogCleaning(
         return true;
     }
 
-    /// <param name="hasHeld">True if the round is of use even without a dirty part.</param>
+    /// <param name="hasHeld">True if an earlier round has kept tombstones or markers for other replicas. This round may
+    /// remove them, so it runs even if the log has no dirty part.</param>
     private async Task<bool> BuildMapAsync(bool hasHeld)
     {
         map.Reset(buffers.MapBytes, buffers.LoadFactor);
@@ -130,7 +133,8 @@ internal sealed class LogCleaning(
         foreach (LogSegment[] group in SegmentGroups.Of(
             segments, Plan.Range.FirstUncleanableOffset, Plan.Options.SegmentBytes, Plan.Options.SegmentIndexBytes))
         {
-            // Merging frees nothing, and would make one large segment of several that fit one by one.
+            // If the disk has no room for the merged segment, clean the segments one by one. Merging frees no space,
+            // and each of them may still fit.
             bool merges = _log.HasRoom(group.Sum(static segment => (long)segment.SizeBytes));
             foreach (LogSegment[] part in merges ? [group] : group.Chunk(1))
             {

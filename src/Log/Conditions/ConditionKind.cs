@@ -8,10 +8,12 @@ namespace KRaftSharp.Log.Conditions;
 /// <param name="remedy">The sentences that tell an operator what to do.</param>
 public sealed class ConditionKind(string code, string meaning, string remedy)
 {
-    /// <summary>Longer than an election, a broker's session, and the restart of a node.</summary>
+    /// <summary>The default of <c>PatienceMs</c>. It is longer than an election, a broker's session, and the restart of
+    /// a node.</summary>
     public const long FailoverMs = 30_000;
 
-    /// <summary>For a refusal, which passes by itself only while nodes start.</summary>
+    /// <summary>A value of <c>PatienceMs</c> for a request that another node refuses. That passes by itself only while
+    /// nodes start.</summary>
     public const long RefusalMs = 5000;
 
     /// <summary>A value of <see cref="LapseMs"/> for work that clients keep asking for.</summary>

@@ -3,8 +3,9 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log.Conditions;
 
-/// <summary>The failing subjects of one kind, and the limits on their memory and their log lines. Each method returns
-/// the lines to write. Thread-safe.</summary>
+/// <summary>The part of a <c>ConditionBoard</c> for one kind of failure. It keeps the subjects that fail, such as
+/// partitions, and limits their number and their lines in the server log. Each method returns the lines to write.
+/// Thread-safe.</summary>
 internal sealed class ConditionTable(ConditionKind kind, TimeProvider time)
 {
     public const int MaxSubjects = 1000;

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Log.Conditions;
 
-/// <summary>The lasting failures that explain others, and so cannot be private to their work.</summary>
+/// <summary>The kinds of lasting failures that several classes use, to raise them or to name them as the cause of
+/// another failure. Any other <c>ConditionKind</c> is declared in the class that raises it.</summary>
 public static class FailureCodes
 {
     public static readonly ConditionKind InternalTopicRefused = new(

@@ -7,9 +7,10 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Log.Directories;
 
-/// <summary>Shows in the health the stray logs with committed records that their partition lacks. Any thread.</summary>
-/// <remarks>A file in the stray log keeps that over restarts. It ends when the stray log is gone, or when the leader
-/// has sent its last committed batch again.</remarks>
+/// <summary>Raises the health code records-cut while a stray log has committed records that its partition lacks.
+/// <c>CutKeeper</c> makes such a log when a replica truncates below its high watermark. Any thread.</summary>
+/// <remarks>A file in the stray log keeps the finding over restarts. The finding ends when the stray log is deleted, or
+/// when the log has the last of those committed batches again.</remarks>
 internal sealed class CommittedCuts(IStorage storage, ConditionBoard? conditions)
 {
     private const string FileName = "kraftsharp-committed";
@@ -64,7 +65,8 @@ internal sealed class CommittedCuts(IStorage storage, ConditionBoard? conditions
         }
     }
 
-    // While the cut runs, the log still has the old batch.
+    // True if the log has the last committed batch again. While the truncation still runs, the log has the old batch,
+    // which must not count.
     private static bool IsBack(Cut cut, PartitionLog? log) => log is { IsOffline: false, State.IsCutting: false }
         && SegmentReader.DigestAt(log.Segments, cut.EndOffset - 1) == cut.Digest;
 

@@ -7,7 +7,8 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Log.Directories;
 
-/// <summary>Deletes the records that were cut from a log when their topic would have deleted them.</summary>
+/// <summary>Deletes the stray logs that truncations have left (<c>CutKeeper</c>), when their topic would have deleted
+/// the records. The code calls such a stray log a cut.</summary>
 /// <remarks>People rely on retention, tombstones and a topic's deletion to erase personal data. The id in the name of
 /// such a stray log begins with a mark, because all other strays stay: those of earlier releases, and whole logs that
 /// the metadata does not assign. Any thread.</remarks>
@@ -45,7 +46,8 @@ public sealed class CutRetention(IStorage storage, Action<string>? report)
         }
     }
 
-    // A zero digit follows the mark. In the ids of release 0.5, that digit is 8 to b.
+    // Returns the id for the name of a new cut: the mark, a zero digit, and random digits. In the ids of release 0.5
+    // that digit is 8 to b, so a start can tell its cuts from newer ones.
     internal static Uuid NewId(Prng random) => new(Mark, random.NextUuid().Low >>> 4);
 
     internal void AddIfCut(string path, TopicPartition partition)

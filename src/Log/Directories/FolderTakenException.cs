@@ -1,7 +1,7 @@
 namespace KRaftSharp.Log.Directories;
 
-/// <summary>The folder that a log needs belongs to another log, or must wait for inodes. The disk has not
-/// failed.</summary>
+/// <summary>A partition cannot get its folder, because the name leads to the folder of another log, or the disk has too
+/// few free inodes. The disk has not failed.</summary>
 public sealed class FolderTakenException : InvalidOperationException
 {
     public FolderTakenException()

@@ -21,7 +21,8 @@ internal sealed class LogCheckpoints(IStorage storage, Func<string, IReadOnlyLis
             WriteRecoveryPoints(directory, logsIn(directory.Path));
         }
 
-        // A start takes a high watermark for evidence of the last batch's offset.
+        // A start uses the checkpointed high watermark to check the offset of the last batch (LossCheck), so the file
+        // must not keep one from before the truncation.
         if (directory.HighWatermarks.OffsetOf(log.TopicPartition) > log.HighWatermark)
         {
             directory.HighWatermarks.Write(storage, logsIn(directory.Path));

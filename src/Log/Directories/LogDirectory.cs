@@ -46,7 +46,8 @@ public sealed class LogDirectory(string path, Uuid id)
 
     internal void CountLogs(int change) => Interlocked.Add(ref _logCount, change);
 
-    /// <summary>Records at a clean shutdown which high watermarks are still those of an unclean one.</summary>
+    /// <summary>Writes at a clean shutdown the ends of the logs whose high watermark is still below records that may be
+    /// committed. That happens after a crash, until the replica has learned the current one.</summary>
     internal void WriteUnconfirmedEnds(IStorage storage, IReadOnlyList<PartitionLog> logs)
     {
         Dictionary<TopicPartition, long> ends = logs.Where(static log => log.State.UnconfirmedEnd > log.HighWatermark)

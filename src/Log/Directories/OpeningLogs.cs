@@ -23,7 +23,8 @@ internal sealed class OpeningLogs(DirectoryScan scan, LogOpenOptions[] found)
         {
             if (scan.WasUsedByOtherSoftware)
             {
-                // Its retention need not checkpoint a log start, and would look like a loss on all replicas.
+                // Kafka or an older release has used the directory, and may have deleted segments without a checkpoint
+                // of the log start. Against our outdated manifest, that would look like a loss on all replicas.
                 forEach(found.Length, i => SegmentManifest.Delete(found[i].Storage, found[i].Directory));
             }
 

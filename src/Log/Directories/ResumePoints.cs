@@ -4,7 +4,8 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Directories;
 
-/// <summary>Decides when a log saves a resume point, and so bounds what a start after a crash must read.</summary>
+/// <summary>Decides when a log saves a resume point: a flush that also writes the indexes and a producer snapshot. A
+/// start after a crash reads only the records after the last such point.</summary>
 /// <remarks>A point costs up to four flushes. So a log with few new records waits until the system has written them
 /// anyway, and a disk saves one point at a time, the most valuable first. A point also writes all producers of the log:
 /// 330 KB for 7,200 of them, even after one record of 70 bytes. So a log gets a point only when its new records are

@@ -30,7 +30,8 @@ public sealed record StrayLog(
         }
     }
 
-    /// <summary>Keeps the log start, which leaves the checkpoint, and the topic name, which may be cut.</summary>
+    /// <summary>Writes the partition's name and its log start into the stray log. The checkpoint of the log directory
+    /// will drop the log start, and the folder's name may have only a part of a long topic name.</summary>
     internal static void WriteOrigin(
         IStorage storage, string path, TopicPartition partition, long logStart, bool isDurable = false) =>
         OffsetCheckpoint.Write(storage, path, OffsetCheckpoint.LogStarts, [new(partition, logStart)], isDurable);

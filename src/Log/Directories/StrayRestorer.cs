@@ -83,8 +83,8 @@ public sealed class StrayRestorer(IStorage storage, IReadOnlyList<string> direct
         string NewPath(string suffix) => $"{directory}/{DirectoryNames.WithSuffix(target, random.NextUuid(), suffix)}";
     }
 
-    /// <summary>Returns the link of a tiered log to its records in the store, or null. Without it the replica would
-    /// delete them as leader.</summary>
+    /// <summary>Returns the epochs and the producer state that connect a tiered log to its records in the object store,
+    /// or null. Without them, the replica would delete those records when it leads.</summary>
     private LogPrefix? PrefixOf(StrayLog stray, long firstOffset)
     {
         long start = OffsetCheckpoint.Read(storage, stray.Path, OffsetCheckpoint.LogStarts)

@@ -3,8 +3,8 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Epochs;
 
-/// <summary>Writes the leader epochs of a log. A tiered log has them twice: its remote records are found by their
-/// epochs, which the local batches cannot bring back.</summary>
+/// <summary>Writes the leader epochs of a log. A tiered log gets a second copy of the file, because its remote records
+/// are found by their epochs, and those cannot be rebuilt from the local batches.</summary>
 internal static class EpochFiles
 {
     public const string CopyName = "kraftsharp-epochs";

@@ -2,7 +2,9 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Indexes;
 
-/// <summary>A file of sorted, fixed-size entries, of which at most the last page is in memory.</summary>
+/// <summary>The file of a segment's offset index or time index: sorted entries of a fixed size, each with a key and a
+/// value (<c>IndexEntry</c>). Normally only the last entries, the tail, are in memory, and at most one page of
+/// them.</summary>
 /// <remarks>
 /// There is one writer, and readers take no lock. The file is open only during a write or a search, so an index needs
 /// no descriptor. It is not memory-mapped: a mapped page that cannot be read raises SIGBUS, which ends a .NET process.
@@ -14,10 +16,14 @@ internal sealed class IndexFile(IStorage storage, string directory, long baseOff
     private const int KeptEntries = 8;
 
     private volatile Tail _tail = Tail.None;
+
+    /// <summary>The file as <c>Pin</c> has opened it, or null.</summary>
     private volatile IStorageFile? _pinned;
 
     // The number of leading entries that the file has. The tail holds all others.
     private int _stored;
+
+    /// <summary>True if the file has exactly the entries of the index.</summary>
     private bool _isWritten;
 
     public string Path => SegmentFiles.Path(directory, baseOffset, suffix);

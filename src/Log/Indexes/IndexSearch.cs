@@ -10,7 +10,8 @@ internal struct IndexSearch(long target, bool isByValue, int entrySize, int coun
 {
     public const int PageBytes = 4096;
 
-    // Records mostly arrive evenly, so a guess from the numbers hits. Halving limits the other cases.
+    // The number of pages that are chosen by interpolation, which mostly hits because records arrive evenly. After that
+    // the search halves the range, which bounds the worst case.
     private const int Guesses = 3;
 
     private int _high = count;

@@ -21,7 +21,8 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
     private readonly List<SegmentRewrite> _rewrites = [];
     private readonly HashSet<LogSegment> _planned = [];
 
-    // Each plan tests these offsets too, so that a copy that cannot succeed is not repeated.
+    // The offsets at which earlier attempts have failed. Each plan asks for them too, so that a copy that cannot
+    // succeed is not repeated.
     private readonly SortedSet<long> _stuckAt = [];
     private OtherReplicas _others = new(log, [], false);
     private DamagedRange[] _accepted = [];
@@ -147,7 +148,8 @@ public sealed class LogRepair(PartitionLog log, LogManager logs)
         }
     }
 
-    // The damaged ones are swapped last, so that a crash leaves a reason to start again.
+    // Returns the segments to write again. The damaged ones come last, so that after a crash during the swap the damage
+    // is still there, and the repair starts again.
     private IEnumerable<SegmentRewrite> Rewrites()
     {
         LogSegment[] segments = log.Segments;

@@ -46,7 +46,8 @@ internal sealed class OtherReplicas(PartitionLog log, IEnumerable<RepairSource> 
             best = best?.Batch.BaseOffset <= cursor.Batch.BaseOffset ? best : cursor;
         }
 
-        // Mirrors and restores leave gaps, but so does a loss that a replica has not noticed. So all must respond.
+        // The best batch so far may lie after a gap. Mirrors and restores leave gaps, but so does a loss that a replica
+        // has not noticed. So accept it only if every replica has responded, and none has an earlier one.
         return Silent is null ? best : null;
     }
 

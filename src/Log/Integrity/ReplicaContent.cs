@@ -1,6 +1,6 @@
 namespace KRaftSharp.Log.Integrity;
 
-/// <summary>The content of a replica at an offset.</summary>
+/// <summary>What a <c>ReplicaCursor</c> finds at an offset of a replica during a repair.</summary>
 internal enum ReplicaContent
 {
     /// <summary>An intact batch, perhaps after a gap.</summary>

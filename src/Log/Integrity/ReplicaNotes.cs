@@ -2,7 +2,8 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Integrity;
 
-/// <summary>The facts that followers, comparisons and repairs read and note in a log.</summary>
+/// <summary>Gives the broker access to the state of a log that only replication, the comparison of replicas and repairs
+/// need: how far it is compacted, and its <c>LogDamage</c>.</summary>
 /// <remarks>A change of the damage throws <see cref="StorageException"/> if the disk fails.</remarks>
 public static class ReplicaNotes
 {
@@ -13,7 +14,7 @@ public static class ReplicaNotes
     /// <summary>Returns the offset from which no record has replaced an older one. On the owner's strand.</summary>
     public static long CompactedEnd(this PartitionLog log) => log.State.Compaction.End;
 
-    /// <summary>On the owner's strand.</summary>
+    /// <summary>True if the log has an open transaction. On the owner's strand.</summary>
     public static bool AwaitsMarker(this PartitionLog log) => log.State.Producers.Unstable.FirstOpenOffset is not null;
 
     /// <summary>Returns the greatest timestamp of the last segment that has records, or null.</summary>

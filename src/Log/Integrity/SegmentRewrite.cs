@@ -28,7 +28,7 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
     public string Path { get; } =
         SegmentFiles.Path(log.Directory, old.BaseOffset, SegmentFiles.Log) + SegmentFiles.Temporary;
 
-    /// <summary>True to use an own batch only where no other replica has one.</summary>
+    /// <summary>True to take a batch from this replica only where no other replica has one.</summary>
     public bool PrefersOthers { get; init; }
 
     /// <summary>The damage that is to become a gap where no replica has the records.</summary>
@@ -101,7 +101,8 @@ internal sealed class SegmentRewrite(PartitionLog log, LogSegment old, long end,
             HasCopied = true;
             HasNewEpoch |= other.Batch.LeaderEpoch > log.Epochs.EpochOf(other.Batch.LastOffset);
 
-            // A gap in the other log must not swallow the own batches after the damage.
+            // If the other log has a gap here, skip at most to the end of the damage. This replica's intact batches
+            // after it must still be copied.
             return Take(other, PrefersOthers ? end : Math.Min(end, _damagedUntil), slice);
         }
 

@@ -88,7 +88,7 @@ internal sealed class SegmentVerification
         }
     }
 
-    // At once, because a repair may remove the note before the next step.
+    // Reports the damage now and not in the next step, because a repair may remove its entry before then.
     private void ReportDamage()
     {
         _isDamaged = true;

@@ -104,7 +104,8 @@ internal sealed class SegmentWalk(LogState log, LogSegment segment)
         return _ranges < MaxRanges ? place with { Offset = offset } : AllFrom(offset);
     }
 
-    // Damage reaches to the next index entry, and none follows this position.
+    // Returns a location that marks all offsets from this one to the segment's end as damaged. A damaged range ends at
+    // the next index entry, and no entry follows the end of the file.
     private BatchLocation AllFrom(long offset) => new(segment.SizeBytes, offset);
 
     private readonly record struct PreviousBatch(BatchLocation Place, long BaseOffset, int Epoch, int EpochBefore);

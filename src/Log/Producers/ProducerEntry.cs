@@ -8,7 +8,7 @@ internal sealed class ProducerEntry(long producerId)
     /// <summary>The number of batches that a producer may have in flight, and therefore retry.</summary>
     public const int KeptBatches = 5;
 
-    // Short-lived producers are the numerous ones, and send one batch.
+    // Begins with one slot, because most producers are short-lived and send only one batch.
     private ProducerBatch[] _batches = new ProducerBatch[1];
     private int _count;
     private int _newest = -1;

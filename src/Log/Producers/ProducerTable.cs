@@ -278,7 +278,8 @@ internal sealed class ProducerTable(Func<long> expirationMs)
     private static ProducerCheckResult Reject(ErrorCode error, string message) =>
         new(error, message, null);
 
-    /// <summary>Clients choose the timestamps, so they can go back.</summary>
+    /// <summary>Moves a producer forward in the queue for expiry if its timestamp has gone back. Clients choose the
+    /// timestamps, so that can happen.</summary>
     private void QueueIfOlder(ProducerEntry entry)
     {
         if (entry.LastTimestampMs < entry.QueuedMs)

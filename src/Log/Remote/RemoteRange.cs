@@ -1,8 +1,8 @@
 namespace KRaftSharp.Log.Remote;
 
 /// <summary>The offsets of a remote segment that may be used as part of a log.</summary>
-/// <param name="EndOffset">The last offset. The segment's later records, aborts and times are of a lost branch, or
-/// beyond the log end.</param>
+/// <param name="EndOffset">The last offset. The segment's later records, aborts and times lie beyond the log end, or an
+/// unclean election has replaced them (<c>RemoteHistory</c>).</param>
 /// <param name="IsWhole">True if the segment belongs to the log up to its own end. Only then do its producer snapshot,
 /// its epoch file and its highest time describe the log.</param>
 public readonly record struct RemoteRange(RemoteSegment Segment, long StartOffset, long EndOffset, bool IsWhole)

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Log.Segments;
 
-/// <summary>The hash that replicas add up and compare. Releases exchange its sums, so it must never change.</summary>
+/// <summary>The hash of a batch or a record, which replicas add up to compare their logs (<c>LogDigest</c>). Brokers of
+/// different releases compare these sums, so it must never change.</summary>
 internal static class Digests
 {
     /// <summary>Spreads an offset and a checksum over 64 bits, so that different sets have different sums.</summary>

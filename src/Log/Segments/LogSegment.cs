@@ -53,7 +53,8 @@ internal sealed class LogSegment : IDisposable
     /// <summary>The result of the last scan that has found it intact, or null. Any thread.</summary>
     public ScannedPrefix? Scanned { get; set; }
 
-    /// <summary>True if a comparison has made that scan, in place of this broker's next one. Any thread.</summary>
+    /// <summary>True if a comparison of replicas has scrubbed the segment, so that this broker's next background scan
+    /// can skip it. Any thread.</summary>
     public bool IsScannedAhead { get; set; }
 
     public int SizeBytes => Volatile.Read(ref _sizeBytes);
@@ -79,15 +80,17 @@ internal sealed class LogSegment : IDisposable
 
     public FreshBytes Fresh { get; } = new();
 
-    /// <summary>The sum of the last offsets of all batches, or null if it is unknown. No checksum covers an offset, and
-    /// one that moves inside a gap contradicts no neighbor.</summary>
+    /// <summary>The sum of the last offsets of all batches, or null if it is unknown. No checksum covers the offset of
+    /// a batch. If corruption moves a batch inside a gap that compaction has left, the order is still right, and only
+    /// this sum shows the change.</summary>
     public long? OffsetSum
     {
         get => Volatile.Read(ref _offsetSum) is not long.MinValue and var sum ? sum : null;
         set => Volatile.Write(ref _offsetSum, value ?? long.MinValue);
     }
 
-    /// <summary>Grows before and after each truncation, and so is odd during one.</summary>
+    /// <summary>Grows before and after each truncation, and so is odd during one. A reader that meets invalid bytes
+    /// compares it with the value from before its read, to tell a truncation from damage.</summary>
     public int Version => Volatile.Read(ref _version);
 
     public bool IsSealed { get; private set; }

@@ -3,7 +3,8 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Segments;
 
-/// <summary>A closed segment with its indexes, and the state of its log at its end. Any thread.</summary>
+/// <summary>A closed segment as tiered storage uploads it: with its indexes, and with the epochs and the producer state
+/// of its log at its end. Any thread.</summary>
 /// <remarks>It stays readable until it is disposed, even if retention drops the segment or the log is closed.</remarks>
 public sealed class SealedSegment : IDisposable
 {

@@ -95,7 +95,8 @@ internal static class SegmentCheck
     {
         long first = BinaryPrimitives.ReadInt64BigEndian(header);
 
-        // An old wrapper shows only its last offset, so its other records look like a gap.
+        // A compressed message of format 0 or 1 has only its last offset in the header, so the offsets of its other
+        // records look like a gap.
         int delta =
             LegacyMessage.MayStart(header) ? 0 : BinaryPrimitives.ReadInt32BigEndian(header[LastOffsetDeltaAt..]);
         return (first, first + delta, LogOverhead + (long)BinaryPrimitives.ReadInt32BigEndian(header[LengthAt..]));

@@ -118,8 +118,9 @@ internal sealed class SegmentList(
         _unlistedRolls++;
     }
 
-    /// <summary>Writes the manifest for a flush. A long log collects some rolls first, or a new replica would write
-    /// the square of its segments. The file is then as old as a crash can leave it. Any thread.</summary>
+    /// <summary>Writes the manifest during a flush. After rolls, it waits until a 32nd of the segments are unlisted.
+    /// Otherwise a new replica, which rolls all the time, would write the whole list once for each segment. A start
+    /// accepts such an outdated file, because a crash can leave one too. Any thread.</summary>
     public void WriteManifestIfDue()
     {
         if (_unlistedRolls is int rolls && (rolls == 0 || rolls * ListedPerUnlisted >= _segments.Length))
@@ -165,7 +166,8 @@ internal sealed class SegmentList(
     public void Reset(Func<LogSegment> create, long deleteDelayMs) =>
         Exchange(_segments, () => [create()], deleteDelayMs);
 
-    /// <summary>Takes the names from segments that a cleaned one replaces. They can still be read.</summary>
+    /// <summary>Renames the files of the segments that a cleaned one replaces to .deleted. Readers that hold the
+    /// segments can still read them.</summary>
     public void RemoveNames(LogSegment[] old, long deleteDelayMs)
     {
         Array.ForEach(old, static segment => segment.PinIndexes());

@@ -2,7 +2,8 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Space;
 
-/// <summary>Files without content that hold space for the day on which another program fills the disk.</summary>
+/// <summary>Files without content that reserve disk space. If another program fills the disk, <c>DirectorySpace</c>
+/// deletes one of them, so that the node's most important writes still succeed.</summary>
 /// <remarks>There are several, because that program may also take what one of them frees. Not thread-safe.</remarks>
 internal sealed class Ballast(IStorage storage, string directory)
 {

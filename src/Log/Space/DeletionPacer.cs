@@ -13,7 +13,8 @@ public sealed class DeletionPacer : IDisposable
 
     private const int MaxPinned = 16;
 
-    // A file system with a journal returns at once, and does the work at its next commit.
+    // The pause after a full step, beyond the time that the step took. A file system with a journal returns at once and
+    // frees the blocks at its next commit, so that time alone is too short.
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(10);
 
     // Long enough for a fetch in flight. All later deletions wait meanwhile.
@@ -81,8 +82,8 @@ public sealed class DeletionPacer : IDisposable
         }
     }
 
-    /// <summary>Runs a deletion when the earlier ones are freed. So few files are without a name at a time: a process
-    /// that is killed ends only when they are freed.</summary>
+    /// <summary>Runs a deletion when the files of earlier ones are freed. That keeps the number of deleted but open
+    /// files small, which matters because a killed process exits only after the system has freed them.</summary>
     internal void InTurn(Action deletion)
     {
         lock (_lock)

@@ -146,7 +146,8 @@ internal sealed class DiskFile : IStorageFile, IOsFile
         }
     }
 
-    // Threads of its own save only 4 % of the CPU time of flush.messages=1; fdatasync and fallocate save nothing.
+    // Flushes on the thread pool. With flush.messages=1, dedicated threads would save only 4 % of the CPU time, and
+    // fdatasync or fallocate nothing.
     public ValueTask FlushAsync() => new(Task.Run(Flush));
 
     /// <exception cref="StorageException">It was closed and cannot be opened again.</exception>

@@ -11,7 +11,8 @@ internal static partial class SharedSync
 {
     public const int MinFiles = 8;
 
-    // A flush of the file system also waits for all other data. This also leaves out large writes, which gain nothing.
+    // A flush of the file system also waits for all other unwritten data of the machine, so it is used only while there
+    // is little. That also excludes large writes, which would gain nothing.
     private const long MaxDirtyBytesPerFile = 64 << 10;
 
     // struct statfs, in words of 64 bits.

@@ -21,6 +21,7 @@ public enum StorageErrorKind
     /// <summary>A lookup has met damaged records. The disk works, and the log stays online.</summary>
     Damaged,
 
-    /// <summary>A cut lacks the room for its copy. The log is unchanged, and stays online.</summary>
+    /// <summary>A truncation must first copy the records that it removes (<c>CutKeeper</c>), and the disk has no room
+    /// for that. The log is unchanged, and stays online.</summary>
     Postponed,
 }

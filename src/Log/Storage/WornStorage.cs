@@ -1,7 +1,9 @@
 namespace KRaftSharp.Log.Storage;
 
-/// <summary>A file system on which bytes that cannot be read count as missing, so that each reader takes a bad sector
-/// for damage. ZFS and Btrfs report each wrong checksum in the same way. Only many such files fail a disk.</summary>
+/// <summary>A file system that treats unreadable bytes as the end of their file. One bad sector then counts as damage
+/// in one log, which other replicas can repair, and not as a failed disk. ZFS and Btrfs report a wrong checksum with
+/// the same error as a bad sector. A disk fails only if more than ten of its files have such errors within ten
+/// minutes.</summary>
 /// <param name="diskOf">Returns the name of the disk that holds a path.</param>
 internal sealed class WornStorage(IStorage inner, TimeProvider time, Func<string, string> diskOf)
     : StorageWrapper(inner)

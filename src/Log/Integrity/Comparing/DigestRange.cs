@@ -1,6 +1,7 @@
 namespace KRaftSharp.Log.Integrity.Comparing;
 
-/// <summary>Offsets that are divided into equal parts, each with a digest of its own.</summary>
+/// <summary>A range of offsets that is divided into equal parts. Two replicas compute a hash for each part
+/// (<c>LogDigest</c>), so a difference shows where their records differ.</summary>
 /// <param name="To">The first offset after the range.</param>
 public sealed record DigestRange(long From, long To, int Parts)
 {

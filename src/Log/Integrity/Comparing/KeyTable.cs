@@ -1,7 +1,8 @@
 namespace KRaftSharp.Log.Integrity.Comparing;
 
-/// <summary>The last value of each key whose hash is in a slice. When it is full, it gives up the upper half of that
-/// slice, which a later pass takes. Not thread-safe.</summary>
+/// <summary>A hash table of bounded size with the last value of each key, for the digest of a compacted log
+/// (<c>LiveRecords</c>). It takes only the keys whose hashes lie in one interval, its slice. When it is full, it gives
+/// up the upper half of the slice, and a later pass over the log takes those keys. Not thread-safe.</summary>
 /// <param name="maxSlots">A power of two. Each slot takes 16 bytes.</param>
 internal sealed class KeyTable(int maxSlots)
 {
@@ -34,8 +35,9 @@ internal sealed class KeyTable(int maxSlots)
         }
     }
 
-    /// <summary>Returns the sums of the first pass for slices that each have twice the hashes of the one before, as far
-    /// as the table has them all. Two tables thus share a slice, however often each has been full.</summary>
+    /// <summary>Returns the sums of the values of the first pass, for slices that begin at the lowest hash and double
+    /// in width, as far as the table has all their keys. Two replicas can then compare the widest slice that both have,
+    /// even if one table has been full more often.</summary>
     public long[] SliceSums()
     {
         long[] sums = new long[Slices];

@@ -4,8 +4,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Log.Integrity.Comparing;
 
-/// <summary>Finds the records with which a read_committed reader of a compacted log would end. No compaction changes
-/// them. Not thread-safe.</summary>
+/// <summary>Computes the part of a <c>LogDigest</c> for a compacted log, from the last committed value of each key. No
+/// compaction changes those values, so replicas agree however far each has compacted. Not thread-safe.</summary>
 /// <param name="salt">Is new for each comparison, so that two keys with one hash do not mislead the next one.</param>
 internal sealed class LiveRecords(LogSnapshot snapshot, DigestRange range, long salt, int maxSlots)
 {

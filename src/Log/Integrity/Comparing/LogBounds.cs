@@ -7,8 +7,9 @@ namespace KRaftSharp.Log.Integrity.Comparing;
 public sealed record LogBounds(
     long StartOffset, long StableOffset, long HighWatermark, long CompactedEnd = 0, long CompactedWith = 0)
 {
-    /// <summary>Returns the range in which right replicas agree, however they have rolled, compacted and uploaded.
-    /// Returns null while one lacks records that another has compacted with.</summary>
+    /// <summary>Returns the range in which intact replicas must agree, however they have rolled, compacted and
+    /// uploaded. Returns null while one replica lacks records that the compaction of another has already
+    /// used.</summary>
     public static (long From, long To)? Common(IReadOnlyCollection<LogBounds> replicas)
     {
         long from = replicas.Max(static one => one.StartOffset);

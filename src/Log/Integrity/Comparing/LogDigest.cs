@@ -30,7 +30,8 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
     private BatchLocation? _next;
     private SegmentVerification? _scan;
 
-    /// <summary>If set, it makes only one pass, which is also the scan of the segments that it reads whole.</summary>
+    /// <summary>If set, the digest makes only one pass, and also scrubs each segment that it reads whole. The
+    /// background scan can then skip those segments.</summary>
     public (CleanerTarget Target, Action<FindingKind, string> Found)? Scrubbing { get; init; }
 
     /// <summary>The sums of <see cref="Scrubbing"/> by key; see <see cref="KeyTable.SliceSums"/>.</summary>
@@ -158,7 +159,8 @@ public sealed class LogDigest(LogSnapshot snapshot, DigestRange range, long salt
         }
         else if (range.Contains(batch.LastOffset))
         {
-            // It counts at both ends, so that a difference names all its offsets.
+            // Add the batch to the parts of both its first and its last offset, so that a reported difference covers
+            // all its offsets.
             int first = range.PartOf(Math.Max(batch.BaseOffset, range.From)), last = range.PartOf(batch.LastOffset);
             _sums[first] += batch.Digest;
             _sums[last] += last == first ? 0 : batch.Digest;

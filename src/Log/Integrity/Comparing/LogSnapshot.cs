@@ -2,14 +2,17 @@ using KRaftSharp.Log.Segments;
 
 namespace KRaftSharp.Log.Integrity.Comparing;
 
-/// <summary>The segments of a log at one moment.</summary>
+/// <summary>The segments of a log and their sizes at one moment. A <c>LogDigest</c> reads them while the log goes
+/// on.</summary>
 public sealed class LogSnapshot : IDisposable
 {
     private LogSegment[] _held;
 
     /// <summary>On the owner's strand.</summary>
-    /// <param name="isByKey">True to compare what a reader would end with, and not the batches.</param>
-    /// <param name="holdsFiles">True to outlast the cleaner and retention, whose space then returns later.</param>
+    /// <param name="isByKey">True to compare the last value of each key, as a compacted log needs it. False to compare
+    /// the batches.</param>
+    /// <param name="holdsFiles">True to keep the files open, so that the cleaner and retention cannot end the
+    /// comparison. The space of deleted files is then freed later.</param>
     public LogSnapshot(PartitionLog log, bool isByKey, bool holdsFiles)
     {
         (Log, IsByKey) = (log, isByKey);
@@ -17,7 +20,8 @@ public sealed class LogSnapshot : IDisposable
         _held = holdsFiles ? Array.FindAll(log.Segments, static one => one.TryAcquire()) : [];
         (long end, long with) = log.State.Compaction;
 
-        // In a topic that was compacted once, the replicas stay different below that offset.
+        // If the topic was compacted in the past, each replica may have removed other records below that end. So a
+        // comparison of batches begins there.
         Bounds = isByKey
             ? new(log.LocalStartOffset, log.LastStableOffset, log.HighWatermark, end, with)
             : new(Math.Max(log.LocalStartOffset, end), log.HighWatermark, log.HighWatermark);

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Log.Remote.Layout;
 
-/// <summary>The values of the plugin's key <c>custom.metadata.fields.include</c>.</summary>
+/// <summary>The facts that go into a segment's <c>CustomMetadata</c>, as the setting
+/// <c>custom.metadata.fields.include</c> of Aiven's plugin names them.</summary>
 [Flags]
 public enum CustomFields
 {

@@ -10,7 +10,8 @@ namespace KRaftSharp.Log.Remote.Layout;
 /// optional members.</summary>
 /// <param name="Time">Unix milliseconds.</param>
 /// <param name="Partitions">The number of partitions of the topic.</param>
-/// <param name="Epochs">The leader's epochs, which tell its segments from those of a lost branch.</param>
+/// <param name="Epochs">The leader's epochs. They tell its segments from those that an unclean election has
+/// replaced.</param>
 /// <param name="TieredEnd">The offset after the last one in the store.</param>
 /// <param name="End">The high watermark.</param>
 /// <param name="MetadataEnd">The end offset of the metadata that has these configs.</param>

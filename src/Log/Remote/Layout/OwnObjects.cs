@@ -21,13 +21,15 @@ public sealed class OwnObjects(IObjectStore store, string prefix)
 
     public string CatalogIdKey => prefix + Folder + "catalog-id";
 
-    /// <summary>The folder of the tokens that the store's owner renews.</summary>
+    /// <summary>The folder of the tokens that show which cluster owns the store (<c>OwnerToken</c>).</summary>
     public string Tokens => prefix + Folder + "owner/";
 
-    /// <summary>The folder of the descriptions and the holds.</summary>
+    /// <summary>The folder with each partition's <c>LogDescription</c>, and with its hold: an object that pauses remote
+    /// retention.</summary>
     public string Topics => prefix + Folder + "topics/";
 
-    /// <summary>The folder of the marks that prove a deletion.</summary>
+    /// <summary>The folder of the marks: small objects which prove that a user has deleted a topic or a partition, so
+    /// that its segments may be deleted too.</summary>
     public string Deletions => prefix + Folder + "deleted/";
 
     /// <summary>Returns a token without its content, or null for any other key.</summary>

@@ -3,9 +3,10 @@ using System.Text;
 
 namespace KRaftSharp.Log.Remote.Layout;
 
-/// <summary>The sign of life that the owner of a store leaves there in each round. Stored data.</summary>
-/// <remarks>It names the incarnations of the cluster's brokers. Each is random and made when its process starts, so a
-/// copy of the disks cannot have the same.</remarks>
+/// <summary>An object that shows which running cluster owns a store. The owner writes a new one in each round, and
+/// <c>StoreTenure</c> explains why. Stored data.</summary>
+/// <remarks>It names the incarnations of the cluster's brokers: the random ids that their processes make at the start.
+/// A cluster that was started from a copy of the disks cannot have the same ones.</remarks>
 /// <param name="Term">The number of takeovers.</param>
 /// <param name="Number">The number of renewals.</param>
 /// <param name="Writer">The incarnation that wrote it, so that no two writers use one name.</param>

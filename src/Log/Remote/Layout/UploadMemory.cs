@@ -3,7 +3,8 @@ namespace KRaftSharp.Log.Remote.Layout;
 /// <summary>The shares of the heap limit that uploads to an object store may take.</summary>
 public static class UploadMemory
 {
-    // The indexes of 1 GiB of small batches have 5 MiB. An upload holds them apart and joined, and reads in slices.
+    // The memory for one upload. The indexes of 1 GiB of small batches take 5 MiB, and an upload holds them twice: one
+    // by one, and joined into one object. It reads the records in slices.
     private const long BytesPerSegment = 12 << 20;
     private const long MaxPartsBytes = 64 << 20;
 

@@ -1,8 +1,9 @@
 namespace KRaftSharp.Log.Remote.Reading;
 
-/// <summary>Divides the memory for read-ahead among the runs. Not thread-safe.</summary>
-/// <remarks>A run can take all that is free. After that it takes from the largest, until their shares are equal.
-/// </remarks>
+/// <summary>Divides the memory for <c>ReadAhead</c> among the readers, each of which has a <c>ReadRun</c>. Not
+/// thread-safe.</summary>
+/// <remarks>A run may take all memory that is free. When none is left, it takes blocks from the largest run, until both
+/// have about the same.</remarks>
 internal sealed class AheadShares(long limitBytes)
 {
     private readonly List<ReadRun> _runs = [];

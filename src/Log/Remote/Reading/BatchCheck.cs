@@ -8,7 +8,7 @@ internal readonly record struct BatchPlace(int Position, long Offset)
     public BatchPlace After(in BatchHeader batch) => new(Position + batch.SizeBytes, batch.LastOffset + 1);
 }
 
-/// <summary>Finds the batches from a store that may be passed on.</summary>
+/// <summary>Checks the batches that were read from an object store, before a consumer or a restore gets them.</summary>
 internal static class BatchCheck
 {
     /// <summary>Returns the place after the leading batches that are whole and sound.</summary>

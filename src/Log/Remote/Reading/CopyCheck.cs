@@ -2,8 +2,8 @@ using KRaftSharp.Log.Segments;
 
 namespace KRaftSharp.Log.Remote.Reading;
 
-/// <summary>Checks a local segment before its copy replaces the segments of all replicas, and renews its indexes.
-/// </summary>
+/// <summary>Checks a local segment before it is uploaded, and builds its indexes again. All replicas delete their own
+/// segments after the upload, so a corrupt copy could not be repaired.</summary>
 public static class CopyCheck
 {
     /// <summary>Returns the position of the first batch that a remote read would reject or miss, or null.</summary>

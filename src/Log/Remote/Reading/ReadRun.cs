@@ -1,6 +1,7 @@
 namespace KRaftSharp.Log.Remote.Reading;
 
-/// <summary>One reader's way through consecutive blocks. The blocks that are loaded ahead hand it on.</summary>
+/// <summary>The state of <c>ReadAhead</c> for one reader that goes through consecutive blocks. Each block that is
+/// loaded ahead refers to its run, so the next fetch finds the run through the block that it reads.</summary>
 internal sealed class ReadRun
 {
     private const int MaxWindow = 64;

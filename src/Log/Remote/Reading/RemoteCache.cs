@@ -11,7 +11,8 @@ namespace KRaftSharp.Log.Remote.Reading;
 /// have left.</remarks>
 internal sealed class RemoteCache : IDisposable
 {
-    /// <summary>The time for which damage is believed, so that a consumer's retries cost no downloads.</summary>
+    /// <summary>The time for which a part that was found damaged is not downloaded again, so that a consumer's retries
+    /// cost nothing.</summary>
     public const long DamageMs = 5_000;
 
     public const long MaxUnusedMs = 20_000;
@@ -21,7 +22,7 @@ internal sealed class RemoteCache : IDisposable
     private const int MinBlockBytes = 4 * 1024;
     private const int MaxBlockBytes = 8 * 1024 * 1024;
 
-    // A reader that is slower than this has no claim on the rest of its block.
+    // A block that nobody has used for this long may be evicted, even if its reader has not finished it.
     private const long ClaimMs = 5_000;
 
     private readonly Lock _gate = new();

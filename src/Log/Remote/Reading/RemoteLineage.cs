@@ -2,7 +2,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Log.Remote.Reading;
 
-/// <summary>Leads one read to the remote segments of its log. Not thread-safe.</summary>
+/// <summary>Finds the remote segments that hold the offsets of one log, for one read. The store can also have segments
+/// that an unclean election has replaced, and <c>RemoteHistory</c> leaves those out. Not thread-safe.</summary>
 internal sealed class RemoteLineage(PartitionLog log, RemoteServices services, CancellationToken cancellation)
 {
     public PartitionLog Log => log;

@@ -41,7 +41,7 @@ public sealed class RemoteServices(
         onBadIndex(segment.Damaged(ObjectNames.Indexes, detail));
     }
 
-    // Retention can overtake a read.
+    // True if retention has deleted the segment during the read. A missing index is then no damage.
     private bool IsDeleted(RemoteSegment segment) =>
         catalog.SegmentsOf(segment.Partition.TopicId, segment.Partition.Index)?.Find(segment.Id)?.State
         != RemoteSegmentState.CopyFinished;

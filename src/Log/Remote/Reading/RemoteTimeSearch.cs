@@ -6,8 +6,8 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Log.Remote.Reading;
 
 /// <summary>Finds records by time between the log start and the local start.</summary>
-/// <remarks>A segment's highest time can be that of a record below the log start or of a lost branch. So a segment
-/// without a match never ends a search.</remarks>
+/// <remarks>A segment's highest time can be that of a record below the log start, or of one that an unclean election
+/// has replaced. So a segment without a match never ends a search.</remarks>
 internal sealed class RemoteTimeSearch(RemoteLineage lineage)
 {
     private const int ChunkBytes = 256 * 1024;

@@ -21,8 +21,8 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
     /// <summary>Returns the reason why the folder is not on its volume, or null. It may block.</summary>
     public Func<string?> CheckVolume { get; init; } = static () => null;
 
-    /// <summary>Tests for the key of an object that stays for good. Once it was there, an empty folder is another
-    /// volume.</summary>
+    /// <summary>Tests for the key of an object that is never deleted. If the store has seen such an object and the
+    /// folder is empty later, its volume is not mounted, and all calls fail.</summary>
     public Predicate<string> IsAnchor { get; init; } = static _ => false;
 
     /// <summary>Runs blocking work apart from the caller. The token can end the wait for a thread.</summary>
@@ -171,7 +171,8 @@ public sealed class FolderStore(IStorage storage, string root, Prng random) : IO
         return result;
     }
 
-    // The content of a write can fail on the writer's own disk.
+    // True for an error in the store's folder. A write also reads its content from a log directory, and an error there
+    // is no failure of the store.
     private bool IsOwn(StorageException error) => error.Path.StartsWith(_files.Root, StringComparison.Ordinal)
         || error.Path == "." || (error.Path.Length > 0 && _files.Root.StartsWith(error.Path, StringComparison.Ordinal));
 

@@ -2,7 +2,7 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Log.Remote.Stores;
 
-/// <summary>Words the failures of all stores alike.</summary>
+/// <summary>Creates the exceptions of all kinds of stores, so that their messages have the same form.</summary>
 public static class StoreErrors
 {
     private const int MaxDetailLength = 500;
@@ -31,6 +31,6 @@ public static class StoreErrors
         _ => "the store is not available",
     };
 
-    // A proxy can respond with a whole page.
+    // Shortens a server's error to one line, because a proxy can respond with a whole HTML page.
     private static string OneLine(string text) => ForeignText.OneLine(text, MaxDetailLength).Trim().TrimEnd('.');
 }

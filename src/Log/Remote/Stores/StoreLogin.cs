@@ -1,7 +1,7 @@
 namespace KRaftSharp.Log.Remote.Stores;
 
 /// <summary>The secrets that a config gives for a store. Without any, a driver reads the usual variables.</summary>
-/// <remarks>It is no record, so that its text shows none of them.</remarks>
+/// <remarks>It is a class and not a C# record, whose <c>ToString</c> would print the secrets.</remarks>
 public sealed class StoreLogin
 {
     /// <summary>The id of an S3 access key.</summary>

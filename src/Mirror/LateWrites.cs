@@ -18,7 +18,7 @@ namespace KRaftSharp.Mirror;
 /// then warn, and name the topic.</remarks>
 internal sealed class LateWrites(KafkaNode node, MirrorDefinition mirror)
 {
-    // A source that is gone is normal by now, so it gets only a part of the command's time.
+    // After a switch the source may be shut down, so the check gets only a third of the command's timeout.
     private const int TimeoutDivisor = 3;
     private const int MaxTimeoutMs = 10_000;
 

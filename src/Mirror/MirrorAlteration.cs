@@ -32,7 +32,8 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
             CopiesAcls = command.ChangesAcls ? command.CopiesAcls : mirror.CopiesAcls,
             IsDryRun = true,
 
-            // A new password must not fail because of an old choice.
+            // A command that leaves the topic pattern alone, such as one for a new password, must not fail because a
+            // part of the stored pattern matches nothing.
             AcceptsLoss = command.AcceptsLoss || command.Topics is null,
         };
         CheckCopies(mirror, new TopicPattern(whole.Topics));
@@ -75,7 +76,8 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
                 + $"cluster {ClusterIdentity.SourceOf(mirror)}. Another cluster needs another mirror");
     }
 
-    // Otherwise a user could learn the password, by letting the brokers send it to a server of that user.
+    // Returns the stored login, unless the command names a new server. Otherwise a user could learn the password, by
+    // letting the brokers send it to a server of that user.
     private SourceLogin StoredLogin(MirrorDefinition mirror, string? servers)
     {
         SourceLogin login = MirrorJson.Decode(node.Image.Mirrors.LoginOf(mirror.Name), MirrorJson.Default.SourceLogin);

@@ -7,8 +7,9 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Mirror;
 
-/// <summary>Runs the rounds of all mirrors while this broker is the active one with the lowest id. Thread-safe.
-/// </summary>
+/// <summary>Runs a <c>MirrorSync</c> for each mirror, while this broker is the active one with the lowest id. So one
+/// broker of the cluster copies the topics, configs, group offsets and ACLs, and no election is needed.
+/// Thread-safe.</summary>
 internal sealed class MirrorLead(KafkaNode node, MirrorLogins logins, TimeProvider time, ILogger logger)
     : IMetadataSubscriber, IDisposable
 {

@@ -24,7 +24,8 @@ internal sealed class MirrorLogins(NodeConfig config, Func<IConfigSources> newSo
         SourceOptions options = new(servers, decoded, config.Providers, newSources()) { Runtime = Runtime };
         if (options.Client.Sasl is { IsIam: true } && !config.GetBool(OwnConfigs.MirrorIam))
         {
-            // The caller chooses the address, and a server can use the token that it receives.
+            // The user who creates a mirror chooses its address, and that server would receive a token of the brokers'
+            // own AWS identity. So an operator must allow it.
             options.Dispose();
             throw new KafkaConfigException(
                 $"IAM authentication uses the brokers' own AWS identity. Start each with {OwnConfigs.MirrorIam}=true");

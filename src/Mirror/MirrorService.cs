@@ -80,7 +80,8 @@ internal sealed class MirrorService(KafkaNode node, MirrorLogins logins, TimePro
     private static MirrorResult NoLead() => new(
         ErrorCode.BrokerNotAvailable, "The broker that runs the mirrors does not respond. The command may have run");
 
-    // There, a promotion and the rounds take turns, and each command of a comparison finds its run.
+    // Runs a command on the broker that runs the mirrors (MirrorLead). There a promotion can take turns with the rounds
+    // of MirrorSync, and a repeated command finds its running comparison.
     private async Task<MirrorResult> RunAtLeadAsync(MirrorCommand command)
     {
         Backoff backoff = new(time, firstMs: 100, maxMs: 500) { TimeoutMs = command.TimeoutMs };

@@ -7,7 +7,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror;
 
-/// <summary>Joins the state of a mirror's records with its notes.</summary>
+/// <summary>Builds the status of a mirror from the reports of its partition leaders and from its
+/// <c>MirrorNotes</c>.</summary>
 internal static class MirrorStatuses
 {
     public static async Task<MirrorStatus> OfAsync(KafkaNode node, MirrorDefinition mirror)

@@ -11,9 +11,11 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror;
 
-/// <summary>One command that ends a mirror, or its work for some topics.</summary>
-/// <remarks>All calls throw <see cref="MirrorException"/> if they change nothing, except for the refusal of a plan.
-/// </remarks>
+/// <summary>Runs one promotion, failover or deletion of a mirror. A promotion or a failover, called a switch, ends the
+/// copying of some or all topics and opens them to producers. The command also makes the plan: the list of what is
+/// copied, left out or lost.</summary>
+/// <remarks>A call that changes nothing throws <see cref="MirrorException"/>. But if a loss in the plan refuses a
+/// promotion, the result has the error together with the plan.</remarks>
 internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, MirrorCommand command, TimeProvider time)
 {
     // The last round may begin just before the deadline.
@@ -32,7 +34,8 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
 
     private MirrorNotes Notes => new(node.Image.Mirrors, mirror.Name);
 
-    // The watch is no waiting for the source, so a short timeout still allows a promotion.
+    // The command's timeout, plus the time for which WriteWatch must see no writes. Without that addition, a promotion
+    // with a short timeout could never succeed.
     private int PromotionMs => command.TimeoutMs + WriteWatch.QuietMs;
 
     public async Task<MirrorResult> PromoteAsync(MirrorSync sync, WriteWatch watch)
@@ -103,7 +106,7 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
             return CheckChoice(Changed(Closed, [], plan));
         }
 
-        // First, so that a source that returns brings no new topic.
+        // Mark the mirror as ended first, so that no round creates a further topic if the source comes back.
         await EndIfWholeAsync();
         await RememberAsync(ends);
         SwitchResult result = await node.Mirrors().FailoverAsync(mirror.Name, _pattern.Matches, command.TimeoutMs);
@@ -172,7 +175,8 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         }
     }
 
-    // A promotion needs a complete round, and a dry run must not start one.
+    // Does the checks of a promotion for a dry run. A promotion needs a complete round of MirrorSync, but a round
+    // writes. So the dry run uses the error of the last regular round.
     private async Task RehearseAsync(MirrorSync sync, WriteWatch watch, CancellationToken cancellation)
     {
         if (sync.Obstacle is { } error)
@@ -197,7 +201,8 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
         return Notes.ReplaceAsync(node.Mirrors().Store, MirrorNotes.Left, left);
     }
 
-    // A mistyped pattern must not look like a switch.
+    // Refuses a pattern that matches no topic of the mirror. It is probably mistyped, and the command must not report
+    // success.
     private void CheckPattern()
     {
         if (command.Topics is not null && !Topics.Any()
@@ -218,7 +223,8 @@ internal sealed class MirrorSwitch(KafkaNode node, MirrorDefinition mirror, Mirr
             gaps.Add(MirrorGaps.NoTopic);
         }
 
-        // Without a choice of its own, a switch stands for all that the mirror was asked to copy.
+        // If the command names no topics, it covers the mirror's whole pattern, so each part of that must match a
+        // topic.
         List<PlanItem> unmatched = PlanItem.Unmatched(
             new(command.Topics ?? (Notes.HasEnded ? null : mirror.TopicPattern)),
             [.. Topics.Select(topic => topic.Name), .. gaps.Select(gap => gap.Name)], MirrorGaps.CheckChoice);

@@ -3,7 +3,8 @@ using KRaftSharp.Operations.Copying;
 namespace KRaftSharp.Mirror.Commands;
 
 /// <summary>The effect of a command that has changed a mirror.</summary>
-/// <param name="Topics">The topics that a new mirror copies, that became writable, or that a deleted one left.</param>
+/// <param name="Topics">The topics that a new mirror copies, that a switch has made writable, or that a deleted mirror
+/// has left behind.</param>
 /// <param name="Aborted">The transactions that a failover has aborted.</param>
 /// <param name="Warnings">The items of the plan that are not copied, and the mirror's errors, for people.</param>
 /// <param name="Plan">Null for a deletion, and from a broker of release 0.2.</param>

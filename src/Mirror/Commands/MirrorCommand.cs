@@ -10,7 +10,8 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
     public const int DefaultTimeoutMs = 10_000;
     public const int MaxTimeoutMs = 3_600_000;
 
-    /// <summary>The time that a node may need beyond the timeout, to finish a change or to word its error.</summary>
+    /// <summary>The time that a node may need beyond the timeout, to finish a change or to find the cause of its
+    /// error.</summary>
     public const int GraceMs = 30_000;
 
     /// <summary>The time beyond the timeout for which a promotion continues to read a large source.</summary>
@@ -26,7 +27,8 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
 
     public bool CopiesAcls { get; init; }
 
-    /// <summary>True if an alteration sets <see cref="CopiesAcls"/>. It keeps each other member that is null.</summary>
+    /// <summary>True if an alteration is to set <see cref="CopiesAcls"/>. The other members need no such flag, because
+    /// null there means that the mirror keeps its value.</summary>
     public bool ChangesAcls { get; init; }
 
     public int TimeoutMs { get; init; } = DefaultTimeoutMs;
@@ -42,7 +44,8 @@ internal sealed record MirrorCommand(MirrorAction Action, string? Name)
     /// <summary>True if a comparison leaves out the topics that an earlier stage has promoted.</summary>
     public bool IsBeforePromotion { get; init; }
 
-    /// <summary>The number by which the repeated commands of one comparison, and its promotion, find it.</summary>
+    /// <summary>The id of one comparison with the source. The CLI repeats the command with this id to get the progress,
+    /// and gives it to the promotion that follows (<c>MirrorVerifications</c>).</summary>
     public long RunId { get; init; }
 
     internal OwnMessage<byte[], byte[]> Message =>

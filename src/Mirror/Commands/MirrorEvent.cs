@@ -3,7 +3,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Mirror.Commands;
 
-/// <summary>Words a command that has changed a mirror.</summary>
+/// <summary>Makes the entries of the node's event log for a command that has changed a mirror.</summary>
 internal static class MirrorEvent
 {
     /// <summary>Each topic that became writable has its own event. That of the mirror only counts them, because a

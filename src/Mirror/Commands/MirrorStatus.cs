@@ -2,8 +2,9 @@ namespace KRaftSharp.Mirror.Commands;
 
 /// <summary>A mirror as users see it. It has no part of the login.</summary>
 /// <param name="Pattern">The regular expression of the topics, or null for all.</param>
-/// <param name="Warnings">The errors of the rounds, and the losses that nobody has accepted.</param>
-/// <param name="Errors">The number of causes for which it is no whole copy, apart from its lag.</param>
+/// <param name="Warnings">The errors of the last round of <c>MirrorSync</c>, and the losses that nobody has
+/// accepted.</param>
+/// <param name="Errors">The number of reasons, apart from the lag, why the mirror is not a complete copy.</param>
 internal sealed record MirrorStatus(
     string Mirror, string Source, string SourceClusterId, string? Pattern, bool Acls, List<TopicStatus> Topics,
     List<string> Warnings, int Errors = 0);

@@ -7,7 +7,8 @@ namespace KRaftSharp.Mirror.Comparing;
 /// <param name="patienceMs">The time for which a log may fail, or stand still before its end.</param>
 internal sealed class ComparisonRun(TimeProvider time, int patienceMs)
 {
-    // The tool asks every second, so it has been stopped.
+    // The CLI asks for the progress every second. After this long without a request it must have been stopped, and the
+    // comparison ends.
     private const int AbandonedMs = 20_000;
 
     private readonly Lock _lock = new();

@@ -8,8 +8,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Comparing;
 
-/// <summary>Compares topics with the source of their mirror, and stores the differences in their records of lacks.
-/// </summary>
+/// <summary>Compares the records of a mirror's topics with those of the source, for 'kraftsharp mirror verify'. It
+/// stores the differences with each topic (<c>TopicLacks</c>), so that the status and the health show them.</summary>
 /// <param name="compacted">The topics that the source compacts. In any other, the copy must have each record, whatever
 /// its own config says.</param>
 internal sealed class MirrorComparison(

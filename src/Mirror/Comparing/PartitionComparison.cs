@@ -53,13 +53,14 @@ internal sealed class PartitionComparison(TopicPartition name, ILogReads theirs,
     /// <summary>Puts both readers at their starts, and returns the offsets to compare.</summary>
     private async Task<(long First, long End)> BeginAsync()
     {
-        // The copy follows the source, so in this order it is ahead only if something is wrong.
+        // Ask the copy for its end before the source. The source only grows, so the copy's end can then be the higher
+        // one only if something is wrong.
         _copy.Offset = await _copy.FindOffsetAsync(PeerMessages.Earliest);
         long end = SwitchedAt ?? await _copy.FindOffsetAsync(PeerMessages.Latest);
         long first = await _source.FindOffsetAsync(PeerMessages.Earliest);
         end = SwitchedAt ?? Math.Max(end, await _source.FindOffsetAsync(PeerMessages.Latest));
 
-        // A writable topic has a retention of its own.
+        // After the switch the copy has its own retention, so records below its log start do not count as missing.
         _source.Offset = first = SwitchedAt is null ? first : Math.Max(first, _copy.Offset);
         _copy.Offset = Math.Max(first, _copy.Offset);
         return _rest = (first, end);

@@ -4,8 +4,8 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Mirror.Connections;
 
-/// <summary>Gives key tables a path that the Kerberos library can open. The files have no name in any folder, so they
-/// end with the process, as its Kerberos identity does. Thread-safe.</summary>
+/// <summary>Gives the keytab of a mirror's login a path that the Kerberos library can open. The file is deleted at once
+/// and stays open, so it is reached through /proc and ends with the process. Thread-safe.</summary>
 internal static class KeyTabFiles
 {
     private static readonly Dictionary<string, FileStream> ByHash = [];

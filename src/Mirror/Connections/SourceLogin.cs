@@ -26,6 +26,8 @@ internal sealed class SourceLogin(Dictionary<string, string> properties, Diction
         Dictionary<string, string> properties = ConfigVariables.Resolve(written, ProcessSources.Instance)
             .Where(one => !ConfigVariables.IsProviderKey(one.Key)).ToDictionary();
         Dictionary<string, byte[]> files = [];
+
+        // This only visits each path. The paths stay as they are, because they are the keys of the files.
         LoginPaths.Replace(properties, (key, path) =>
         {
             try

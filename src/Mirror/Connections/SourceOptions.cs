@@ -6,13 +6,15 @@ using KRaftSharp.Protocol.Security;
 
 namespace KRaftSharp.Mirror.Connections;
 
-/// <summary>The options of this node's clients for one source. A login may come from any machine, so it can name no
-/// file and no config provider of the node, and gets none of the node's own passwords.</summary>
+/// <summary>Turns a <c>SourceLogin</c> into the options of this node's clients for the source cluster. A login is
+/// written by a user on another machine. So it cannot name a file of the node or declare a config provider, and gets
+/// none of the node's own passwords.</summary>
 internal sealed class SourceOptions : IDisposable
 {
     private const string Hidden = "[hidden]";
 
-    // A shorter secret would be found inside ordinary words, and its place would reveal it.
+    // Shorter secrets are not hidden in messages. They would also match inside ordinary words, and the gaps in those
+    // words would reveal them.
     private const int MinSecretLength = 4;
 
     private static readonly Dictionary<string, string> Defaults = new()

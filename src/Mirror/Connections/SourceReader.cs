@@ -12,7 +12,8 @@ using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataRespon
 
 namespace KRaftSharp.Mirror.Connections;
 
-/// <summary>Reads a source. This is the only user of its admin client, so that nothing can change the source.</summary>
+/// <summary>Reads the topics, configs, groups and ACLs of a mirror's source cluster. It is the only user of its admin
+/// client and offers only reads, so a mirror cannot change its source.</summary>
 /// <remarks>All calls throw <see cref="MirrorException"/>, without secrets.</remarks>
 internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = null) : IAsyncDisposable
 {
@@ -22,7 +23,8 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
         options.Client with { ApiTimeout = timeout ?? options.Client.ApiTimeout },
         options.Runtime ?? SocketRuntime.Create(options.Client));
 
-    // A group can commit for the first time as it stops, and be missing from the next list.
+    // The groups whose offsets were asked for earlier. They are asked for again even if the source's next list lacks
+    // them, because a group can commit for the first time as it stops.
     private readonly HashSet<string> _lastGroups = [];
 
     /// <summary>Runs after each part of a read that grows with the source's topics or groups.</summary>

@@ -6,7 +6,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Copies;
 
-/// <summary>Asks the brokers about closed topics. Thread-safe.</summary>
+/// <summary>Asks the partition leaders of this cluster how far their copies have come. It is for closed topics: those
+/// that only a mirror or a restore may write (<c>CopyWriter</c>). Thread-safe.</summary>
 internal sealed class LeaderReports(MirrorServices services)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);

@@ -106,7 +106,8 @@ internal sealed class Promotion(
         _ => null,
     };
 
-    // To have all of a source that is itself a copy does not mean to have all of the original.
+    // If the source's topic is itself a mirror's copy, it must have caught up with its own source. Otherwise this
+    // cluster would have all of the source, and still lack records.
     private static string? CheckUpstream(TopicCopy topic, IEnumerable<CopyReportData.Report> reports) =>
         topic.Copy.Upstream.Count > 0 && reports.Any(static report => report.LagAgeMs >= MaxUpstreamLagMs)
             ? $"The source's topic {topic.Topic.Name} is itself a copy, and is behind its original. Let its mirror "
@@ -145,7 +146,8 @@ internal sealed class Promotion(
 
     private async Task<string?> SwitchAsync(SourceComparison source)
     {
-        // Group offsets are limited to our ends, so they are final only if the ends stay.
+        // The sync limits the copied group offsets to this cluster's log ends. So they are final only if those ends do
+        // not move afterwards.
         long sumOfEnds = SumOfEnds;
         await sync();
         List<TopicCopy> chosen = Closed();

@@ -9,7 +9,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Copies;
 
-/// <summary>Runs one <see cref="RestoreStep"/> on a broker.</summary>
+/// <summary>Runs one <see cref="RestoreStep"/> of 'kraftsharp restore' on a broker. A restore creates topics that are
+/// closed to producers, appends the batches with their original offsets (<c>CopyWriter</c>), and then opens the
+/// topics.</summary>
 internal sealed class RestoreSteps(RestoreData request, MirrorLeaders broker, EventLog events, Actor author)
 {
     private const int MaxTimeoutMs = 120_000;

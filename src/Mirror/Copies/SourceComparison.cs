@@ -9,8 +9,9 @@ using KRaftSharp.Quorum.Transport;
 
 namespace KRaftSharp.Mirror.Copies;
 
-/// <summary>Tests with new responses of the source if the copy has all of it. The leaders' own knowledge would not do:
-/// it can come from a deposed leader, or from one whose high watermark is behind (KIP-207).</summary>
+/// <summary>Asks the source cluster during a <c>Promotion</c> whether the copies have all its records. What this
+/// cluster's leaders have heard from the source is not enough: it can come from a deposed leader, or from one whose
+/// high watermark is behind (KIP-207).</summary>
 internal sealed class SourceComparison(SourceCluster source) : IDisposable
 {
     // One broker can be cut off from its controller, and take itself for the leader.

@@ -60,7 +60,8 @@ internal sealed class TopicOrigins(MirrorServices services) : ITopicOrigins
         }
     }
 
-    /// <summary>Makes the batches those that the mirror has written, and returns their length.</summary>
+    /// <summary>Gives the source's batches the leader epochs and producer ids that the mirror gave them when it copied
+    /// them. Returns the length of the batches that can be used.</summary>
     private int Adopt(Span<byte> bytes, Partition copy)
     {
         MirrorsImage mirrors = services.Image.Mirrors;

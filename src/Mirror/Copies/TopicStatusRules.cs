@@ -14,7 +14,7 @@ internal static class TopicStatusRules
     public static MirroredTopicStatus Of(
         string topic, CopiedTopic copy, TopicLacks lacks, IReadOnlyList<CopyReportData.Report> reports, int missing)
     {
-        // The skipped offsets have their column.
+        // The status shows skipped offsets as a number in Lost, so the text names only another kind of loss.
         Lack? lack = lacks.Entries.FirstOrDefault(static one => one.Kind != LackKind.Skipped);
         MirroredTopicStatus status = new(copy.Owner.Name, topic, MirrorState.Writable)
         {

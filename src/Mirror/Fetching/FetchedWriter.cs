@@ -6,8 +6,9 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Mirror.Fetching;
 
-/// <summary>Appends the pieces of a response. A new epoch of the source or a skip is first stored at the controller,
-/// so that our next leader can check the source against any replica's log.</summary>
+/// <summary>Appends the batches of a fetch response from the source to this cluster's partitions. If they begin a new
+/// leader epoch of the source, or follow offsets that the source has already deleted, it first stores that fact at the
+/// controller. The next leader here needs it to check the source against its own log (<c>SourceChecks</c>).</summary>
 internal sealed class FetchedWriter(string mirror, CopyWriter writer, MirrorServices services)
 {
     /// <param name="done">Receives each partition, with its error or null.</param>
@@ -111,7 +112,8 @@ internal sealed class FetchedWriter(string mirror, CopyWriter writer, MirrorServ
                 new CopyAppend(partition.Topic.Owner, partition.LeaderEpoch, partition.FirstOffset, start, batches));
     }
 
-    /// <summary>Returns the pieces that may be appended.</summary>
+    /// <summary>Stores the new facts of these pieces at the controller, and returns the pieces that may now be
+    /// appended.</summary>
     private async Task<List<SourceBatches>> RecordAsync(
         List<SourceBatches> pieces, Action<MirroredPartition, SourceError?> done)
     {

@@ -1,7 +1,7 @@
 namespace KRaftSharp.Mirror.Fetching;
 
-/// <summary>The link of a <see cref="SourceFetcher"/>, which gives it partitions and takes them back. Thread-safe.
-/// </summary>
+/// <summary>What a <see cref="SourceFetcher"/> needs of its <c>MirrorLink</c>, which gives it partitions and takes them
+/// back. Thread-safe.</summary>
 internal interface IFetcherOwner
 {
     /// <summary>The number of bytes that one fetch may ask for.</summary>

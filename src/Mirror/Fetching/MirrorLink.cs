@@ -19,7 +19,7 @@ internal sealed class MirrorLink(
     private const int MinPauseMs = 20;
     private const int FailuresPerBroker = 3;
 
-    // The status of a topic has the same cause, and gives the other three findings.
+    // The health prefers one of the three findings below, which the status of the topic gives for the same cause.
     public static readonly ConditionKind Failing = new(
         "mirror-failing", "A mirror cannot copy a partition", "'kraftsharp mirror status NAME' shows each topic.")
     {
@@ -227,8 +227,9 @@ internal sealed class MirrorLink(
         await _holds.CheckAsync();
     }
 
-    /// <summary>Lets read_committed consumers read a stopped partition to its end. The partition can see the stop a
-    /// moment later. After a kill, the failover writes the markers.</summary>
+    /// <summary>Aborts the open transactions of a stopped partition, so that read_committed consumers can read it to
+    /// its end. It retries, because the partition may learn of the stop a moment later. If the node is killed first, a
+    /// failover writes the markers.</summary>
     private async Task AbortAsync(MirroredPartition partition)
     {
         Backoff backoff = new(services.Time, 1, 200) { TimeoutMs = SweepMs };

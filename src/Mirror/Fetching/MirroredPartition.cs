@@ -10,12 +10,12 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Fetching;
 
-/// <summary>A mirror's partition that this node leads, in one leader epoch. It belongs to its link or to one fetcher at
-/// a time; other threads read it as a hint.</summary>
+/// <summary>The state of the copy of one partition that this node leads, in one leader epoch. At any time it belongs
+/// either to its <c>MirrorLink</c> or to one <c>SourceFetcher</c>. Other threads may read outdated values.</summary>
 /// <remarks>Create it on the partition's strand.</remarks>
 internal sealed class MirroredPartition(Partition partition, int leaderEpoch, CopiedTopic topic, long startMs)
 {
-    // Changes of leaders are normal, and their errors pass within this time.
+    // An error is shown only after it has lasted this long, because a normal change of leaders causes brief errors.
     private const int QuietMs = 5000;
 
     private long? _readAtMs;
@@ -50,7 +50,8 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     /// <summary>True until the source has sent our last batch again, for a comparison.</summary>
     public bool RepeatsLastBatch { get; set; }
 
-    /// <summary>The stored epoch if the source lacks it, until a batch has shown why; otherwise -1.</summary>
+    /// <summary>The source's leader epoch that was copied last, if the source no longer has that epoch; otherwise -1.
+    /// The next batch shows whether that is harmless or the source has lost records.</summary>
     public int AbsentEpoch { get; set; } = -1;
 
     /// <inheritdoc cref="ReadPosition.Gap"/>
@@ -78,8 +79,8 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     /// <summary>The highest leader epoch that the source is known to have reached, or -1.</summary>
     public int SourceEpoch { get; set; } = -1;
 
-    /// <summary>The value of <see cref="SourceEpoch"/> for which our log is known to be a beginning of the source's.
-    /// </summary>
+    /// <summary>The value of <see cref="SourceEpoch"/> in which the source was last found to have all records of this
+    /// log.</summary>
     public int CheckedEpoch { get; set; } = -1;
 
     /// <summary>The topic id for fetches; zero if the source has none.</summary>
@@ -96,7 +97,8 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
     /// <summary>The offset that the source's fetch session has, or -1.</summary>
     public long SentOffset { get; set; } = -1;
 
-    /// <summary>An earlier log end, and the bytes that were appended since.</summary>
+    /// <summary>An earlier log end, and the bytes that were appended since. It starts anew when the high watermark
+    /// reaches that end. The fetcher pauses if the bytes grow too many, so that the followers can catch up.</summary>
     public (long Offset, long Bytes) Window { get; set; }
 
     /// <summary>The cause of the last failure, until the next success.</summary>
@@ -177,9 +179,9 @@ internal sealed class MirroredPartition(Partition partition, int leaderEpoch, Co
             ? nowMs - Lag.CaughtUpMs(EndOffset)
             : AwayMs(wallClockMs));
 
-    /// <summary>Returns the offset below which the log was read before a pause in which a marker can
-    /// have expired. A lag is no such pause: the cleaner keeps a marker for longer than the transaction's records.
-    /// </summary>
+    /// <summary>Returns the offset below which the log was copied before a long pause. The source may have compacted
+    /// away the marker of a transaction that was open then. A steady lag is no such pause, because the cleaner keeps a
+    /// marker for longer than the transaction's records.</summary>
     public long FindStaleEnd(long nowMs, long wallClockMs)
     {
         long pauseMs = _readAtMs is null && !Lag.HasCaughtUp

@@ -18,7 +18,8 @@ internal sealed class SourceBatches(MirroredPartition partition, ForeignRead rea
     // The source's epoch is stored only if its metadata has epochs to check it against.
     private int Epoch => Math.Min(read.Epoch, partition.SourceEpoch);
 
-    /// <summary>True if the next leader must know something about this piece, before any replica has it.</summary>
+    /// <summary>True if a fact must be stored at the controller before these batches are appended, because the next
+    /// leader needs it (<c>FetchedWriter</c>).</summary>
     public bool NeedsRecord => Partition.Stored is not { } stored || Epoch > stored.SourceEpoch
         || Partition.SkipTo > Partition.EndOffset || MayLackTombstones || Partition.HasNewOrigin;
 

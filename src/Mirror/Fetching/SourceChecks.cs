@@ -116,7 +116,8 @@ internal static class SourceChecks
         _ => Damaged(partition, read.DamagedOffset),
     };
 
-    /// <param name="producers">Those whose open transactions were copied before a long pause.</param>
+    /// <summary>Stops the topic if a gap in the source's offsets may hide the marker of an open transaction.</summary>
+    /// <param name="producers">The producers whose open transactions were copied before a long pause.</param>
     public static SourceError? CheckMarkers(SourceBatches piece, IEnumerable<long> producers)
     {
         piece.Partition.LacksMarker = piece.Read.MayHideMarker(producers);

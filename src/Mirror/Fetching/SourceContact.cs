@@ -1,7 +1,7 @@
 namespace KRaftSharp.Mirror.Fetching;
 
-/// <summary>The monotonic times of a fetcher's last response, which also speaks for the partitions that it omits.
-/// </summary>
+/// <summary>The monotonic times of a fetcher's last response from the source. An incremental fetch omits the partitions
+/// without news, so all partitions of the fetcher share these times for their <c>SourceLag</c>.</summary>
 internal sealed class SourceContact
 {
     /// <summary>The last response plus its throttle time.</summary>

@@ -28,7 +28,8 @@ internal sealed class SourceFetcher(
     private const int SlowResponseMs = 4000;
     private const int UpstreamIntervalMs = 2000;
 
-    // Followers that never reach the leader's end would leave the ISR.
+    // A partition pauses when this much is not yet replicated in this cluster. Otherwise its followers might never
+    // reach the leader's end, and would leave the ISR.
     private const long MaxUnreplicatedBytes = 16 * 1024 * 1024;
 
     private readonly Dictionary<TopicPartition, MirroredPartition> _owned = [];
@@ -362,7 +363,8 @@ internal sealed class SourceFetcher(
             return;
         }
 
-        // Each attempt begins with our last batch. That the source sends it again says nothing about the next one.
+        // Each attempt first fetches the last copied batch again, and that can succeed while the next batch still
+        // fails. So the failures end only when the log has grown or has caught up.
         if (partition.EndOffset > partition.FailedAt || partition.EndOffset >= partition.Lag.SourceEnd)
         {
             partition.Succeed();

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Mirror.State;
 
-/// <summary>The questions to the leaders of closed topics.</summary>
+/// <summary>The questions that <c>LeaderReports</c> asks the partition leaders of a mirror's or a restore's
+/// topics.</summary>
 internal enum CopyQuery : sbyte
 {
     /// <summary>Asks for offsets and errors, without waiting for a partition's strand.</summary>
@@ -9,6 +10,7 @@ internal enum CopyQuery : sbyte
     /// <summary>Also asks for the open transactions, and whether the log is replicated.</summary>
     Inspect = 1,
 
-    /// <summary>Inspects, and aborts the open transactions of the topics in that phase.</summary>
+    /// <summary>Like <c>Inspect</c>, and also aborts the open transactions if the topic is stopped or its failover has
+    /// begun.</summary>
     Abort = 2,
 }

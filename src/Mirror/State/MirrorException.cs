@@ -7,7 +7,7 @@ internal sealed class MirrorException(ErrorCode error, string message) : Excepti
 {
     public ErrorCode Error => error;
 
-    /// <summary>Turns an error that no retry mends into the refusal of a promotion.</summary>
+    /// <summary>Turns an error that a retry cannot fix into the refusal of a promotion.</summary>
     public MirrorException ForPromotion() =>
         ErrorCodes.IsRetriable(error) ? this : new(ErrorCode.PolicyViolation, $"No topic was promoted. {Message}");
 }

@@ -18,7 +18,7 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
 {
     private static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(15);
 
-    // The other partitions of a fetch wait for it.
+    // Shorter than the usual timeout, because the other partitions of a fetch wait while one stores its progress.
     private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(3);
 
     public Task CreateAsync(MirrorDefinition mirror, byte[] login) => SendAsync(MirrorChange.Create, Of(mirror, login));
@@ -41,7 +41,8 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
             Notes = [.. notes.Select(static note => new MirrorChangeData.Note { Key = note.Key, Text = note.Value })],
         });
 
-    /// <summary>Creates closed topics. The response omits those that the owner is copying already.</summary>
+    /// <summary>Creates topics that are closed to producers. The response omits those that the mirror or restore is
+    /// already copying.</summary>
     public Task<CreateTopicsResponse> CreateTopicsAsync(
         CopyOwner owner, IReadOnlyList<(CreateTopicsRequest.CreatableTopic Topic, Uuid SourceId)> topics) =>
         CreateTopicsAsync(
@@ -71,13 +72,15 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
     public Task StopAsync(string mirror, Uuid topicId, string reason) =>
         SendAsync(MirrorChange.Stop, new() { Owner = mirror, TopicIds = [topicId], Reason = reason });
 
-    /// <summary>Changes the record of what a topic lacks. A controller of an older release keeps no such record, and
-    /// must not hold up the work that was possible with it.</summary>
+    /// <summary>Changes the stored list of what a topic lacks (<c>TopicLacks</c>). A controller of an older release
+    /// keeps no such list. Its refusal is ignored, so that the work which was possible with that release still
+    /// succeeds.</summary>
     public async Task ChangeLacksAsync(MirrorChange kind, Uuid topicId, IEnumerable<Lack> lacks)
     {
         try
         {
-            // Unless it is a restore's, an older controller first looks for the mirror of a change.
+            // An older controller first looks up the mirror of a change, unless the change is marked as a restore's.
+            // With that mark, it reports that it does not know the change.
             await SendAsync(kind, new() { IsRestore = true, TopicIds = [topicId], Body = LackList.Encode(lacks) });
         }
         catch (MirrorException error) when (error.Error == ErrorCode.UnsupportedVersion)
@@ -86,7 +89,8 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
         }
     }
 
-    /// <summary>Gives a copy the entries of its original, in place of the earlier ones.</summary>
+    /// <summary>Stores for a copy what its original already lacked, in place of the entries that it has inherited
+    /// earlier.</summary>
     public Task InheritAsync(Uuid topicId, IEnumerable<Lack> ofOriginal)
     {
         List<Lack> lacks = LackList.Join(ofOriginal.Select(static one => one with { IsInherited = true }));
@@ -95,7 +99,8 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
             : ChangeLacksAsync(MirrorChange.SetInherited, topicId, lacks);
     }
 
-    /// <summary>Returns the positions of the partitions that were refused.</summary>
+    /// <summary>Stores the source's epochs and the skipped offsets of partitions (<c>FetchedWriter</c>). Returns the
+    /// indexes in the list of those that the controller has refused.</summary>
     public async Task<List<int>> RecordAsync(string mirror, List<MirrorChangeData.Progress> partitions) =>
         (await SendAsync(MirrorChange.Progress, new() { Owner = mirror, Partitions = partitions })).Fenced;
 

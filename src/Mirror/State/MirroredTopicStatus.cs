@@ -21,7 +21,7 @@ internal sealed record MirroredTopicStatus(string Mirror, string Topic, MirrorSt
 
     public long Lost { get; init; }
 
-    /// <summary>The first entry in the topic's record of lacks that <see cref="Lost"/> does not explain.</summary>
+    /// <summary>The first known loss other than skipped offsets (<c>TopicLacks</c>), as a sentence, or null.</summary>
     public string? Lack { get; init; }
 
     /// <summary>The first partition that is known to be corrupt, with the place.</summary>

@@ -4,8 +4,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.State;
 
-/// <summary>The offset at which each partition of a mirror stopped following its source. It is a note of the mirror,
-/// because both logs can grow after the switch. The topic's name is its key, so it outlasts the topic.</summary>
+/// <summary>The offset at which each partition of a mirror stopped following its source, in a promotion or a failover.
+/// It must be stored, because both logs can grow afterwards. It is one of the <c>MirrorNotes</c>, under the topic's
+/// name, so it outlasts the topic.</summary>
 internal static class SwitchEnds
 {
     private const int NotesPerRequest = 1000;

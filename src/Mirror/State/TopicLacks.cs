@@ -7,11 +7,13 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.State;
 
-/// <summary>The record of what a topic of this cluster lacks, and why. The health, the status, the plan and the next
-/// copy all read it here.</summary>
+/// <summary>What a topic of this cluster is known to lack, and why: for example offsets that the source deleted before
+/// the mirror copied them, or that a repair has given up. The health, a mirror's status, the plan of a switch and each
+/// further copy of the topic read it here.</summary>
 internal sealed class TopicLacks
 {
-    /// <summary>A note by topic id: the number of skipped offsets that their application had processed.</summary>
+    /// <summary>The prefix of a mirror's note, by topic id, with the number of skipped offsets that Kafka Streams had
+    /// already processed (<c>PurgeSync</c>).</summary>
     public const string PurgedNote = "purged/";
 
     /// <summary>A note by topic id: the <see cref="Mark"/> of the entries that an operator has accepted.</summary>
@@ -44,7 +46,8 @@ internal sealed class TopicLacks
     /// <summary>The number of offsets that a source has deleted too early, without those that nobody needs.</summary>
     public long Skipped { get; }
 
-    /// <summary>A text that changes with each further loss, which then needs a new consent.</summary>
+    /// <summary>A text that changes with each further loss. An operator accepts this text, so a later loss must be
+    /// accepted again.</summary>
     public string Mark { get; }
 
     public IEnumerable<Lack> Entries =>

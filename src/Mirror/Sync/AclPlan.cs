@@ -4,7 +4,8 @@ using KRaftSharp.Operations.Copying;
 namespace KRaftSharp.Mirror.Sync;
 
 /// <summary>The changes that make this cluster's ACLs follow those of a source.</summary>
-/// <param name="Made">The keys of the ACLs that may be the mirror's while the changes are in progress.</param>
+/// <param name="Made">The hashes of the ACLs that the mirror has created or is about to create. They are stored before
+/// the changes, because a mirror removes only its own ACLs.</param>
 internal sealed record AclPlan(List<AclBinding> Add, List<AclBinding> Remove, HashSet<string> Made)
 {
     /// <param name="made">The keys of the ACLs that the mirror has created. It removes no others.</param>

@@ -4,7 +4,7 @@ using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Brings the ACLs of a source here, once.</summary>
+/// <summary>The step of a <c>MirrorSync</c> round that copies the source's ACLs to this cluster.</summary>
 internal static class AclSync
 {
     public static async Task RunAsync(SyncRound round)
@@ -17,10 +17,12 @@ internal static class AclSync
         AclPlan plan = AclPlan.Of(
             source, await round.Local.AclsAsync(), round.Notes.Of(MirrorNotes.Acl).Keys, scope, [.. topics[false]]);
 
-        // With the note first, a kill leaves no ACL that the mirror would never remove.
+        // Store which ACLs are the mirror's before creating them. Otherwise a kill could leave an ACL that the mirror
+        // would never remove.
         await round.Notes.ReplaceAsync(round.Store, MirrorNotes.Acl, plan.Made.ToDictionary(key => key, _ => "made"));
 
-        // Denials come first and go last, because the ACLs may need several requests.
+        // Create denials first and delete them last. The changes may need several requests, and nobody may gain access
+        // in between.
         await round.Local.CreateAclsAsync(plan.Add.OrderByDescending(IsDenial));
         await round.Local.DeleteAclsAsync(plan.Remove.OrderBy(IsDenial));
     }

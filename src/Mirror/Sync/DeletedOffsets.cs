@@ -4,7 +4,8 @@ using KRaftSharp.Mirror.State;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Proves that the source has deleted offsets of which a mirror has copies.</summary>
+/// <summary>Checks that the source has really deleted a group's offsets, before <c>GroupSync</c> deletes their copies
+/// in this cluster.</summary>
 internal static class DeletedOffsets
 {
     /// <summary>Returns those of the partitions for which the source says that the group has no offset.</summary>

@@ -31,7 +31,8 @@ internal sealed class FollowedConfigs(
     /// <summary>Returns the changes that make the other configs equal to those of the source.</summary>
     public List<ConfigChange> Follow(ConfigResource resource, IReadOnlyDictionary<string, string> source)
     {
-        // A copy only begins with this key. To turn it off would delete the records in the store.
+        // A copy takes remote.storage.enable from the source only when it is created. To turn it off later would delete
+        // the records in the store.
         Dictionary<string, string> own = OwnOf(resource);
         var wanted = source.Where(one => one.Key != TieredTopics.EnableKey && !own.ContainsKey(one.Key)).ToDictionary();
         var made = current(resource).Except(own).ToDictionary();

@@ -14,7 +14,8 @@ internal sealed class GroupSchedule
     // So many of the idle groups, those that have changed last, are read in each round.
     private const int RecentGroups = 50;
 
-    // Settings are the largest part of a group, and have no effect without members.
+    // The minutes within which the configs of a group without members are read again. That can be rare, because they
+    // are the largest part of a group's data, and have no effect without members.
     private const int IdleConfigMinutes = 4;
 
     private readonly Dictionary<string, GroupActivity> _groups = [];

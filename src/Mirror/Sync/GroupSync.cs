@@ -9,8 +9,10 @@ using GroupOffsets = System.Collections.Generic.Dictionary<
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Brings the offsets and configs of a source's groups here, once. The coordinator rejects the offsets of a
-/// group that has members here or has committed on the topic here, so no check can come too late.</summary>
+/// <summary>The step of a <c>MirrorSync</c> round that copies the offsets and configs of the source's groups to this
+/// cluster. A group that has moved here must keep its own offsets. The coordinator decides that, and rejects a copy if
+/// the group has members here or has committed on the topic here. A check in this class could be outdated by the time
+/// of the commit.</summary>
 internal sealed class GroupSync(SyncRound round, GroupSchedule schedule)
 {
     private const int ParallelGroups = 32;
@@ -138,7 +140,8 @@ internal sealed class GroupSync(SyncRound round, GroupSchedule schedule)
         return errors.FirstOrDefault(one => one != ErrorCode.None && one != error, error);
     }
 
-    /// <summary>Commits "no offset" as a copy, so that the coordinator protects a group that has moved.</summary>
+    /// <summary>Deletes the copied offsets that the source has deleted. It commits the offset -1 as a copy, so that the
+    /// coordinator can reject it for a group that has moved here.</summary>
     private async Task RemoveDeletedAsync(List<CopiedGroup> copied, Dictionary<string, GroupOffsets> source)
     {
         foreach ((string id, int coordinator, GroupOffsets offsets) in copied.ExceptBy(_unread, one => one.Id))

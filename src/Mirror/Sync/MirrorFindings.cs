@@ -4,8 +4,9 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>The defects of a mirror that no waiting mends. They count until an operator accepts them, so the health,
-/// the status and the plan all read them here.</summary>
+/// <summary>The defects of a mirror that do not end by waiting, such as records that the source deleted before they
+/// were copied. They are reported until an operator accepts them. The health, the status and the plan of a switch all
+/// read them here.</summary>
 internal sealed class MirrorFindings(MetadataImage image, string mirror)
 {
     private const string SharedIdsNote = "accepted-ids";
@@ -57,7 +58,8 @@ internal sealed class MirrorFindings(MetadataImage image, string mirror)
         await store.SetNotesAsync(mirror, [new(SharedIdsNote, MirrorsWithSameIds())]);
     }
 
-    // Release 0.2 gave all mirrors one range, and the ids in a log cannot be changed afterwards.
+    // Returns the mirrors of other sources that shift producer ids by the same amount as this one, or null. Release 0.2
+    // used one shift for all mirrors, and the ids in a log cannot be changed afterwards.
     private string? MirrorsWithSameIds()
     {
         string[] others =

@@ -7,8 +7,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Finds what a mirror's copies lack from the stored state alone, as items of a plan. A failover needs
-/// that, because it cannot ask the source.</summary>
+/// <summary>Finds what a mirror's copies lack, as items of the plan that a promotion or a failover shows. It uses only
+/// the stored state, because a failover cannot ask the source.</summary>
 internal static class MirrorGaps
 {
     public const string CheckChoice =
@@ -67,7 +67,8 @@ internal static class MirrorGaps
     /// <summary>Keeps the findings of a plan for a failover, which cannot ask the source.</summary>
     public static Task StoreAsync(CopyPlan plan, KafkaNode node, string mirror)
     {
-        // Each round renews the notes about missing topics, and the room matters only before the copy.
+        // Leave out lost topics, because each round renews their notes, and a lack of disk space, which matters only
+        // before the copy.
         List<PlanItem> items =
         [
             .. plan.Named.Where(item => item is not

@@ -10,8 +10,8 @@ using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Reads both clusters of a mirror for its plan, and changes nothing. A part that cannot be read is named.
-/// </summary>
+/// <summary>Reads both clusters of a mirror for its plan: the list of what is copied, left out or lost
+/// (<c>CopyPlan</c>). It changes nothing. A part that cannot be read becomes an item of the plan.</summary>
 internal sealed class MirrorSurvey(SyncRound round)
 {
     private readonly List<PlanItem> _gaps = [];

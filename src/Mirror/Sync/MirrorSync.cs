@@ -225,8 +225,8 @@ internal sealed partial class MirrorSync(
                 return null;
             }
 
-            // Each change of a warning is a record of the metadata log. So an outage gets one only in its second
-            // round, and keeps its words.
+            // Each change of a warning is a record in the metadata log. So an outage gets a warning only in its second
+            // round, and the text stays the same while it lasts.
             MirrorException? earlier = _errors.GetValueOrDefault(name);
             bool isOutage = ErrorCodes.IsRetriable(error.Error);
             _errors[name] = isOutage && earlier?.Error == error.Error ? earlier : error;
@@ -245,7 +245,7 @@ internal sealed partial class MirrorSync(
     {
         Promoted = promoted,
 
-        // After a failure, a topic may have missed its round.
+        // After a failure, read all topics, because some may have missed their turn.
         Rotation = promoted is null && _rounds > 1 && !_errors.ContainsKey("topics") ? new(_rounds) : default,
     };
 

@@ -9,7 +9,8 @@ using GroupOffsets = System.Collections.Generic.Dictionary<
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Finds what the switch of some topics means for the applications that use them.</summary>
+/// <summary>Finds the warnings about applications for the plan of a promotion or a failover: groups that may process
+/// records again, and transactional producers, whose ids are not copied.</summary>
 internal sealed class SwitchedApplications(KafkaNode node, IReadOnlySet<string> topics)
 {
     private readonly LocalCluster _local = new(node);
@@ -22,7 +23,8 @@ internal sealed class SwitchedApplications(KafkaNode node, IReadOnlySet<string> 
            select (new TopicPartition(topic.Name, partition.Key), partition.Value.Leader),
     ];
 
-    /// <summary>Takes each group for running, because the source cannot be asked. It never fails.</summary>
+    /// <summary>Returns the warnings for a failover. Each group counts as running, because the source cannot be asked.
+    /// An error becomes a warning too.</summary>
     public async Task<List<PlanItem>> AtFailoverAsync()
     {
         try

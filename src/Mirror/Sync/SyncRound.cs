@@ -11,7 +11,8 @@ using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataRespon
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>The parts that the steps of one round share.</summary>
+/// <summary>What the steps of one round of <c>MirrorSync</c> share: the two clusters, the mirror and its
+/// notes.</summary>
 internal sealed record SyncRound(
     KafkaNode Node, MirrorDefinition Mirror, TopicPattern Pattern, SourceReader Source, LocalCluster Local,
     MirrorNotes Notes, CancellationToken Cancellation)

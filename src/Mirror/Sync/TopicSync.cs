@@ -13,7 +13,8 @@ using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataRespon
 
 namespace KRaftSharp.Mirror.Sync;
 
-/// <summary>Brings the new topics, new partitions and configs of a source here, once.</summary>
+/// <summary>The step of a <c>MirrorSync</c> round that copies the source's new topics, new partitions and topic configs
+/// to this cluster.</summary>
 internal sealed class TopicSync(SyncRound round)
 {
     // The controller takes 10,000 records in a request. A topic has about 40 for itself and its configs.

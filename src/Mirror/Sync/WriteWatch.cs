@@ -35,7 +35,7 @@ internal sealed class WriteWatch(TimeProvider time)
             (_ends, _quietSinceMs) = (ends, time.MonotonicMs());
         }
 
-        // The plan names a topic that can have no copy.
+        // Ignore a topic that the mirror cannot create. The plan already names it as lost.
         var blocked = new MirrorNotes(round.Node.Image.Mirrors, round.Mirror.Name).Of(MirrorNotes.Blocked);
         foreach ((TopicPartition partition, End end) in ends)
         {

@@ -151,7 +151,8 @@ internal sealed class TierManager : IDisposable
         PartitionLog log = partition.Log;
         if (SegmentsOf(partition) is { } listed && _led.GetValueOrDefault(partition)?.Expiry.IsDeletingCopies != true)
         {
-            // A segment that is partly of a lost branch holds its records too, but the leader copies them again.
+            // A copy of which an unclean election has replaced a part still holds the other records, so a follower may
+            // rely on it. The leader may not, because it must upload those records again.
             RemoteHistory history = listed.In(log.Epochs.Entries, log.LogEndOffset);
             long start = log.LocalStartOffset;
             long end = partition.View.IsLeader ? history.CopiedEnd(start) : history.ReadableEnd(start);

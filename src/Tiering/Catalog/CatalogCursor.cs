@@ -2,8 +2,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tiering.Catalog;
 
-/// <summary>One pass through a partition of the catalog's topic. A pass that must start again gets a new cursor.
-/// </summary>
+/// <summary>A broker's position in one partition of <c>__remote_log_metadata</c>, the topic of the
+/// <c>RemoteCatalog</c>. If the broker must read the partition again from its start, it makes a new cursor.</summary>
 /// <remarks><see cref="CatalogState"/> changes it. Any thread can read it.</remarks>
 internal sealed class CatalogCursor(Uuid topicId, int partition, CatalogPosition start)
 {
@@ -29,7 +29,8 @@ internal sealed class CatalogCursor(Uuid topicId, int partition, CatalogPosition
     /// <summary>True if the topic has lost records that this node had read.</summary>
     public bool FollowsLoss { get; init; }
 
-    /// <summary>True once the leader has responded at this position. A snapshot's position may be in no log.</summary>
+    /// <summary>True once the leader has responded to a fetch at this position. A position from a snapshot is not
+    /// confirmed, because the topic may have lost those records.</summary>
     public bool IsConfirmed => _isConfirmed;
 
     /// <summary>True once the cursor has been at the end of the partition.</summary>

@@ -79,7 +79,8 @@ internal sealed class CatalogLoader
             return false;
         }
 
-        // A fetch shows no reliable end: a new leader's high watermark can be behind. It fails this call (KIP-207).
+        // Ask ListOffsets for the end. A fetch would not do, because a new leader's high watermark can be behind. Such
+        // a leader rejects ListOffsets until it has caught up (KIP-207).
         (ErrorCode error, long end) = await topic.FindOffsetAsync(home, PeerMessages.Latest);
         while (error == ErrorCode.None && cursor.Changes.Next is var changed && _state.IsCurrent(cursor))
         {

@@ -30,7 +30,8 @@ internal sealed class CatalogState(int partitionCount)
     /// <summary>The lists that have segments, by topic id and partition.</summary>
     public IEnumerable<RemoteSegmentList> Lists => Sorted(_lists.Values);
 
-    /// <summary>Returns the partition of the catalog's topic that has the records of a user's partition.</summary>
+    /// <summary>Returns the home of a user's partition: the partition of the catalog's topic that has the records about
+    /// its segments.</summary>
     public int HomeOf(Uuid topicId, int partition) =>
         CoordinatorPartition.OfRemoteLog(topicId, partition, partitionCount);
 

@@ -58,7 +58,8 @@ internal sealed class SnapshotFile(CatalogServices services, CatalogState state)
         }
     }
 
-    /// <summary>Saves if the new records are a tenth of the segments, so that each record costs the same.</summary>
+    /// <summary>Saves when the records since the last save number a tenth of the segments, and at least 1,000. The cost
+    /// for each record then stays the same however large the catalog is.</summary>
     public void SaveIfDue()
     {
         if (IsDue() && _lock.TryEnter())

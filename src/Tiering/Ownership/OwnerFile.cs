@@ -4,11 +4,12 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Tiering.Ownership;
 
-/// <summary>The last thing that a broker knew of a store's owner.</summary>
+/// <summary>What a broker last knew about the owner of its store. <c>StoreTenure</c> explains the tokens, and
+/// <c>CatalogProgress</c> the progress.</summary>
 /// <param name="IsRefused">True if it has found another cluster's token, and none of its own since.</param>
-/// <param name="Tokens">The last token of its cluster, and the one that it was about to write.</param>
-/// <param name="Progress">The highest that its cluster has shown in the store, or was about to show.</param>
-/// <param name="Incarnation">That of the broker's process, if the last token has named it.</param>
+/// <param name="Tokens">The last token of its cluster, and the token that it was about to write.</param>
+/// <param name="Progress">The highest progress that its cluster has shown in the store, or was about to show.</param>
+/// <param name="Incarnation">The id of the broker's process at that time, if the last token named it.</param>
 internal sealed record Recollection(
     bool IsRefused, IReadOnlyList<OwnerToken> Tokens, long Progress = 0, string? Incarnation = null)
 {
@@ -18,8 +19,8 @@ internal sealed record Recollection(
 
     public bool Has(OwnerToken token) => Tokens.Any(known => known.Name == token.Name);
 
-    /// <summary>Tests that a store is as the broker has left it, but for renewals by the processes of that time.
-    /// </summary>
+    /// <summary>True if the store is as the broker last saw it, or has only been renewed by brokers that knew its
+    /// process of that time.</summary>
     /// <remarks>The progress alone proves nothing, because a clone can have made as much in another store.</remarks>
     public bool Covers(OwnerToken token, long progress) =>
         progress <= Progress && (Has(token) || token.Incarnations.Contains(Incarnation));
@@ -52,7 +53,8 @@ internal sealed class OwnerFile(IStorage storage, string directory, string place
         return _current ??= Recollection.None;
     }
 
-    /// <summary>Flushes the result, because it must outlive a power loss that cuts the catalog.</summary>
+    /// <summary>Changes the recollection and flushes the file. It must outlast a power loss in which the catalog loses
+    /// its last records.</summary>
     public async Task ChangeAsync(Func<Recollection, Recollection> change)
     {
         await ReadAsync();

@@ -22,12 +22,13 @@ internal enum Standing
 /// <summary>Decides whose token a store has. <see cref="StoreTenure"/> explains the tokens.</summary>
 internal static class OwnerRule
 {
-    /// <summary>The intervals for which an earlier token must stay unchanged. A living owner needs at most two for a
-    /// renewal, also when its writer dies.</summary>
+    /// <summary>The number of intervals for which an earlier token must stay unchanged before its owner counts as
+    /// stopped. A living owner renews within two, even if the broker that wrote the token dies.</summary>
     public const int QuietIntervals = 3;
 
-    /// <summary>The intervals after which a broker that does not remember the store's state compares it with the
-    /// catalog. They can also differ in an owner, so a broker that remembers has time to go first.</summary>
+    /// <summary>The longer wait of a broker that does not remember the store's state, and so must compare the store
+    /// with the catalog. The two can differ even in the true owner, so a broker that remembers gets the time to renew
+    /// the token first.</summary>
     public const int CompareIntervals = 2 * QuietIntervals;
 
     /// <remarks>A broker's epoch is the offset of its registration. Say it has registered at offset 500, and the token
@@ -41,7 +42,8 @@ internal static class OwnerRule
             return Standing.Named;
         }
 
-        // A clone's metadata grows too, and a later start would make the owner's token look like an earlier one.
+        // A refusal lasts until a token names this broker. The metadata of a clone grows too, so after a restart the
+        // owner's token would look like an earlier one of the clone itself.
         if (past.IsRefused)
         {
             return Standing.Foreign;

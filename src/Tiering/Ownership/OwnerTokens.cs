@@ -5,8 +5,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tiering.Ownership;
 
-/// <summary>The tokens in a store, of which only the newest counts, and the notices of the uploads since.
-/// Thread-safe.</summary>
+/// <summary>Reads and writes the objects of <c>StoreTenure</c> in a store: the tokens, of which only the newest counts,
+/// and a small notice for each upload that has begun since that token. Thread-safe.</summary>
 /// <remarks>Each is an object of its own. So none needs a conditional write or replaces another, and a write that
 /// lands late changes nothing.</remarks>
 internal sealed class OwnerTokens(IObjectStore store, OwnObjects own)

@@ -4,7 +4,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tiering.Ownership;
 
-/// <summary>Compares the segments in a store with those in the catalog, by their random ids. Thread-safe.</summary>
+/// <summary>Compares the segments in a store with those in the catalog, by their random ids. <c>StoreTenure</c> uses it
+/// when the tokens do not show whose store it is. Thread-safe.</summary>
 /// <param name="exists">Tests that the metadata has a partition.</param>
 internal sealed class StoreComparison(
     IObjectStore store, string keyPrefix, IRemoteCatalog catalog, Func<RemotePartition, bool> exists,

@@ -190,7 +190,8 @@ internal sealed class StoreTenure(TenureServices services)
         (_error, _evidence, _unnamedRenewals) = (null, OtherWrites, 0);
         services.Conditions.Clear(Foreign, services.Place);
 
-        // One writer is enough, and one with older metadata would drop a newcomer.
+        // Write no token if another broker of this cluster has just written an equal one, or one from newer metadata. A
+        // token from older metadata could lack a broker that has just registered.
         if (standing == Standing.Named && (token!.MetadataEnd > broker.MetadataEnd
             || (isNew && token.Incarnations.SequenceEqual(broker.Incarnations))))
         {
@@ -237,7 +238,8 @@ internal sealed class StoreTenure(TenureServices services)
         return Refusal($"{reason}. {Remedy}");
     }
 
-    // The mount point of a missing volume takes every upload, and hides them all when the volume is back.
+    // Refuses a store that has no token and none of this cluster's segments. It may be the mount point of a missing
+    // volume, which would take every upload, and hide them all when the volume is back.
     private async Task RequireCopiesAsync(Standing standing)
     {
         if (standing == Standing.Unclaimed && await services.LacksAllCopiesAsync())
@@ -262,7 +264,8 @@ internal sealed class StoreTenure(TenureServices services)
             Incarnations = broker.Incarnations,
             Origin = token?.Origin is [_, ..] origin ? origin : $"{broker.Incarnation}.{broker.MetadataEnd}",
 
-            // It falls after a takeover or a loss in the catalog, but not because this broker reads slowly.
+            // The progress may fall after a takeover or a loss in the catalog. But while this broker is still reading
+            // the catalog, it keeps the stored value.
             Progress = services.Progress.IsBehind(listing.Progress) is null
                 ? listing.Progress
                 : services.Progress.Current,
@@ -274,7 +277,8 @@ internal sealed class StoreTenure(TenureServices services)
         }
         catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Full)
         {
-            // Only deletions make room.
+            // A full store takes no new token, and only deletions can free space. So the broker may go on under the old
+            // token.
             (_unrenewed, _isHeld) = (NameOf(token), true);
             throw;
         }

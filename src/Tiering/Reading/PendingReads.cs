@@ -14,10 +14,12 @@ internal sealed class PendingReads(
     /// <summary>The time for which a result or a queued read waits for a fetch.</summary>
     public const long MaxUnclaimedMs = 30_000;
 
-    /// <summary>That time for an error, which may be over, and for a result whose memory others need.</summary>
+    /// <summary>The shorter wait for an error, whose cause may be over by now, and for a result while other reads wait
+    /// for its memory.</summary>
     public const long BriefUnclaimedMs = 2_000;
 
-    // A first batch can be far larger than the size that its fetch names.
+    // The limit for the reads that run or hold a result. The memory alone is no sufficient limit, because a first batch
+    // can be far larger than the size that its fetch asks for.
     private const int MaxReads = 256;
 
     private readonly Lock _gate = new();

@@ -34,7 +34,8 @@ internal static class ExpiryRule
         return start;
     }
 
-    /// <summary>Returns the first offset that is on the disk or in a finished segment of any branch.</summary>
+    /// <summary>Returns the first offset that is on the disk or in a finished segment, even one that an unclean
+    /// election has replaced.</summary>
     /// <remarks>It is above the log start if a former leader has expired segments, and this replica did not learn it.
     /// </remarks>
     public static long FirstStoredOffset(TieredLogView log)

@@ -10,7 +10,8 @@ internal static class OrphanRule
     /// <summary>The time after which no upload is still running.</summary>
     public static readonly TimeSpan MaxUploadTime = TimeSpan.FromDays(1);
 
-    /// <summary>The time for which the mark of a deletion stays, so that late uploads are deleted too.</summary>
+    /// <summary>The time for which the mark of a deleted topic (<c>DeletionProofs</c>) stays in the store, so that
+    /// uploads which arrive late are deleted too.</summary>
     public static readonly TimeSpan MarkLifetime = TimeSpan.FromDays(7);
 
     private const int ObjectsPerSegment = 3;
@@ -21,8 +22,8 @@ internal static class OrphanRule
     public static bool IsFragment(int objectCount, TimeSpan age) =>
         objectCount < ObjectsPerSegment && age > MaxUploadTime;
 
-    /// <summary>Tests that each record of a whole segment was deleted, or has a listed copy of the same lineage.
-    /// </summary>
+    /// <summary>True if each record of a complete segment is below the log start, or is in a listed segment with the
+    /// same leader epochs.</summary>
     public static bool IsReplaced(RemoteSegment segment, RemoteSegmentList listed, long logStartOffset) =>
         listed.In(segment.Epochs, segment.EndOffset + 1).ReadableEnd(Math.Max(segment.StartOffset, logStartOffset))
         > segment.EndOffset;

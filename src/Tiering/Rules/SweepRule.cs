@@ -1,6 +1,7 @@
 namespace KRaftSharp.Tiering.Rules;
 
-/// <summary>Decides in which rounds a listing of the store is compared with the catalog.</summary>
+/// <summary>Decides in which rounds of <c>TierManager</c> the store is listed and compared with the catalog, by
+/// <c>OrphanSweep</c> and <c>CopyWatch</c>.</summary>
 internal static class SweepRule
 {
     // Ten minutes and six hours, at the default interval.

@@ -8,6 +8,7 @@ internal enum TieringState
     /// <summary>A user has asked to delete the objects (KIP-950).</summary>
     SwitchedOff,
 
-    /// <summary>The topic is not tiered, and nothing shows that a user has switched it off.</summary>
+    /// <summary>The topic is not tiered, and nothing shows that a user has switched that off. The config may have been
+    /// lost with the metadata, so the objects stay (<c>HoldRule</c>).</summary>
     Lost,
 }

@@ -6,12 +6,14 @@ internal enum StrayKind
     /// <summary>The metadata lacks their topic or partition.</summary>
     Unknown,
 
-    /// <summary>The metadata had lost the tiering or the retention of their partition.</summary>
+    /// <summary>Their partition has a hold, because the metadata had lost its tiering or its retention
+    /// (<c>HoldRule</c>).</summary>
     Held,
 
     /// <summary>The catalog lacks their segments.</summary>
     Unlisted,
 }
 
-/// <summary>A topic with objects in the store that are kept, because they may be the only copy.</summary>
+/// <summary>A topic with orphaned objects in the store. They are kept, because they may be the only copy of their
+/// records.</summary>
 internal sealed record RemoteStray(string Topic, StrayKind Kind);

@@ -12,7 +12,8 @@ internal enum TierCounter
     DeleteRequests,
     DeleteErrors,
 
-    /// <summary>The starts of a follower from the tier.</summary>
+    /// <summary>The attempts of followers to continue their logs after a remote segment
+    /// (<c>FollowerStart</c>).</summary>
     BuildStateRequests,
     BuildStateErrors,
 }

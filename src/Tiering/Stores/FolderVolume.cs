@@ -34,7 +34,8 @@ internal sealed class FolderVolume(string folder, string expectedTable, string m
         }
     }
 
-    // A folder with files is in use, whatever an old line says. Behind a link, the volume has another name.
+    // True if the folder is missing or empty, and no link leads to it. A folder with files is in use, whatever an
+    // outdated line of the table says. Behind a link, the tables would name the volume by another path.
     private bool IsBare()
     {
         try

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tiering.Stores;
 
-/// <summary>The store of a node, with its trial at the start.</summary>
+/// <summary>The object store of a node, with its connection test at the start (<c>StoreTrial</c>).</summary>
 /// <remarks>A store that has never passed the trial on this node must pass it before the node joins: its config is
 /// probably wrong. One that has passed is not waited for, so a node restarts and takes writes while it is down.
 /// </remarks>

@@ -87,7 +87,7 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
         }
     }
 
-    // A start takes every folder in a log directory for a partition.
+    // Refuses a store inside a log directory, because a start takes every folder there for a partition.
     private static void CheckFolder(NodeConfig config, StoreAddress? address)
     {
         if (address is { Kind: StoreKind.Folder } && config.LogDirectories.Append(config.MetadataDirectory)

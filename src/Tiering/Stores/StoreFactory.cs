@@ -34,7 +34,8 @@ public sealed class StoreFactory(Func<StoreAddress, IObjectStore>? openCloud = n
         };
     }
 
-    // A network folder that hangs must not take the threads of the pool, which serve the producers.
+    // Runs a file operation on a thread of its own. A network folder that hangs must not take the threads of the pool,
+    // which serve the producers.
     private static async Task RunAsync(SemaphoreSlim threads, Action work, CancellationToken cancellation)
     {
         // The caller may be a socket thread, which would wait until the new thread runs, and then lose its core to it.

@@ -11,7 +11,8 @@ internal sealed class WatchedStore(IObjectStore inner, TimeProvider time) : Stor
     private const long BytesPerMs = 1000;
     private const long MsPerKey = 20;
 
-    // A store that is nearly full still takes small objects.
+    // The time for which only a write of the same size or more clears the error that the store is full. A nearly full
+    // store still takes small objects.
     private const long LargeWriteMemoryMs = 120_000;
 
     private readonly Lock _gate = new();
@@ -106,7 +107,8 @@ internal sealed class WatchedStore(IObjectStore inner, TimeProvider time) : Stor
 
     private sealed record Failure(StoreFault Fault, string Message, long Size, long AtMs);
 
-    // No record, because two calls with equal values are still two.
+    // A call in flight. It is a class and not a C# record, because two calls with equal values must be two entries of
+    // the set.
     private sealed class Call(StoreCall kind, string key, long size, long startMs)
     {
         public StoreCall Kind => kind;

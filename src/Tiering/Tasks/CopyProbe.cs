@@ -4,7 +4,9 @@ using KRaftSharp.Log.Remote.Layout;
 
 namespace KRaftSharp.Tiering.Tasks;
 
-/// <summary>Looks whether the store has the copies that the catalog lists. Thread-safe.</summary>
+/// <summary>Checks that the store has the objects of a segment that the catalog lists as copied. <c>CopyWatch</c> calls
+/// it before a local segment is dropped, and other tasks before they delete another copy of the same records.
+/// Thread-safe.</summary>
 internal sealed class CopyProbe(TierServices services)
 {
     private readonly ConcurrentDictionary<int, bool> _seenBrokers = new();

@@ -4,8 +4,8 @@ using KRaftSharp.Tiering.Rules;
 
 namespace KRaftSharp.Tiering.Tasks;
 
-/// <summary>Uploads the records of missing copies again from one replica, and then deletes those copies. One run at a
-/// time.</summary>
+/// <summary>Uploads a replica's local segments again if <c>CopyWatch</c> has found their copies missing in the store,
+/// and then removes the missing copies from the catalog. One run at a time.</summary>
 /// <remarks>A follower does it too, because its leader may have dropped the segment.</remarks>
 internal sealed class CopyRepair(
     Partition partition, int brokerId, CopyWatch watch, CopyProbe probe, SegmentCopier copier, SegmentRemover remover,
@@ -31,7 +31,8 @@ internal sealed class CopyRepair(
                 continue;
             }
 
-            // A part of the records would not do: readers meet the missing copy for as long as it is listed.
+            // Repair a copy only if all its records can be replaced. Otherwise it must stay in the catalog, and readers
+            // would still meet it.
             (long start, long end) = (Math.Max(range.StartOffset, log.StartOffset), range.EndOffset + 1);
             if (others.ReadableEnd(start) >= Math.Min(end, log.LocalStartOffset) && await TryReplaceAsync(start, end))
             {
@@ -40,7 +41,9 @@ internal sealed class CopyRepair(
         }
     }
 
-    // Only a current leader knows that the part of a segment which its log lacks is a lost branch.
+    // True if this replica may replace the copy now. A follower waits for its turn, and replaces only a copy that
+    // agrees wholly with its log. Only a current leader knows that the part which its log lacks was replaced in an
+    // unclean election.
     private bool IsDue(MissingCopy missing, RemoteRange range, TieredLogView log) =>
         log.Segments.Find(missing.Segment.Id)?.State == RemoteSegmentState.CopyFinished
         && range.EndOffset >= log.StartOffset

@@ -71,7 +71,8 @@ internal sealed class CopyWatch(
     public Task<TieredLogView?> ViewAsync() => services.OnStrandAsync(partition, View);
 
     /// <summary>One run at a time, in each round.</summary>
-    /// <param name="breaks">The count of <see cref="StoreGate.Breaks"/>. After one, any copy can be missing.</param>
+    /// <param name="breaks">The value of <see cref="StoreGate.Breaks"/>. If it has changed, the store was replaced or
+    /// set back, and any copy can be missing.</param>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
     public async Task RunAsync(int breaks)
     {

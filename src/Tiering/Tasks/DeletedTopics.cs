@@ -8,13 +8,14 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Tiering.Tasks;
 
-/// <summary>Handles the partitions in the store that the metadata lacks: deletes those with a proof of their deletion,
-/// and reports the others as strays. One run at a time.</summary>
+/// <summary>Handles the partitions that have objects in the store and that the metadata lacks. It deletes those whose
+/// deletion is proven (<c>DeletionProofs</c>), and reports the others as orphaned. One run at a time.</summary>
 /// <remarks>The catalog is the list of this work, so it needs no replica and survives every crash. The leader of the
 /// catalog's partition does it.</remarks>
 internal sealed class DeletedTopics(TierServices services, SegmentRemover remover, DeletionProofs proofs)
 {
-    // That leader can be a Kafka broker, which does not do this work.
+    // After this time any broker does the work, because the leader of the catalog's partition can be a Kafka broker,
+    // which does not.
     private const long TakeOverMs = 5 * 60_000;
 
     private readonly ConcurrentQueue<RemotePartition> _reported = [];

@@ -16,10 +16,12 @@ namespace KRaftSharp.Tiering.Tasks;
 internal sealed class LogDescriber(
     Partition partition, TierServices services, StoreGate gate, DeletionProofs proofs, CancellationToken cancellation)
 {
-    // Each write costs money, and the end of a log changes all the time.
+    // The rounds between two writes if only the log end has changed. It changes all the time, and each write costs
+    // money.
     private const int RoundsPerEnd = 10;
 
-    // A late write of a former leader can replace a newer description.
+    // The rounds after which an unchanged description is written again, because a late write of a former leader can
+    // have replaced it.
     private const int RoundsPerRefresh = 720;
 
     private readonly RemotePartition _name =

@@ -156,7 +156,8 @@ internal sealed class OrphanSweep(
             : null;
     }
 
-    // The leader cannot do it, because the catalog shows it no segments.
+    // Puts a hold on a partition whose tiering the metadata has lost (HoldRule). Its leader would not do that, because
+    // the catalog shows it no segments.
     private async Task HoldIfLostAsync(RemotePartition partition)
     {
         if (!await services.Own.IsHeldAsync(partition, services.Stopping)

@@ -18,7 +18,8 @@ internal sealed class RemoteExpiry(
 {
     private volatile PartitionTier _measures = new(partition.TopicPartition);
 
-    // Chosen while tiering was off. Their deletion may take effect at any time, even if it is on again.
+    // The segments that were chosen for deletion while the topic's tiering was off. Their deletion may take effect at
+    // any time, even if tiering is on again.
     private volatile RemoteSegment[] _condemned = [];
 
     /// <summary>The deletion lag at the last run. Any thread.</summary>
@@ -101,8 +102,8 @@ internal sealed class RemoteExpiry(
         }
     }
 
-    /// <summary>Keeps an unfinished copy while the store lacks one that replaces it. It may be that one's repair.
-    /// </summary>
+    /// <summary>Returns the segments that may really be deleted. An unfinished copy stays if the store lacks a finished
+    /// copy of its records, because it may be the upload that repairs that one.</summary>
     private async Task<List<RemoteSegment>> ConfirmAsync(List<RemoteSegment> unneeded, TieredLogView log)
     {
         List<RemoteSegment> confirmed = [];

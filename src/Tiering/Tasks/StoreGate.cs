@@ -5,8 +5,9 @@ using KRaftSharp.Tiering.Ownership;
 
 namespace KRaftSharp.Tiering.Tasks;
 
-/// <summary>The store as the tasks see it: it passes a change only while this cluster owns the store. Thread-safe.
-/// </summary>
+/// <summary>The store as the tasks of <c>TierManager</c> see it. It passes a write or a deletion only while this
+/// cluster owns the store: the prefix has this cluster's ids (<c>PrefixClaim</c>), and no clone of the cluster uses it
+/// (<c>StoreTenure</c>). Thread-safe.</summary>
 internal sealed class StoreGate(IObjectStore store, PrefixClaim claim, StoreTenure tenure) : StoreWrapper(store)
 {
     /// <summary>The reason why the store is another cluster's, or null.</summary>

@@ -4,7 +4,8 @@ using KRaftSharp.Tiering.Status;
 
 namespace KRaftSharp.Tiering.Tasks;
 
-/// <summary>Work that each round starts, unless it is still running. It keeps its last error. Thread-safe.</summary>
+/// <summary>A task that each round of <c>TierManager</c> starts, unless it is still running. It keeps its last error.
+/// Thread-safe.</summary>
 /// <param name="name">The subject of a report, such as "orders-0: copying".</param>
 internal sealed class TierJob(string name, Func<Task> work, TierServices services, StoreGate gate)
 {

@@ -22,6 +22,7 @@
 #   silence      failover after SIGSTOP, and none under load with short stops
 #   tail         p99.9 while segments roll, the cleaner or a search runs, a group rebalances, a node restarts
 #   tiered       tiered storage: cold reads, a producer beside them, a new replica, the start with many segments
+#   validation   the CPU time for each record of a topic that validates schemas
 #   load         the load generator alone, against any Kafka address
 # If KRAFTSHARP_KAFKA_HOME names a directory of Apache Kafka 4, Kafka is measured in the same run.
 set -euo pipefail

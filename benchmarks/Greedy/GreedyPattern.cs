@@ -11,6 +11,10 @@ internal sealed record GreedyPattern(string Name, int Connections, Func<byte[]> 
     public const string WideTopic = "wide";
     public const string GzipTopic = "gzip";
     public const string StoredTopic = "stored";
+    public const string ValidatedTopic = "validated";
+
+    /// <summary>The schema of that topic. Its pattern takes twice as long for each further letter of a text.</summary>
+    public const string CostlySchema = """{"pattern":"^(a+)+$"}""";
     public const int WidePartitions = 200;
 
     public bool ReadsResponses { get; init; } = true;
@@ -39,9 +43,12 @@ internal sealed record GreedyPattern(string Name, int Connections, Func<byte[]> 
         new("oversized", 10, static () => ListOffsets(WideTopic, partitions: 8_000_000, timestamp: -1)),
         new("stalled", 10, static () => Produce(WideTopic, 0, new byte[95 << 20])[..^1]) { Stalls = true },
         new("recompress", 8, static () => Produce(GzipTopic, 0, Batch(200 << 20, CompressionCodec.Zstd))),
+        new("schema", 8, static () => Produce(ValidatedTopic, 0, Batch(CostlyText.ToArray()))),
         new("by-time", 8, static () => ListOffsets(StoredTopic, partitions: 1, timestamp: 0, times: 1000)),
         new("fetch", 100, static () => Fetch(WidePartitions, times: 20)) { ReadsResponses = false },
     ];
+
+    private static ReadOnlySpan<byte> CostlyText => "\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\""u8;
 
     public static byte[] Encode(IApiMessage request, short version, int times = 1)
     {
@@ -55,10 +62,13 @@ internal sealed record GreedyPattern(string Name, int Connections, Func<byte[]> 
         return bytes;
     }
 
-    public static byte[] Batch(int valueBytes, CompressionCodec codec = CompressionCodec.None)
+    public static byte[] Batch(int valueBytes, CompressionCodec codec = CompressionCodec.None) =>
+        Batch(new byte[valueBytes], codec);
+
+    public static byte[] Batch(byte[] value, CompressionCodec codec = CompressionCodec.None)
     {
         using RecordBatchBuilder builder = new(new RecordBatchOptions { Compression = codec });
-        builder.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), null, new byte[valueBytes]);
+        builder.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), null, value);
         return builder.Build().ToArray();
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Messages;
 using static KRaftSharp.Benchmarks.Greedy.ProducerProbe;
@@ -29,7 +30,8 @@ internal sealed class GreedyRun(CappedNode node)
         using CappedNode node = new(heapMegabytes: 768);
         try
         {
-            await node.StartAsync(args[0].Split(' ', StringSplitOptions.RemoveEmptyEntries));
+            await node.StartAsync(args[0].Split(' ', StringSplitOptions.RemoveEmptyEntries), servesHttp: true);
+            await RegisterCostlySchemaAsync(node.RegistryPort);
             return new GreedyRun(node).Compare(patterns, (double)seconds / patterns.Length) ? 0 : 1;
         }
         catch (Exception error) when (error is IOException or SocketException or TimeoutException)
@@ -37,6 +39,16 @@ internal sealed class GreedyRun(CappedNode node)
             Console.WriteLine($"FAILED: {error.Message}");
             return 1;
         }
+    }
+
+    private static async Task RegisterCostlySchemaAsync(int port)
+    {
+        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
+        JsonObject body = new() { ["schemaType"] = "JSON", ["schema"] = GreedyPattern.CostlySchema };
+        using StringContent content = new(body.ToJsonString(), null, "application/json");
+        using HttpResponseMessage response = await http.PostAsync(
+            new Uri($"http://127.0.0.1:{port}/subjects/{GreedyPattern.ValidatedTopic}-value/versions"), content);
+        response.EnsureSuccessStatusCode();
     }
 
     private bool Compare(GreedyPattern[] patterns, double seconds)
@@ -104,7 +116,11 @@ internal sealed class GreedyRun(CappedNode node)
     private void CreateTopics()
     {
         CreateTopicsRequest request = new() { TimeoutMs = 60_000 };
-        string[] names = [GreedyPattern.WideTopic, GreedyPattern.GzipTopic, GreedyPattern.StoredTopic, "polite"];
+        string[] names =
+        [
+            GreedyPattern.WideTopic, GreedyPattern.GzipTopic, GreedyPattern.ValidatedTopic, GreedyPattern.StoredTopic,
+            "polite",
+        ];
         foreach (string name in names.Concat(Enumerable.Range(0, 2000).Select(static i => $"idle-{i}")).Append(Topic))
         {
             request.Topics.Add(new() { Name = name, NumPartitions = 1, ReplicationFactor = 1 });
@@ -112,6 +128,7 @@ internal sealed class GreedyRun(CappedNode node)
 
         request.Topics[0].NumPartitions = GreedyPattern.WidePartitions;
         request.Topics[1].Configs.Add(new() { Name = "compression.type", Value = "gzip" });
+        request.Topics[2].Configs.Add(new() { Name = "kraftsharp.schema.validation", Value = "payload" });
         using Socket socket = node.Connect();
         Call(socket, GreedyPattern.Encode(request, 4), new byte[1 << 20]);
         Fill(socket, Topic, 0, GreedyPattern.Batch(1));

@@ -141,6 +141,13 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
     private static string ConfigOf(string? subject) =>
         subject is null ? "config" : $"config/{Uri.EscapeDataString(subject)}";
 
+    /// <summary>Lists the topics that validate their records with a subject. Only our registry has this
+    /// route.</summary>
+    internal async Task<IReadOnlyList<string>> ListEnforcingTopicsAsync(
+        string subject, CancellationToken cancellation) =>
+        [.. (await GetAsync<List<object?>>($"{PathOf(subject)}/topics", cancellation).ConfigureAwait(false))
+            .OfType<string>()];
+
     private static List<int> Numbers(object json) =>
         (json as List<object?> ?? [json]).ConvertAll(number => (int)((JsonNumber)number!).Value);
 

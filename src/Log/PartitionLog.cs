@@ -277,6 +277,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>True if this log checks the producer's sequence numbers. On the owner's strand.</summary>
     public bool KnowsSequence(long producerId, short epoch) => _state.Producers.KnowsSequence(producerId, epoch);
 
+    /// <summary>True if a producer's batch is the retry of one that this log has. On the owner's strand.</summary>
+    public bool IsDuplicate(ReadOnlySpan<byte> batch) => _state.Producers.IsDuplicate(ProducerHeader.Of(batch));
+
     /// <summary>True if the producer has an open transaction in this log. On the owner's strand.</summary>
     public bool HasOpenTransaction(long producerId, short epoch) =>
         _state.Producers.HasOpenTransaction(producerId, epoch);

@@ -68,6 +68,16 @@ public sealed class CopiedConfigs
             copy.Add(entry, here.Of(ConfigResourceType.Topic, entry.Name), maxInSync);
         }
 
+        // With another subject name strategy than the original's, the copy would refuse its producers' records.
+        if (copy.Skipped.Exists(one => SchemaValidation.IsKey(one.Split('=')[0])))
+        {
+            foreach (string key in copy.Values.Keys.Where(SchemaValidation.IsKey).ToList())
+            {
+                copy.Differing[key] = copy.Values[key];
+                copy.Values.Remove(key);
+            }
+        }
+
         return copy;
     }
 

@@ -104,6 +104,25 @@ public sealed class RegistryNode(
         return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, _buffers) { IsCurrent = isCurrent };
     }
 
+    /// <summary>Creates a validator that follows the loaded schemas. It never reads the log by itself.</summary>
+    public RecordValidator CreateValidator(SubjectRule rule, bool checksPayload, bool allowsPlainJson) =>
+        new(rule, checksPayload, allowsPlainJson, _loader, _cache);
+
+    /// <summary>Loads all that was committed before this call. Returns the error, or null on success.</summary>
+    public async Task<Exception?> RefreshAsync(TimeSpan? wait = null)
+    {
+        try
+        {
+            Exception? error = await _loader.RefreshAsync().WaitAsync(wait ?? ReadWait, time);
+            await Task.Yield(); // frees the loader for the next read
+            return error;
+        }
+        catch (TimeoutException)
+        {
+            return new IOException("reading it takes too long");
+        }
+    }
+
     /// <summary>Returns true if a subject has a version. It serves a warning, so it waits for the log only briefly, and
     /// then accepts the last known state.</summary>
     public async ValueTask<bool> HasSubjectAsync(string subject)
@@ -280,20 +299,6 @@ public sealed class RegistryNode(
             }
 
             await BackOffAsync(unknown, start);
-        }
-    }
-
-    private async Task<Exception?> RefreshAsync(TimeSpan? wait = null)
-    {
-        try
-        {
-            Exception? error = await _loader.RefreshAsync().WaitAsync(wait ?? ReadWait, time);
-            await Task.Yield(); // frees the loader for the next read
-            return error;
-        }
-        catch (TimeoutException)
-        {
-            return new IOException("reading it takes too long");
         }
     }
 

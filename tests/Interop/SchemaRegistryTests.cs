@@ -57,7 +57,7 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Nodes cluster) : ICl
             TimeSpan.FromMinutes(5),
             new Dictionary<string, string> { ["NODE_PATH"] = $"{Installed.SchemaClientsFolder}/node_modules" });
         await Wait.UntilAsync(() => node.IsCompleted || File.Exists(running));
-        Task killing = KillEachInTurnAsync();
+        Task killing = cluster.KillEachInTurnAsync();
         while (await Task.WhenAny(killing, Task.Delay(200)) != killing)
         {
             string field = $"net{written.Count}";
@@ -109,18 +109,6 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Nodes cluster) : ICl
             new JsonSerializer<Note>(registry).SerializeAsync(new Note(field), new(MessageComponentType.Key, field)));
     }
 
-    private async Task KillEachInTurnAsync()
-    {
-        for (int node = 1; node <= ThreeNodes.Count; node++)
-        {
-            await cluster.KillAsync(node);
-            await cluster.StartAsync(node);
-            using IAdminClient admin = cluster.CreateAdmin();
-            await Wait.UntilAsync(() => admin.GetMetadata("_schemas", Wait.Timeout).Topics[0].Partitions
-                is [{ InSyncReplicas.Length: ThreeNodes.Count }]);
-        }
-    }
-
     public sealed record Note(string Text);
 
     public sealed class Nodes : ThreeNodes
@@ -128,6 +116,18 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Nodes cluster) : ICl
         public string Urls => string.Join(',', Enumerable.Range(1, Count).Select(id => UrlOf($"{id}")));
 
         protected override string Configs => $"schema.registry.listeners={UrlOf("{id}")}\n";
+
+        public async Task KillEachInTurnAsync()
+        {
+            for (int node = 1; node <= Count; node++)
+            {
+                await KillAsync(node);
+                await StartAsync(node);
+                using IAdminClient admin = CreateAdmin();
+                await Wait.UntilAsync(() => admin.GetMetadata(Wait.Timeout).Topics.TrueForAll(
+                    topic => topic.Partitions.TrueForAll(partition => partition.InSyncReplicas.Length == Count)));
+            }
+        }
 
         private string UrlOf(string id) => $"http://127.0.0.{id}:{SparePort}";
     }

@@ -50,8 +50,8 @@ internal sealed class BrokerApis(
     public static bool IsForwarded(ApiKey key) =>
         ForwardedApis.Contains(key) || CommonApis.AclChanges.Contains(key) || CommonApis.TokenChanges.Contains(key);
 
-    public void AddRecords(PartitionVerifier verifier, ClientQuotas quotas) => Table
-        .Add(ApiKey.Produce, new ProduceHandler(replicas, new TransactionalProduce(verifier)), mayOverlap: true)
+    public void AddRecords(ProduceHandler produce, ClientQuotas quotas) => Table
+        .Add(ApiKey.Produce, produce, mayOverlap: true)
         .Add(ApiKey.Fetch, new FetchHandler(replicas, quotas))
         .Add(ApiKey.ListOffsets, new ListOffsetsHandler(replicas))
         .Add(ApiKey.OffsetForLeaderEpoch, new OffsetForLeaderEpochHandler(replicas))

@@ -45,9 +45,8 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
     /// <summary>The name part of <see cref="Principal"/>, used for quotas.</summary>
     public string User { get; private set; } = Anonymous;
 
-    /// <summary>Completes when the transactional batches of all earlier Produce requests are queued or rejected. A
-    /// later request waits for it, so that it cannot overtake a batch whose transaction is still being
-    /// verified.</summary>
+    /// <summary>Completes when the batches of all earlier Produce requests are queued or rejected. A later request
+    /// waits for it, so that it cannot overtake a batch whose transaction or schema is still being verified.</summary>
     public Task ProducesQueued { get; set; } = Task.CompletedTask;
 
     /// <summary>The client.id of the latest request, or null.</summary>

@@ -4,6 +4,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Broker.Groups;
+using KRaftSharp.Broker.Handlers.Records;
 using KRaftSharp.Broker.Integrity;
 using KRaftSharp.Broker.Membership;
 using KRaftSharp.Broker.Network;
@@ -124,7 +125,7 @@ internal sealed class BrokerRole
 
     public BrokerServices Services => new(
         _replicas, _logs, _forwarding, _identity.IncarnationId, _core.Environment.Time, _directories.HandleError,
-        _repairs.Services);
+        _repairs.Services, Produce);
 
     public TopicCreator Creator { get; }
 
@@ -146,6 +147,8 @@ internal sealed class BrokerRole
     public long TransactionalIdCount => _transactions.Coordinator.Runtime.Count(static state => state.Known.Count);
 
     public bool IsLoadingCoordinators => _groups.IsLoading || _transactions.Coordinator.Runtime.IsLoading;
+
+    private ProduceHandler Produce => field ??= new(_replicas, new TransactionalProduce(_transactions.Verifier));
 
     /// <summary>Fixes the order in which the parts start.</summary>
     /// <exception cref="NodeConfigException">The config enables tiered storage, and no part supplies it.</exception>
@@ -218,7 +221,7 @@ internal sealed class BrokerRole
     private HandlerTable NewTable(Forwarder forwarder)
     {
         BrokerApis apis = new(_core.NewApiServices(), _replicas, forwarder, Creator);
-        apis.AddRecords(_transactions.Verifier, _quotas);
+        apis.AddRecords(Produce, _quotas);
         DynamicVariables variables = new(_core.Config, _core.Environment.NewConfigSources);
         apis.AddCluster(_core.Environment.CheckStores, variables, () => _core.Loader.Applied);
         apis.AddLogDirectories(_logs, _core.Environment.Storage, _directories.IsCordoned);

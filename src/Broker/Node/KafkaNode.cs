@@ -113,7 +113,7 @@ public sealed class KafkaNode
             _broker.Lifecycle.Announce = _silence is null ? null : _silence.Announce;
         }
 
-        PartServices services = new(_core, _userChannel, _broker?.Services);
+        PartServices services = new(_core, _userChannel, _broker?.Services, this);
         _parts = [.. parts.Select(create => create(services)).OfType<IBrokerPart>()];
         _broker?.Adopt(_parts);
         Listeners = [.. config.Listeners.Select(ServedBy)];

@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
+using SchemaValidation = KRaftSharp.Quorum.Configs.SchemaValidation;
 using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Cli.Manifests;
@@ -90,6 +91,14 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
             effects.Add(Effect.Harm(
                 $"{step.Place}: Topic '{step.Name}' loses its protection against deletion, because the file does not "
                 + $"state it. Add {TopicConfigs.DeletionProtection} to its configs, with true or false."));
+        }
+
+        string[] validating = [.. unlisted.Keys.Where(SchemaValidation.IsKey)];
+        if (validating.Length > 0 && SchemaValidation.Of(stored.ToDictionary(one => one.Key, one => one.Value)) != null)
+        {
+            effects.Add(Effect.Harm(
+                $"{step.Place}: Topic '{step.Name}' changes or loses its schema validation by values that the file "
+                + $"does not state. To keep it, add to its configs: {string.Join(", ", validating.Select(Line))}"));
         }
 
         return effects;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations.Effects;
+using SubjectRule = KRaftSharp.Registry.State.SubjectRule;
 
 namespace KRaftSharp.Cli.Subjects;
 
@@ -194,8 +195,11 @@ internal sealed class SchemasCommand(ClusterOptions options)
         {
             Description = "Remove what was deleted before. Records with these schemas become unreadable",
         };
-        Command command =
-            new("delete", "Delete a subject or version; its ids stay readable") { _subject, version, permanent };
+        Confirmation confirmation = new();
+        Command command = new("delete", "Delete a subject or version; its ids stay readable")
+        {
+            _subject, version, permanent, confirmation.Yes,
+        };
         return With(command, async (context, registry, cancellation) =>
         {
             string subject = context.Required(_subject);
@@ -205,11 +209,29 @@ internal sealed class SchemasCommand(ClusterOptions options)
                 Confirmation.Tell(context, Effect.Notice($"There is no subject '{subject}'.{question}"));
             }
 
+            string? warning = SubjectRule.WarningOfDeletion(
+                subject, await EnforcingTopicsAsync(registry, subject, cancellation), context.Value(permanent));
+            await confirmation.ReviewAsync(
+                context, warning is null ? [] : [Effect.Loss(warning)], isDryRun: false, cancellation);
             Cell versions =
                 Cell.Ids(await registry.DeleteAsync(
                     subject, context.Value(version), context.Value(permanent), cancellation));
             context.Done($"deleted {subject} version {versions.Text}", ("subject", subject), ("versions", versions));
         });
+    }
+
+    /// <summary>Returns no topics if the registry is of another product or an older release.</summary>
+    private static async Task<IReadOnlyList<string>> EnforcingTopicsAsync(
+        SchemaRegistryClient registry, string subject, CancellationToken cancellation)
+    {
+        try
+        {
+            return await registry.ListEnforcingTopicsAsync(subject, cancellation);
+        }
+        catch (SchemaRegistryException)
+        {
+            return [];
+        }
     }
 
     private Command Config()

@@ -165,6 +165,16 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
 
         List<ProducerBatch> parts = BatchSplit.Cut(batch, maxBytes, _batchOptions);
         ProducerLogMessages.BatchSplit(_logger, batch.Bytes.Length, queue.Partition, parts.Count);
+        Replace(batch, parts);
+    }
+
+    /// <summary>Replaces a rejected batch with one that lacks its invalid records.</summary>
+    public void Drop(ProducerBatch batch, Dictionary<int, BatchResult> invalid) =>
+        Replace(batch, BatchSplit.Cut(batch, int.MaxValue, _batchOptions, invalid));
+
+    private void Replace(ProducerBatch batch, List<ProducerBatch> parts)
+    {
+        PartitionQueue queue = batch.Queue;
         if (batch.Split is not null)
         {
             batch.Builder.Dispose();

@@ -8,7 +8,8 @@ namespace KRaftSharp.Client.Producer;
 /// <param name="LogAppendTimeMs">-1 unless the topic uses LogAppendTime.</param>
 internal readonly record struct BatchResult(ErrorCode Error, string? Message, long BaseOffset, long LogAppendTimeMs)
 {
-    /// <summary>The index of the record at <see cref="BaseOffset"/>; above 0 only in a split batch.</summary>
+    /// <summary>The index of a record in its batch, less its distance from <see cref="BaseOffset"/>. Above 0 only in a
+    /// split batch.</summary>
     public int FirstIndex { get; init; }
 
     /// <summary>The result of each record, if the batch was split. It overrides the other properties.</summary>

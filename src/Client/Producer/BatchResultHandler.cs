@@ -46,6 +46,11 @@ internal sealed class BatchResultHandler(
             {
                 Finish(batch, new BatchResult(ErrorCode.None, null, part.BaseOffset, part.LogAppendTimeMs));
             }
+            else if (part.ErrorCode == ErrorCode.InvalidRecord
+                && InvalidRecordsOf(batch, part) is { Count: > 0 } invalid)
+            {
+                OnInvalidRecords(batch, invalid, MessageOf(part));
+            }
             else
             {
                 isStale |= IsMetadataError(part.ErrorCode) && !LearnLeader(batch, part, result);
@@ -171,6 +176,32 @@ internal sealed class BatchResultHandler(
         }
     }
 
+    private static Dictionary<int, BatchResult> InvalidRecordsOf(
+        ProducerBatch batch, ProduceResponse.PartitionProduceResponse part) =>
+        part.RecordErrors.Where(one => one.BatchIndex >= 0 && one.BatchIndex < batch.Count)
+            .DistinctBy(one => one.BatchIndex).ToDictionary(
+                one => one.BatchIndex,
+                one => new BatchResult(part.ErrorCode, one.BatchIndexErrorMessage ?? part.ErrorMessage, -1, -1));
+
+    /// <summary>Fails the records that the broker has named, and sends the others again. In a transaction, which must
+    /// abort now, the others fail too.</summary>
+    private void OnInvalidRecords(ProducerBatch batch, Dictionary<int, BatchResult> invalid, string? message)
+    {
+        const ErrorCode Error = ErrorCode.InvalidRecord;
+        if (transaction is not null || invalid.Count == batch.Count)
+        {
+            BatchResult other = new(Error, $"another record of its batch was refused: {message}", -1, -1);
+            Fail(batch, Error, message, [.. Enumerable.Range(0, batch.Count).Select(
+                index => invalid.GetValueOrDefault(index, other))]);
+            return;
+        }
+
+        ClientLogMessages.BatchFailed(
+            _logger, invalid.Count, batch.Queue.Partition, Error, message ?? ErrorCodes.Message(Error));
+        Count(batch, invalid.Count, Error);
+        accumulator.Drop(batch, invalid);
+    }
+
     private bool CanRetry(ProducerBatch batch, ErrorCode error)
     {
         if (IsSequenceError(error))
@@ -203,12 +234,12 @@ internal sealed class BatchResultHandler(
         }
     }
 
-    private void Fail(ProducerBatch batch, ErrorCode error, string? message)
+    private void Fail(ProducerBatch batch, ErrorCode error, string? message, BatchResult[]? byRecord = null)
     {
         batch.Queue.MayHaveGap |= batch.IsStamped;
         transaction?.BatchFailed(error, message, batch.IsStamped);
         LogFailure(batch, error, message);
-        Finish(batch, new BatchResult(error, message, -1, -1));
+        Finish(batch, new BatchResult(error, message, -1, -1) { ByRecord = byRecord });
     }
 
     private void LogFailure(ProducerBatch batch, ErrorCode error, string? message) => ClientLogMessages.BatchFailed(
@@ -225,13 +256,21 @@ internal sealed class BatchResultHandler(
             batch.Queue.LastError = ErrorCode.None;
         }
 
-        string topic = batch.Queue.Partition.Topic;
-        string? error = result.Error == ErrorCode.None ? null : ErrorCodes.KafkaName(result.Error);
-        long tookMs = cluster.Runtime.NowMs - batch.CreatedAtMs;
-        ClientMetrics.BatchEnded(options.TelemetryId, topic, batch.Count, tookMs, error);
-        _telemetry.Sent(topic, batch.Count, error);
-        _telemetry.RecordDuration(MessagingTelemetry.Send, tookMs, error, topic);
+        // Not set when the records are dropped: a sequence error of the rest must still mean that an earlier attempt
+        // has written the whole batch.
+        batch.Queue.MayHaveGap |= batch is { IsStamped: true, Split.HasDroppedRecords: true };
+        Count(batch, batch.Count, result.Error);
         accumulator.Finish(batch, result);
+    }
+
+    private void Count(ProducerBatch batch, int records, ErrorCode result)
+    {
+        string topic = batch.Queue.Partition.Topic;
+        string? error = result == ErrorCode.None ? null : ErrorCodes.KafkaName(result);
+        long tookMs = cluster.Runtime.NowMs - batch.CreatedAtMs;
+        ClientMetrics.BatchEnded(options.TelemetryId, topic, records, tookMs, error);
+        _telemetry.Sent(topic, records, error);
+        _telemetry.RecordDuration(MessagingTelemetry.Send, tookMs, error, topic);
     }
 
     private bool LearnLeader(

@@ -29,8 +29,11 @@ internal sealed class ProducerBatch(
     /// <summary>Set if this is a part of a split batch.</summary>
     public BatchSplit? Split { get; init; }
 
-    /// <summary>The index of its first record in the original batch. Parts share an order and sort by this.</summary>
-    public int FirstIndex { get; init; }
+    /// <summary>For a part: the index of each of its records in the original batch.</summary>
+    public List<int>? Indexes { get; init; }
+
+    /// <summary>Parts share an order and sort by this.</summary>
+    public int FirstIndex => Indexes?[0] ?? 0;
 
     /// <summary>The attempts that ended in a split. They do not count against <c>retries</c>.</summary>
     public int SplitDepth { get; init; }

@@ -86,6 +86,12 @@ public static class HealthCodes
         "Before you restart a node, read 'Repair an internal topic' in docs/troubleshoot/symptoms.md. Do not delete "
         + "such a topic, and do not add partitions.");
 
+    public static readonly ConditionKind ValidationSkipped = new(
+        "validation-skipped",
+        "A topic that validates schemas has a replica on a broker of Apache Kafka or of an older release. While that "
+        + "broker leads a partition, it accepts every record.",
+        "Upgrade or replace those brokers, or move the topic's replicas away from them.");
+
     public static readonly ConditionKind UnsignedTokens = new(
         "unsigned-tokens",
         "A listener accepts unsigned OAUTHBEARER tokens, so any client can authenticate as any user.",

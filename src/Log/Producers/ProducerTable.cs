@@ -52,6 +52,11 @@ internal sealed class ProducerTable(Func<long> expirationMs)
         _entries.TryGetValue(producerId, out ProducerEntry? entry) && entry.CurrentTxnFirstOffset >= 0
         && entry.Epoch == epoch;
 
+    /// <summary>True if <see cref="Check"/> would find a client's batch among those that were written.</summary>
+    public bool IsDuplicate(in ProducerHeader batch) =>
+        _entries.GetValueOrDefault(batch.ProducerId)?.Find(batch.Epoch, batch.BaseSequence, batch.LastSequence)
+            is not null;
+
     /// <summary>Validates a batch against the producer state before it is appended.</summary>
     /// <param name="whole">The whole batch, needed for control batches only.</param>
     /// <remarks>Only <see cref="RemoveExpired"/> expires producers. Expiring them here would miss the retry of a batch

@@ -1,5 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Quorum.Topics;
+using SchemaValidation = KRaftSharp.Quorum.Configs.SchemaValidation;
 
 namespace KRaftSharp.Operations.Copying;
 
@@ -37,6 +39,7 @@ internal sealed class CopyPlan
         foreach (OriginalTopic topic in original.Topics)
         {
             plan.AddTopic(topic);
+            plan.AddValidation(topic, original);
         }
 
         ILookup<string, GroupListing> groups = here.Groups.ToLookup(group => group.Id);
@@ -77,6 +80,38 @@ internal sealed class CopyPlan
                 PlanKinds.Topic, name, $"{Amounts.Of(replicas, "replica")} here, and {topic.Replicas} in the original",
                 "With enough brokers and free space, use 'kraftsharp partitions reassign --replication-factor "
                 + $"{topic.Replicas}'"));
+        }
+    }
+
+    /// <summary>Copied records are not validated, so a missing schema would show only when producers move
+    /// here.</summary>
+    private void AddValidation(OriginalTopic topic, Original original)
+    {
+        ConfigResource copy = ConfigResource.Topic(topic.NewName);
+        Dictionary<string, string> configs = new(Configs[copy].Concat(_here.OwnConfigs.GetValueOrDefault(copy, [])));
+        if (SchemaValidation.Of(configs) is not { } rules)
+        {
+            return;
+        }
+
+        const string TurnOff = "Or turn the topic's validation off";
+        if (topic.NewName != topic.Name && rules.Sides.Any(side => side.Strategy != SchemaValidation.ByRecord))
+        {
+            _items.Add(new(
+                PlanKinds.Topic, topic.NewName, PlanResults.Copied,
+                "it validates schemas, and under its new name it refuses new records that use the original's subjects",
+                $"Register the schemas under subjects with the new name, or make those aliases. {TurnOff}"));
+        }
+
+        bool hasSchemas = original.Topics.Any(one => one.NewName == SchemasTopic.Name)
+            || (_here.Schemas is { } ours && original.Schemas?.Except(ours).Any() == false);
+        if (!hasSchemas)
+        {
+            _items.Add(new(
+                PlanKinds.Topic, topic.NewName, PlanResults.Copied,
+                "it validates schemas, but the registry is not copied, so it refuses new records whose schemas are not "
+                + "registered here",
+                $"Copy the topic _schemas too, or run 'kraftsharp schemas copy --source URL'. {TurnOff}"));
         }
     }
 

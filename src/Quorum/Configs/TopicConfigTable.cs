@@ -1,6 +1,6 @@
 namespace KRaftSharp.Quorum.Configs;
 
-/// <summary>The configs of topics, from Kafka 4.4, and one of our own.</summary>
+/// <summary>The configs of topics, from Kafka 4.4, and those that it lacks.</summary>
 internal static class TopicConfigTable
 {
     public static readonly ConfigKey[] Keys =
@@ -81,5 +81,6 @@ internal static class TopicConfigTable
             "Age at which a segment rolls even if it is not full.")
         { Synonyms = [new("log.roll.ms"), new("log.roll.hours", 3600000)] },
         BrokerConfigs.Inherit("unclean.leader.election.enable", "unclean.leader.election.enable"),
+        .. SchemaValidation.Keys,
     ];
 }

@@ -11,13 +11,15 @@ internal static class SubjectRoutes
     [
         new("GET", "subjects", List),
         new("POST", "subjects/*", LookUp) { IsWrite = false },
-        new("DELETE", "subjects/*", call => Deletions.DeleteSubject(call.Change, call.Subject, call.Flag("permanent"))),
+        new("DELETE", "subjects/*", call =>
+            Deletions.DeleteSubject(WarnIfEnforced(call), call.Subject, call.Flag("permanent"))),
+        new("GET", "subjects/*/topics", EnforcingTopics),
         new("GET", "subjects/*/metadata", ByMetadata),
         new("GET", "subjects/*/versions", Versions),
         new("POST", "subjects/*/versions", Register),
         new("GET", "subjects/*/versions/*", call => call.Describe(Version(call, call.WithDeleted))),
         new("DELETE", "subjects/*/versions/*", call =>
-            Deletions.DeleteVersion(call.Change, call.VersionKey, call.Flag("permanent"))),
+            Deletions.DeleteVersion(WarnIfEnforced(call), call.VersionKey, call.Flag("permanent"))),
         new("GET", "subjects/*/versions/*/schema", call => call.TextOf(Version(call, call.WithDeleted))),
         new("GET", "subjects/*/versions/*/referencedby", call => call.Page(
             call.State.ReferrersOf(Version(call, withDeleted: true))
@@ -34,6 +36,19 @@ internal static class SubjectRoutes
         let isLive = call.State.VersionsOf(subject).Any()
         where call.Flag("deletedOnly") ? !isLive : isLive || call.WithDeleted
         select subject);
+
+    private static List<string> EnforcingTopics(RegistryCall call) =>
+    [
+        .. call.Counted(call.Change.Options.EnforcedRules()).Where(rule => rule.MayNeed(call.State, call.Subject))
+            .Select(rule => rule.Topic).Distinct(),
+    ];
+
+    /// <summary>Returns the change of a deletion.</summary>
+    private static RegistryChange WarnIfEnforced(RegistryCall call)
+    {
+        call.Warning = SubjectRule.WarningOfDeletion(call.Subject, EnforcingTopics(call), call.Flag("permanent"));
+        return call.Change;
+    }
 
     private static SchemaVersion Version(RegistryCall call, bool withDeleted) => call.State.Namesakes(call.Subject)
         .Select(subject => call.State.Find(call.VersionKey with { Subject = subject }, withDeleted))

@@ -13,6 +13,9 @@ public sealed record RegistryOptions(string ClusterId)
 
     public Action? OnRuleSetDropped { get; init; }
 
+    /// <summary>Lists the rules of the topics that refuse records without a registered schema.</summary>
+    public Func<IEnumerable<SubjectRule>> EnforcedRules { get; init; } = static () => [];
+
     public RegistryLimits Limits { get; init; } = new();
 
     /// <summary>The time for which a node serves known ids without reading the log. A permanent deletion waits that

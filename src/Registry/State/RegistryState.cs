@@ -86,6 +86,11 @@ internal sealed record RegistryState
     public SchemaVersion? Find(SchemaFrame frame, string subject) =>
         frame.Guid is { } guid ? WithGuid(guid).MaxBy(one => one.Subject == subject) : FindById(frame.Id, subject);
 
+    /// <summary>Finds the version that a record names, but only in one subject.</summary>
+    public SchemaVersion? FindIn(string subject, SchemaFrame frame) => frame.Guid is { } guid
+        ? WithGuid(guid).LastOrDefault(one => one.Subject == subject)
+        : NewestWithId(subject, frame.Id);
+
     /// <summary>Finds a version with an id. The subject selects the context, and may be empty.</summary>
     public SchemaVersion? FindById(int id, string subject)
     {

@@ -10,12 +10,14 @@ internal sealed class ParsedAvro : ParsedSchema
 {
     private readonly AvroType[] _ownTypes;
     private readonly AvroType _root;
+    private readonly AvroPayload _payload;
 
     public ParsedAvro(string text, IReadOnlyList<SchemaImport> imports, bool isStrict, WorkLimit limit)
     {
         AvroParser parser = new(limit);
         _root = parser.Parse(text, imports, isStrict);
         _ownTypes = [.. parser.OwnTypes];
+        _payload = new AvroPayload(_root);
     }
 
     public override string? Name => _root.Name?.Full;
@@ -35,6 +37,8 @@ internal sealed class ParsedAvro : ParsedSchema
 
     public override IReadOnlyList<string> CheckReads(ParsedSchema writer, ComparisonOptions options) =>
         new AvroComparison(options).Run(_root, ((ParsedAvro)writer)._root);
+
+    public override PayloadType TypeAt(int[] messagePath) => _payload;
 
     protected override void ReadPayload(
         ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>

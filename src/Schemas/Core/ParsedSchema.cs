@@ -5,7 +5,7 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Core;
 
 /// <summary>A schema with its references resolved. Invalid input throws <see cref="FormatException"/>.</summary>
-/// <remarks>Only encoding and decoding are thread-safe.</remarks>
+/// <remarks>Only encoding, decoding and checking are thread-safe.</remarks>
 internal abstract class ParsedSchema
 {
     // The index grows by doubling.
@@ -31,6 +31,10 @@ internal abstract class ParsedSchema
 
     /// <summary>Lists the reasons why this schema cannot read data of a schema in the same language.</summary>
     public abstract IReadOnlyList<string> CheckReads(ParsedSchema writer, ComparisonOptions options);
+
+    /// <summary>Returns the type that checks payloads. It lives as long as this schema.</summary>
+    /// <param name="messagePath">The indexes of a Protobuf message. Other languages ignore them.</param>
+    public abstract PayloadType TypeAt(int[] messagePath);
 
     /// <summary>Writes a payload as JSON.</summary>
     /// <param name="messagePath">The indexes of a Protobuf message. Other languages ignore them.</param>

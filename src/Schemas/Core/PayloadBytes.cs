@@ -6,43 +6,51 @@ namespace KRaftSharp.Schemas.Core;
 /// <summary>The varints and byte runs that Avro and Protobuf share. Reads advance the span.</summary>
 internal static class PayloadBytes
 {
-    public static ReadOnlySpan<byte> Take(scoped ref ReadOnlySpan<byte> input, long count)
-    {
-        if (count < 0 || count > input.Length)
-        {
-            throw new FormatException("the data ends in the middle of a value");
-        }
+    private const int MaxVarintBytes = 10;
 
-        ReadOnlySpan<byte> taken = input[..(int)count];
-        input = input[(int)count..];
-        return taken;
+    public static ReadOnlySpan<byte> Take(scoped ref ReadOnlySpan<byte> input, long count) =>
+        TryTake(ref input, (ulong)count, out ReadOnlySpan<byte> taken) ? taken : throw EndsEarly();
+
+    public static bool TryTake(scoped ref ReadOnlySpan<byte> input, ulong count, out ReadOnlySpan<byte> taken)
+    {
+        bool fits = count <= (ulong)input.Length;
+        taken = fits ? input[..(int)count] : default;
+        input = input[taken.Length..];
+        return fits;
     }
 
-    public static ulong ReadVarint(ref ReadOnlySpan<byte> input)
+    public static ulong ReadVarint(ref ReadOnlySpan<byte> input) => TryReadVarint(ref input, out ulong value)
+        ? value
+        : throw (input.Length < MaxVarintBytes ? EndsEarly() : new("a varint is longer than ten bytes"));
+
+    public static bool TryReadVarint(ref ReadOnlySpan<byte> input, out ulong value)
     {
-        ulong value = 0;
-        for (int shift = 0; shift < 64; shift += 7)
+        value = 0;
+        for (int i = 0; i < input.Length && i < MaxVarintBytes; i++)
         {
-            byte next = Take(ref input, 1)[0];
-            value |= (ulong)(next & 0x7F) << shift;
-            if (next < 0x80)
+            value |= (ulong)(input[i] & 0x7F) << (7 * i);
+            if (input[i] < 0x80)
             {
-                return value;
+                input = input[(i + 1)..];
+                return true;
             }
         }
 
-        throw new FormatException("a varint is longer than ten bytes");
+        return false;
     }
 
-    public static long ReadZigZag(ref ReadOnlySpan<byte> input)
+    public static long ReadZigZag(ref ReadOnlySpan<byte> input) => Signed(ReadVarint(ref input));
+
+    public static bool TryReadZigZag(ref ReadOnlySpan<byte> input, out long value)
     {
-        ulong value = ReadVarint(ref input);
-        return (long)(value >> 1) ^ -(long)(value & 1);
+        bool isRead = TryReadVarint(ref input, out ulong bits);
+        value = Signed(bits);
+        return isRead;
     }
 
     public static void WriteVarint(IBufferWriter<byte> output, ulong value)
     {
-        Span<byte> span = output.GetSpan(10);
+        Span<byte> span = output.GetSpan(MaxVarintBytes);
         int length = 0;
         for (; value >= 0x80; value >>= 7)
         {
@@ -62,4 +70,8 @@ internal static class PayloadBytes
         BinaryPrimitives.WriteUInt64LittleEndian(output.GetSpan(8), value);
         output.Advance(size);
     }
+
+    private static long Signed(ulong zigZag) => (long)(zigZag >> 1) ^ -(long)(zigZag & 1);
+
+    private static FormatException EndsEarly() => new("the data ends in the middle of a value");
 }

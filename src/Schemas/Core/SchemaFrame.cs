@@ -10,6 +10,9 @@ internal readonly record struct SchemaFrame(int Id, Guid? Guid)
 {
     private static readonly int[] FirstMessage = [0];
 
+    /// <summary>The bytes of the id, without a path.</summary>
+    public int Length => Guid is null ? 5 : 17;
+
     public static ReadOnlySpan<byte> HeaderName(bool isKey) => isKey ? "__key_schema_id"u8 : "__value_schema_id"u8;
 
     /// <summary>Reads the id from the header, or from the data if the header is empty. Null if there is none.</summary>
@@ -36,7 +39,14 @@ internal readonly record struct SchemaFrame(int Id, Guid? Guid)
     /// <summary>Returns the position of the payload in the data from which this frame was read.</summary>
     public int PayloadStart(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, bool hasPath, out int[] messagePath)
     {
-        ReadOnlySpan<byte> rest = (header.IsEmpty ? data : header)[(Guid is null ? 5 : 17)..];
+        int end = End(header.IsEmpty ? data : header, hasPath, out messagePath);
+        return header.IsEmpty ? end : 0;
+    }
+
+    /// <summary>Returns the position after the id and the path, in the data or header that has them.</summary>
+    public int End(ReadOnlySpan<byte> bytes, bool hasPath, out int[] messagePath)
+    {
+        ReadOnlySpan<byte> rest = bytes[Length..];
         long count = hasPath ? PayloadBytes.ReadZigZag(ref rest) : 0;
         if (count is < 0 or > JsonText.MaxDepth)
         {
@@ -51,7 +61,7 @@ internal readonly record struct SchemaFrame(int Id, Guid? Guid)
                 : throw InvalidPath();
         }
 
-        return header.IsEmpty ? data.Length - rest.Length : 0;
+        return bytes.Length - rest.Length;
     }
 
     /// <param name="messagePath">Empty unless the schema is Protobuf.</param>

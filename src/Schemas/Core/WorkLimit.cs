@@ -14,8 +14,10 @@ internal sealed class WorkLimit(
     public const int StepsPerCheck = 256;
     private const int CharactersPerStep = 32;
     private const int TreeBytesPerToken = 100;
+    private const int MovesPerStep = 8;
 
     private long _checkedAt;
+    private int _moves;
 
     /// <summary>Runs every few hundred steps. It may pause the work, or end it with an exception of its own.</summary>
     public Action? Check { get; init; }
@@ -49,6 +51,16 @@ internal sealed class WorkLimit(
         {
             _checkedAt = UsedSteps;
             Check?.Invoke();
+        }
+    }
+
+    /// <summary>Charges for work that is much smaller than a step, such as skipping one field.</summary>
+    public void Move(int count = 1)
+    {
+        if ((_moves += count) >= MovesPerStep)
+        {
+            (int steps, _moves) = Math.DivRem(_moves, MovesPerStep);
+            Step(steps);
         }
     }
 

@@ -22,35 +22,31 @@ internal static class JsonKeys
         return key.ToString();
     }
 
-    /// <summary>Returns the first name that an object has twice, with its place. Readers differ on its value.</summary>
-    public static string? FindRepeatedName(JsonElement value, WorkLimit limit)
+    /// <summary>Returns the key of true, false or null.</summary>
+    public static string OfLiteral(JsonTokenType type) => type switch
     {
-        limit.Step();
-        if (value.ValueKind == JsonValueKind.Array)
-        {
-            return value.EnumerateArray().Select(item => FindRepeatedName(item, limit)).Index()
-                .Where(one => one.Item is not null).Select(one => $"item {one.Index}: {one.Item}").FirstOrDefault();
-        }
+        JsonTokenType.True => "#4:true",
+        JsonTokenType.False => "#5:false",
+        _ => "#4:null",
+    };
 
-        if (value.ValueKind != JsonValueKind.Object)
-        {
-            return null;
-        }
+    /// <summary>Returns the string for which a key stands, or null for another value.</summary>
+    public static string? TextIn(string key) => key[0] == '"' ? ContentOf(key) : null;
 
+    /// <summary>Returns the number for which a key stands, or null for another value.</summary>
+    public static ExactNumber? NumberIn(string key) =>
+        key[0] == '#' && char.IsAsciiDigit(key[^1]) ? ExactNumber.Parse(ContentOf(key)) : null;
+
+    public static bool AreUnique(JsonElement items, WorkLimit limit)
+    {
         long held = limit.HeldBytes;
-        limit.Hold((long)BytesPerKey * value.GetPropertyCount());
-        HashSet<string> names = [];
-        foreach (JsonProperty member in value.EnumerateObject())
-        {
-            if ((names.Add(member.Name) ? FindRepeatedName(member.Value, limit) : "it occurs twice") is { } error)
-            {
-                return $"property {JsonInput.Brief(member.Name)}: {error}";
-            }
-        }
-
+        HashSet<string> keys = [];
+        bool areUnique = items.EnumerateArray().All(item => keys.Add(Of(item, limit)));
         limit.ReleaseTo(held);
-        return null;
+        return areUnique;
     }
+
+    private static string ContentOf(string key) => key[(key.IndexOf(':') + 1)..];
 
     private static void Append(StringBuilder key, JsonElement value, WorkLimit limit, int maxLength)
     {

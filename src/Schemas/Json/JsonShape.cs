@@ -68,16 +68,25 @@ internal sealed class EnumShape(JsonKind kind, JsonMap keywords, HashSet<string>
     public HashSet<string> Keys { get; } = keys;
 
     public int MaxKeyLength { get; } = keys.Select(key => key.Length).DefaultIfEmpty().Max();
+
+    // These two are built when the first value needs them. Threads that race build equal ones.
+    public HashSet<string> Texts => field ??= [.. Keys.Select(JsonKeys.TextIn).OfType<string>()];
+
+    public HashSet<decimal> SmallNumbers => field ??=
+    [
+        .. Keys.Select(JsonKeys.NumberIn).OfType<ExactNumber>().Select(one => ComparableNumber.Of(one).Small)
+            .OfType<decimal>(),
+    ];
 }
 
 /// <summary>A JSON type with its keywords. Null and boolean have none, and need no class of their own.</summary>
 internal class TypeShape(JsonKind kind, JsonMap keywords) : JsonShape(kind, keywords)
 {
-    private readonly (string Keyword, ExactNumber Value)[] _bounds =
+    private readonly (string Keyword, ComparableNumber Value)[] _bounds =
     [
         .. from entry in keywords
            where entry is { Value: JsonNumber } && Array.IndexOf(BoundKeywords, entry.Key) >= 0
-           select (entry.Key, ExactNumber.Parse(((JsonNumber)entry.Value!).Text)),
+           select (entry.Key, ComparableNumber.Of(ExactNumber.Parse(((JsonNumber)entry.Value!).Text))),
     ];
 
     private static string[] BoundKeywords { get; } =
@@ -92,13 +101,18 @@ internal class TypeShape(JsonKind kind, JsonMap keywords) : JsonShape(kind, keyw
     public bool IsImplied { get; set; }
 
     /// <summary>Returns the number of a keyword such as "minimum".</summary>
-    public ExactNumber? Bound(string keyword)
+    public ExactNumber? Bound(string keyword) => Find(keyword)?.Exact;
+
+    /// <summary>Compares the number of a keyword with another. Returns null without that keyword.</summary>
+    public int? Compare(string keyword, in ComparableNumber number) => Find(keyword)?.CompareTo(number);
+
+    protected ComparableNumber? Find(string keyword)
     {
-        foreach ((string name, ExactNumber value) in _bounds)
+        foreach (ref readonly (string Keyword, ComparableNumber Value) bound in _bounds.AsSpan())
         {
-            if (name == keyword)
+            if (bound.Keyword == keyword)
             {
-                return value;
+                return bound.Value;
             }
         }
 
@@ -116,6 +130,19 @@ internal sealed class NumberShape(JsonMap keywords, bool isInteger) : TypeShape(
     public bool IsInteger => isInteger;
 
     public ExactNumber? Factor => Bound("multipleOf");
+
+    // The keywords with the numbers of the exclusive bounds. In draft 4, a flag makes the inclusive bound exclusive.
+    public string ExclusiveMinimum => Keywords.Get("exclusiveMinimum") is true ? "minimum" : "exclusiveMinimum";
+
+    public string ExclusiveMaximum => Keywords.Get("exclusiveMaximum") is true ? "maximum" : "exclusiveMaximum";
+
+    /// <summary>True also if there is no "multipleOf".</summary>
+    public bool FactorDivides(in ComparableNumber number, WorkLimit limit) => Find("multipleOf") switch
+    {
+        null => true,
+        { Small: { } factor and not 0 } when number.Small is { } value => value % factor == 0,
+        { } factor => Divides(factor.Exact, number.Exact, limit),
+    };
 
     public static bool Divides(ExactNumber factor, ExactNumber number, WorkLimit limit)
     {

@@ -1,229 +1,348 @@
 using System.Text.Json;
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Json.Patterns;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
 
-/// <summary>Validates one document whose objects repeat no name. The keywords "format", "content..." and
-/// "unevaluated..." are not checked.</summary>
-/// <remarks>The methods return the first violation, or null for a valid value.</remarks>
-internal sealed class JsonValidator(WorkLimit limit)
+/// <summary>Validates one document. The keywords "format", "content..." and "unevaluated..." are not checked.</summary>
+/// <remarks>The methods take the index of a token, and return false after they have noted the violation. It becomes a
+/// text only at the end, because a valid document also violates the branches of an "anyOf" that it does not take.
+/// </remarks>
+internal ref struct JsonValidator
 {
-    private const int StepsPerError = 2;
+    private const int MaxItemsComparedInPairs = 32;
 
-    public string? Check(JsonShape shape, JsonElement value)
+    private readonly ReadOnlySpan<byte> _utf8;
+    private readonly JsonTokens _tokens;
+    private readonly WorkLimit _limit;
+    private Violation _violation;
+
+    private JsonValidator(ReadOnlySpan<byte> utf8, JsonTokens tokens, WorkLimit limit)
     {
-        limit.Step();
-        string? error = shape switch
-        {
-            TrivialShape => shape.Kind == JsonKind.True ? null : "the schema does not allow it",
-            ReferenceShape reference => Check(reference.Target, value),
-            CombinationShape combination => CheckBranches(combination, value),
-            NegationShape negation => Unless(!Accepts(negation.Negated, value), "not", value),
-            ConditionShape choice => Check(choice.Branch(Accepts(choice.Condition, value)), value),
-            EnumShape listed => Unless(IsListed(listed, value), shape.Kind.Lower(), value),
-            _ => CheckType((TypeShape)shape, value),
-        };
-        if (error is not null)
-        {
-            limit.Step(StepsPerError);
-            limit.Charge(error);
-        }
+        _utf8 = utf8;
+        (_tokens, _limit) = (tokens, limit);
+    }
 
+    /// <summary>Returns the first violation with its place, or null for a valid document.</summary>
+    /// <param name="isUserInput">True for text that a person has written: it may have comments, and the result quotes
+    /// the wrong value. False for the bytes of a record.</param>
+    public static string? Validate(JsonShape root, ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput)
+    {
+        long held = limit.HeldBytes;
+        using JsonTokens tokens = JsonTokens.Rent();
+        utf8 = utf8[JsonInput.StartOf(utf8)..];
+        JsonValidator validator = new(utf8, tokens, limit);
+        JsonReaderOptions options = isUserInput ? JsonInput.Options : new() { MaxDepth = JsonText.MaxDepth };
+        string? error = tokens.Read(utf8, options, limit)
+            ?? (validator.Check(root, 0) ? null : validator.Explain(isUserInput));
+        limit.ReleaseTo(held);
         return error;
     }
 
-    private static string? Unless(bool isValid, string keyword, JsonElement value) =>
-        isValid ? null : $"{value.Describe()} violates '{keyword}'";
-
-    private static string? CheckRange(TypeShape shape, string min, string max, ExactNumber size, JsonElement value) =>
-        Unless(!(shape.Bound(min)?.CompareTo(size) > 0), min, value)
-        ?? Unless(!(shape.Bound(max)?.CompareTo(size) < 0), max, value);
-
-    private static string? CheckCount(TypeShape shape, string min, string max, int count, JsonElement value) =>
-        shape.HasBounds ? CheckRange(shape, min, max, ExactNumber.Of(count), value) : null;
-
-    private bool Accepts(JsonShape shape, JsonElement value) => Check(shape, value) is null;
-
-    private bool IsListed(EnumShape shape, JsonElement value)
+    private bool Check(JsonShape shape, int value)
     {
-        long held = limit.HeldBytes;
-        bool isListed = shape.Keys.Contains(JsonKeys.Of(value, limit, shape.MaxKeyLength));
-        limit.ReleaseTo(held);
-        return isListed;
+        _limit.Move();
+        return shape switch
+        {
+            TypeShape type => CheckType(type, value),
+            TrivialShape => shape.Kind == JsonKind.True || Fail(new(value)),
+            ReferenceShape reference => Check(reference.Target, value),
+            CombinationShape combination => CheckBranches(combination, value),
+            NegationShape negation => Require(!Check(negation.Negated, value), "not", value),
+            ConditionShape choice => Check(choice.Branch(Check(choice.Condition, value)), value),
+            _ => Require(IsListed((EnumShape)shape, value), shape.Kind == JsonKind.Enum ? "enum" : "const", value),
+        };
     }
 
-    private string? CheckBranches(CombinationShape shape, JsonElement value)
+    private bool Require(bool isValid, string keyword, int value) => isValid || Fail(new(value, Keyword: keyword));
+
+    private bool Fail(Violation violation)
+    {
+        _violation = violation;
+        return false;
+    }
+
+    private readonly ReadOnlySpan<byte> Raw(int value) => _utf8.Slice(_tokens[value].Start, _tokens[value].Length);
+
+    /// <summary>Parses a value again, for the rare comparisons of arrays, objects and long numbers.</summary>
+    private readonly JsonElement ElementOf(int value)
+    {
+        _limit.Step(4 + _tokens[value].Next - value);
+        _limit.Scan(_tokens[value].Length);
+        return JsonElement.Parse(
+            Raw(value), new() { MaxDepth = JsonText.MaxDepth, CommentHandling = JsonCommentHandling.Skip });
+    }
+
+    private readonly ComparableNumber NumberOf(int value)
+    {
+        _limit.Scan(_tokens[value].Length);
+        return ComparableNumber.Read(Raw(value));
+    }
+
+    private readonly ReadOnlySpan<char> TextOf(int value)
+    {
+        _limit.Move(_tokens[value].Count / 16);
+        return _tokens.TextOf(value);
+    }
+
+    private readonly bool IsListed(EnumShape shape, int value)
+    {
+        switch (_tokens[value].Type)
+        {
+            case JsonTokenType.String or JsonTokenType.PropertyName:
+                return shape.Texts.GetAlternateLookup<ReadOnlySpan<char>>().Contains(TextOf(value));
+            case JsonTokenType.Number when NumberOf(value).Small is { } number:
+                return shape.SmallNumbers.Contains(number);
+            case JsonTokenType.True or JsonTokenType.False or JsonTokenType.Null:
+                return shape.Keys.Contains(JsonKeys.OfLiteral(_tokens[value].Type));
+            default:
+                long held = _limit.HeldBytes;
+                bool isListed = shape.Keys.Contains(JsonKeys.Of(ElementOf(value), _limit, shape.MaxKeyLength));
+                _limit.ReleaseTo(held);
+                return isListed;
+        }
+    }
+
+    private bool CheckBranches(CombinationShape shape, int value)
     {
         int accepted = 0;
-        string? inner = null;
+        Violation? inner = null;
         foreach (JsonShape branch in shape.Branches)
         {
-            string? error = Check(branch, value);
-            if ((shape.Kind, error) is (JsonKind.AllOf, not null) or (JsonKind.AnyOf, null))
+            bool isValid = Check(branch, value);
+            if ((shape.Kind, isValid) is (JsonKind.AllOf, false) or (JsonKind.AnyOf, true))
             {
-                return error;
+                return isValid;
             }
 
-            accepted += error is null ? 1 : 0;
-            inner ??= error?.StartsWith("property ", StringComparison.Ordinal) == true
-                || error?.StartsWith("item ", StringComparison.Ordinal) == true ? error : null;
+            accepted += isValid ? 1 : 0;
+            inner ??= !isValid && (_violation.Token != value || _violation.Required is not null) ? _violation : null;
         }
 
         if (shape.Kind == JsonKind.AllOf || accepted == 1)
         {
-            return null;
+            return true;
         }
 
-        // An error further inside names the field, which helps more than the keyword.
-        return (accepted == 0 ? inner : null) ?? Unless(false, shape.Kind == JsonKind.OneOf ? "oneOf" : "anyOf", value);
+        // A violation further inside names the field, which helps more than the keyword.
+        return Fail(
+            (accepted == 0 ? inner : null) ?? new(value, Keyword: shape.Kind == JsonKind.OneOf ? "oneOf" : "anyOf"));
     }
 
-    private string? CheckType(TypeShape shape, JsonElement value) => (shape, value.ValueKind) switch
+    private bool CheckType(TypeShape shape, int value) => (shape.Kind, _tokens[value].Type) switch
     {
-        ({ Kind: JsonKind.Null }, JsonValueKind.Null) => null,
-        ({ Kind: JsonKind.Boolean }, JsonValueKind.True or JsonValueKind.False) => null,
-        (StringShape type, JsonValueKind.String) => CheckString(type, value),
-        (NumberShape type, JsonValueKind.Number) => CheckNumber(type, value),
-        (ArrayShape type, JsonValueKind.Array) => CheckArray(type, value),
-        (ObjectShape type, JsonValueKind.Object) => CheckObject(type, value),
-        ({ IsImplied: true }, _) => null,
-        (NumberShape { IsInteger: true }, _) => $"{value.Describe()} is not of type integer",
-        _ => $"{value.Describe()} is not of type {shape.Kind.Lower()}",
+        (JsonKind.Null, JsonTokenType.Null) or (JsonKind.Boolean, JsonTokenType.True or JsonTokenType.False) => true,
+        (JsonKind.String, JsonTokenType.String or JsonTokenType.PropertyName) => CheckString((StringShape)shape, value),
+        (JsonKind.Number, JsonTokenType.Number) => CheckNumber((NumberShape)shape, value),
+        (JsonKind.Array, JsonTokenType.StartArray) => CheckArray((ArrayShape)shape, value),
+        (JsonKind.Object, JsonTokenType.StartObject) => CheckObject((ObjectShape)shape, value),
+        _ => shape.IsImplied || Fail(new(value, Type: shape)),
     };
 
-    private string? CheckString(StringShape shape, JsonElement value)
+    private bool CheckRange(TypeShape shape, string min, string max, in ComparableNumber size, int value) =>
+        Require(!(shape.Compare(min, size) > 0), min, value) && Require(!(shape.Compare(max, size) < 0), max, value);
+
+    private bool CheckCount(TypeShape shape, string min, string max, int count, int value) =>
+        !shape.HasBounds || CheckRange(shape, min, max, new(count), value);
+
+    private bool CheckString(StringShape shape, int value)
     {
         if (shape is { HasBounds: false, Pattern: null })
         {
-            return null;
+            return true;
         }
 
-        limit.Scan(value.Raw().Length);
-        string text = value.GetString()!;
-        return CheckCount(shape, "minLength", "maxLength", text.Length - text.Count(char.IsLowSurrogate), value)
-            ?? Unless(shape.Pattern?.Matches(text, limit) != false, "pattern", value);
-    }
-
-    private string? CheckNumber(NumberShape shape, JsonElement value)
-    {
-        limit.Scan(value.Raw().Length);
-        if (!shape.HasBounds && !(shape.IsInteger && value.Raw().ContainsAny(".eE"u8)))
+        ReadOnlySpan<char> text = TextOf(value);
+        int codePoints = text.Length;
+        foreach (char letter in text)
         {
-            return null;
+            codePoints -= char.IsLowSurrogate(letter) ? 1 : 0;
         }
 
-        ExactNumber number = value.Exact();
-        return Unless(!shape.IsInteger || number.IsInteger, "type", value)
-            ?? CheckRange(shape, "minimum", "maximum", number, value)
-            ?? Unless(!(Exclusive("exclusiveMinimum", "minimum") >= 0), "exclusiveMinimum", value)
-            ?? Unless(!(Exclusive("exclusiveMaximum", "maximum") <= 0), "exclusiveMaximum", value)
-            ?? Unless(shape.Factor is not { } unit || NumberShape.Divides(unit, number, limit), "multipleOf", value);
-
-        // In draft 4 the keyword is a flag on the inclusive bound.
-        int? Exclusive(string keyword, string inclusive) =>
-            shape.Bound(shape.Keywords.Get(keyword) is true ? inclusive : keyword)?.CompareTo(number);
+        return CheckCount(shape, "minLength", "maxLength", codePoints, value)
+            && Require(shape.Pattern?.Matches(text, _limit) != false, "pattern", value);
     }
 
-    private string? CheckArray(ArrayShape shape, JsonElement items) =>
-        CheckCount(shape, "minItems", "maxItems", items.GetArrayLength(), items)
-        ?? Unless(!shape.IsUnique || AreUnique(items), "uniqueItems", items)
-        ?? (shape.Contains is { } wanted ? CheckContains(shape, wanted, items) : null)
-        ?? CheckItems(shape, items);
-
-    private bool AreUnique(JsonElement items)
+    private bool CheckNumber(NumberShape shape, int value)
     {
-        long held = limit.HeldBytes;
-        HashSet<string> keys = [];
-        bool areUnique = items.EnumerateArray().All(item => keys.Add(JsonKeys.Of(item, limit)));
-        limit.ReleaseTo(held);
-        return areUnique;
+        _limit.Move(_tokens[value].Length / 64);
+        if (!shape.HasBounds && !(shape.IsInteger && Raw(value).ContainsAny(".eE"u8)))
+        {
+            return true;
+        }
+
+        ComparableNumber number = NumberOf(value);
+        return Require(!shape.IsInteger || number.IsInteger, "type", value)
+            && CheckRange(shape, "minimum", "maximum", number, value)
+            && Require(!(shape.Compare(shape.ExclusiveMinimum, number) >= 0), "exclusiveMinimum", value)
+            && Require(!(shape.Compare(shape.ExclusiveMaximum, number) <= 0), "exclusiveMaximum", value)
+            && Require(shape.FactorDivides(number, _limit), "multipleOf", value);
     }
 
-    private string? CheckContains(ArrayShape shape, JsonShape wanted, JsonElement items)
+    private bool CheckArray(ArrayShape shape, int array) =>
+        CheckCount(shape, "minItems", "maxItems", _tokens[array].Count, array)
+        && Require(!shape.IsUnique || AreUnique(array), "uniqueItems", array)
+        && (shape.Contains is not { } wanted || CheckContains(shape, wanted, array))
+        && CheckItems(shape, array);
+
+    private readonly bool AreUnique(int array)
     {
-        int found = items.EnumerateArray().Count(item => Accepts(wanted, item));
-        return Unless(found > 0 || shape.Bound("minContains") is not null, "contains", items)
-            ?? CheckCount(shape, "minContains", "maxContains", found, items);
+        int end = _tokens[array].Next;
+        bool areFewTexts = _tokens[array].Count <= MaxItemsComparedInPairs;
+        for (int item = array + 1; areFewTexts && item < end; item++)
+        {
+            areFewTexts = _tokens[item].Type == JsonTokenType.String;
+        }
+
+        if (!areFewTexts)
+        {
+            return JsonKeys.AreUnique(ElementOf(array), _limit);
+        }
+
+        for (int item = array + 1; item < end; item++)
+        {
+            for (int other = item + 1; other < end; other++)
+            {
+                _limit.Move();
+                if (TextOf(item).SequenceEqual(_tokens.TextOf(other)))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
     }
 
-    private string? CheckItems(ArrayShape shape, JsonElement items)
+    private bool CheckContains(ArrayShape shape, JsonShape wanted, int array)
+    {
+        int found = 0;
+        for (int item = array + 1; item < _tokens[array].Next; item = _tokens[item].Next)
+        {
+            found += Check(wanted, item) ? 1 : 0;
+        }
+
+        return Require(found > 0 || shape.Bound("minContains") is not null, "contains", array)
+            && CheckCount(shape, "minContains", "maxContains", found, array);
+    }
+
+    private bool CheckItems(ArrayShape shape, int array)
     {
         JsonShape? rest = shape.Tuple.Count > 0 ? shape.Additional : shape.Items;
-        int index = 0;
-        foreach (JsonElement item in items.EnumerateArray())
+        for (int item = array + 1, index = 0; item < _tokens[array].Next; item = _tokens[item].Next, index++)
         {
             if ((index < shape.Tuple.Count ? shape.Tuple[index] : rest) is not { } rule)
             {
                 break;
             }
 
-            if (Check(rule, item) is { } error)
+            if (!Check(rule, item))
             {
-                return $"item {index}: {error}";
+                return false;
             }
-
-            index++;
         }
 
-        return null;
+        return true;
     }
 
-    private string? CheckObject(ObjectShape shape, JsonElement map)
+    private bool CheckObject(ObjectShape shape, int map)
     {
-        string? error = CheckCount(shape, "minProperties", "maxProperties", map.GetPropertyCount(), map)
-            ?? CheckPresent(shape.Required, map);
-        foreach (JsonProperty member in map.EnumerateObject())
+        bool isValid = CheckCount(shape, "minProperties", "maxProperties", _tokens[map].Count, map)
+            && CheckPresent(shape.Required, map, map);
+        for (int name = map + 1; isValid && name < _tokens[map].Next; name = _tokens[name + 1].Next)
         {
-            if (error is not null)
-            {
-                break;
-            }
-
-            string name = limit.Charge(member.Name);
-            error = CheckProperty(shape, map, name, member.Value) is { } reason
-                ? $"property {JsonInput.Brief(name)}: {reason}"
-                : null;
+            isValid = CheckProperty(shape, map, name);
         }
 
-        return error;
+        return isValid;
     }
 
-    private string? CheckPresent(HashSet<string>? names, JsonElement map)
+    /// <param name="cause">The object, or the name that depends on the others.</param>
+    private bool CheckPresent(HashSet<string> names, int map, int cause)
     {
-        if (names is not { Count: > 0 })
+        int missing = names.Count;
+        for (int name = map + 1; missing > 0 && name < _tokens[map].Next; name = _tokens[name + 1].Next)
         {
-            return null;
+            _limit.Move();
+            missing -= names.GetAlternateLookup<ReadOnlySpan<char>>().Contains(TextOf(name)) ? 1 : 0;
         }
 
-        string[] present = [.. map.EnumerateObject().Select(member => limit.Charge(member.Name)).Where(names.Contains)];
-        return present.Length == names.Count
-            ? null
-            : $"property {JsonInput.Brief(names.Select(limit.Charge).Except(present).First())} is missing";
+        return missing == 0 || Fail(new(cause, Required: names));
     }
 
-    private string? CheckProperty(ObjectShape shape, JsonElement map, string name, JsonElement value)
+    private bool CheckProperty(ObjectShape shape, int map, int name)
     {
+        _limit.Move();
+        ReadOnlySpan<char> text = TextOf(name);
         bool isMatched = false;
-        foreach (JsonShape rule in shape.ByPattern(name, limit))
+        foreach ((EcmaPattern pattern, JsonShape rule) in shape.PatternProperties)
         {
-            isMatched = true;
-            if (Check(rule, value) is { } error)
+            bool matches = pattern.Matches(text, _limit);
+            if (matches && !Check(rule, name + 1))
             {
-                return error;
+                return false;
             }
+
+            isMatched |= matches;
         }
 
-        JsonShape? own = shape.Properties.GetValueOrDefault(name) ?? (isMatched ? null : shape.Additional);
-        return (own is null ? null : Check(own, value))
-            ?? (shape.PropertyNames is { } allowed ? CheckName(allowed, name) : null)
-            ?? CheckPresent(shape.DependentNames.GetValueOrDefault(name), map)
-            ?? (shape.DependentShapes.TryGetValue(name, out JsonShape? dependent) ? Check(dependent, map) : null);
+        JsonShape? own = Find(shape.Properties, text) ?? (isMatched ? null : shape.Additional);
+        return (own is null || Check(own, name + 1))
+            && (shape.PropertyNames is not { } allowed || Check(allowed, name))
+            && (Find(shape.DependentNames, text) is not { } names || CheckPresent(names, map, name))
+            && (Find(shape.DependentShapes, text) is not { } dependent || Check(dependent, map));
     }
 
-    private string? CheckName(JsonShape shape, string name)
+    private static T? Find<T>(Dictionary<string, T> byName, ReadOnlySpan<char> name)
+        where T : class =>
+        byName.Count > 0 && byName.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out T? found)
+            ? found
+            : null;
+
+    private readonly string Explain(bool quotesValue)
     {
-        limit.Step(4 + (name.Length / 16));
-        return Check(shape, JsonInput.Of(name));
+        int token = _violation.Token;
+        string value = _tokens[token].Type switch
+        {
+            JsonTokenType.StartObject => "an object",
+            JsonTokenType.StartArray => "an array",
+            _ when quotesValue => ElementOf(token).Describe(),
+            JsonTokenType.Number => "a number",
+            JsonTokenType.True or JsonTokenType.False => "a boolean",
+            JsonTokenType.Null => "null",
+            _ => "a string",
+        };
+        return _limit.Charge(_tokens.PathOf(token) + _violation switch
+        {
+            { Keyword: { } keyword } => $"{value} violates '{keyword}'",
+            { Type: NumberShape { IsInteger: true } } => $"{value} is not of type integer",
+            { Type: { } type } => $"{value} is not of type {type.Kind.Lower()}",
+            { Required: { } names } => $"property {JsonInput.Brief(FirstMissing(names, token))} is missing",
+            _ => "the schema does not allow it",
+        });
     }
+
+    private readonly string FirstMissing(HashSet<string> names, int cause)
+    {
+        int map = _tokens[cause].Type == JsonTokenType.PropertyName ? _tokens[cause].Parent : cause;
+        HashSet<string> present = [];
+        for (int name = map + 1; name < _tokens[map].Next; name = _tokens[name + 1].Next)
+        {
+            present.Add(_tokens.TextOf(name).ToString());
+        }
+
+        return names.First(name => !present.Contains(name));
+    }
+
+    /// <summary>The token that is wrong, and at most one of three reasons.</summary>
+    private readonly record struct Violation(
+        int Token, string? Keyword = null, TypeShape? Type = null, HashSet<string>? Required = null);
+}
+
+/// <summary>Checks that bytes are a document of a JSON Schema.</summary>
+internal sealed class JsonPayload(JsonShape root, string? title) : PayloadType(title)
+{
+    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit) =>
+        JsonValidator.Validate(root, payload, limit, isUserInput: false);
 }

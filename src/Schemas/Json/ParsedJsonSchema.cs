@@ -13,6 +13,7 @@ internal sealed class ParsedJsonSchema : ParsedSchema
 
     private readonly object? _document;
     private readonly JsonShape _root;
+    private readonly JsonPayload _payload;
 
     public ParsedJsonSchema(string text, IReadOnlyList<SchemaImport> imports, WorkLimit limit)
     {
@@ -25,6 +26,7 @@ internal sealed class ParsedJsonSchema : ParsedSchema
         _document = limit.ParseJson(Encoding.UTF8.GetBytes(text), number => number.AsDecimal());
         resources.Add("", _document);
         _root = new JsonShapeLoader(resources, limit).LoadRoot(_document);
+        _payload = new JsonPayload(_root, Name);
     }
 
     public override string? Name => _root.Keywords.String("title");
@@ -40,6 +42,8 @@ internal sealed class ParsedJsonSchema : ParsedSchema
     public override IReadOnlyList<string> CheckReads(ParsedSchema writer, ComparisonOptions options) =>
         new JsonComparison(options).Run(_root, ((ParsedJsonSchema)writer)._root);
 
+    public override PayloadType TypeAt(int[] messagePath) => _payload;
+
     protected override void ReadPayload(
         ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>
         CompactJson.Copy(payload, output, limit);
@@ -47,7 +51,7 @@ internal sealed class ParsedJsonSchema : ParsedSchema
     protected override void WritePayload(
         JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit)
     {
-        if ((JsonKeys.FindRepeatedName(value, limit) ?? new JsonValidator(limit).Check(_root, value)) is { } error)
+        if (JsonValidator.Validate(_root, value.Raw(), limit, isUserInput: true) is { } error)
         {
             throw new FormatException(error);
         }

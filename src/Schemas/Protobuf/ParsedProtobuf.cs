@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Collections.Concurrent;
 using System.Text.Json;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
@@ -11,6 +12,7 @@ internal sealed class ParsedProtobuf : ParsedSchema
 {
     private readonly ProtoFile _file;
     private readonly ProtoPool _pool;
+    private readonly ConcurrentDictionary<ProtoBlock, ProtoPayload> _payloads = new(concurrencyLevel: 1, capacity: 1);
 
     public ParsedProtobuf(string text, IReadOnlyList<SchemaImport> imports, WorkLimit limit)
     {
@@ -76,6 +78,11 @@ internal sealed class ParsedProtobuf : ParsedSchema
     public ProtoBlock MessageAt(int[] path) =>
         Find(path) ?? throw new FormatException($"the schema has no message at index {string.Join('.', path)}");
 
+    /// <remarks>Indexes that name no message get the other readings of <see cref="PathsOf"/>.</remarks>
+    public override PayloadType TypeAt(int[] messagePath) => _payloads.GetOrAdd(
+        FindInClass(messagePath) ?? FindInClass([.. Enumerable.Reverse(messagePath)]) ?? MessageAt(messagePath),
+        static message => new ProtoPayload(message));
+
     protected override void ReadPayload(
         ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>
         new ProtoDecoder(output, limit, form.HasDefaults).Read(MessageAt(form.Path), payload);
@@ -93,6 +100,11 @@ internal sealed class ParsedProtobuf : ParsedSchema
 
     private ProtoBlock? Find(int[] path) =>
         path.Aggregate((ProtoBlock?)_file.Root, (scope, index) => scope?.Messages.ElementAtOrDefault(index));
+
+    /// <summary>Finds a message by indexes that may also count the entries of the maps before it.</summary>
+    private ProtoBlock? FindInClass(int[] path) => path.Aggregate((ProtoBlock?)_file.Root, (scope, index) =>
+        scope?.Messages.ElementAtOrDefault(index)
+        ?? scope?.Messages.ElementAtOrDefault(index - scope.Fields.Count(member => member.MapKey is not null)));
 
     private int[]? FindPath(Func<ProtoBlock, bool> isWanted) =>
         Walk(_file.Root, []).FirstOrDefault(one => isWanted(one.Message)).Path;

@@ -43,7 +43,6 @@ internal sealed class AdminPart(
 
     private readonly NodeBalancer _balancer = new(node);
     private readonly StoppingNodes _stopping = new(TimeProvider.System);
-    private LocalRegistry? _registry;
     private RegistryServer? _registryServer;
     private Lazy<AdminServices>? _services;
     private AdminServer? _server;
@@ -70,13 +69,13 @@ internal sealed class AdminPart(
         ILogger logger = loggers.CreateLogger("kraftsharp.registry");
         CpuShare share = new(node.Config.GetInt(OwnConfigs.SearchCpuPercent), CountTraffic, TimeProvider.System);
         HttpBudget budget = new(BytePool.HeapLimitBytes, share, TimeProvider.System);
-        _registry = new LocalRegistry(node, TimeProvider.System, budget.Registry, logger);
+        LocalRegistry registry = node.Part<RegistryPart>()!.Registry;
 
         // A node without an endpoint needs the services only when someone asks for the health.
         _services = new(() => new AdminServices(node, TimeProvider.System, options, listeners, logins)
         {
             Budget = budget,
-            Registry = _registry,
+            Registry = registry,
             Store = Store,
             Stores = Stores,
             Faults = Faults,
@@ -105,7 +104,7 @@ internal sealed class AdminPart(
 
         new ClusterActivity(node, TimeProvider.System).Serve(own, logins.Security);
         StartAdmin();
-        RegistryEndpoint endpoint = new(node, _registry, options, logins, budget, logger);
+        RegistryEndpoint endpoint = new(node, registry, options, logins, budget, logger);
         _registryServer = new(node.Config, endpoint, logger);
         _registryServer.Start(node.Conditions);
     }
@@ -158,7 +157,6 @@ internal sealed class AdminPart(
     /// <summary>Starts the metrics export once the node serves.</summary>
     public void OnJoined()
     {
-        _registry?.OnJoined();
         _mirrors.Start();
         NextStart?.Start();
         _server?.StartSampling();

@@ -16,5 +16,8 @@ internal static class NodeParts
     /// <param name="store">Null for a node without tiered storage.</param>
     public static PartFactory[] With(
         MirrorSourceFactory sources, IObjectStore? store = null, LayoutOptions? layout = null) =>
-        [TieringPart.With(store, layout), MirrorPart.With(sources, SchemaTopicLog.Open)];
+    [
+        TieringPart.With(store, layout), MirrorPart.With(sources, SchemaTopicLog.Open),
+        static services => new RegistryPart(services),
+    ];
 }

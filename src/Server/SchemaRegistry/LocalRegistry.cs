@@ -1,5 +1,7 @@
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Registry;
 using KRaftSharp.Registry.Rules;
 using KRaftSharp.Registry.State;
@@ -8,11 +10,10 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Server.SchemaRegistry;
 
 /// <summary>The schema registry of this node. Nothing is loaded before its first use.</summary>
-internal sealed class LocalRegistry(KafkaNode node, TimeProvider time, RegistryLimits limits, ILogger logger)
+internal sealed class LocalRegistry(KafkaNode node)
 {
     private readonly Lock _lock = new();
     private bool _hasWarned;
-    private volatile bool _hasJoined;
 
     public RegistryNode Api
     {
@@ -25,17 +26,50 @@ internal sealed class LocalRegistry(KafkaNode node, TimeProvider time, RegistryL
         }
     }
 
-    public void OnJoined() => _hasJoined = true;
+    /// <summary>Returns the topics that validate their records, with their rules.</summary>
+    public static IEnumerable<(string Topic, SchemaValidation Validation)> ValidatedTopics(MetadataImage image) =>
+        from resource in image.Configs.Resources.Keys
+        where resource.Type == ConfigResourceType.Topic
+        let validation = SchemaValidation.Of(image.Configs.For(resource))
+        where validation is not null
+        select (resource.Name, validation);
+
+    /// <summary>Returns null for a topic that validates nothing.</summary>
+    public TopicValidator? NewValidator(string topic, ConfigsImage configs) =>
+        SchemaValidation.Of(configs.For(ConfigResource.Topic(topic))) is { } validation
+            ? new(
+                [
+                    .. validation.Sides.Select(side => Api.CreateValidator(
+                        RuleOf(topic, validation, side), validation.Mode != ValidationMode.Id, side.AllowsPlainJson)),
+                ],
+                validation.Mode == ValidationMode.Report)
+            : null;
+
+    private static SubjectRule RuleOf(string topic, SchemaValidation validation, ValidatedSide side) => new(
+        topic, side.IsKey,
+        side.Strategy switch
+        {
+            SchemaValidation.ByRecord => SubjectStrategy.RecordName,
+            SchemaValidation.ByBoth => SubjectStrategy.TopicRecordName,
+            _ => SubjectStrategy.TopicName,
+        },
+        validation.Context);
 
     private RegistryNode Create()
     {
-        SchemaTopicLog log = new(node, () => _hasJoined);
+        ILogger logger = node.Environment.Loggers.CreateLogger("kraftsharp.registry");
+        SchemaTopicLog log = new(node, () => node.HasStarted);
         RegistryOptions options = new(node.ClusterId)
         {
             DefaultLevel = Enum.Parse<CompatibilityLevel>(
                 node.Config.GetString(OwnConfigs.RegistryLevel)!.Replace("_", ""), ignoreCase: true),
             KeepsRuleSets = node.Config.GetBool(OwnConfigs.RegistryRuleSets),
-            Limits = limits,
+            Limits = RegistryLimits.Of(BytePool.HeapLimitBytes),
+            EnforcedRules = () =>
+                from one in ValidatedTopics(node.Image)
+                where one.Validation.Mode != ValidationMode.Report
+                from side in one.Validation.Sides
+                select RuleOf(one.Topic, one.Validation, side),
             OnRuleSetDropped = () =>
             {
                 if (!Interlocked.Exchange(ref _hasWarned, true))
@@ -45,6 +79,7 @@ internal sealed class LocalRegistry(KafkaNode node, TimeProvider time, RegistryL
             },
         };
         return new RegistryNode(
-            log, options, time, (offset, reason) => RegistryLogMessages.Skipped(logger, offset, reason));
+            log, options, node.Environment.Time,
+            (offset, reason) => RegistryLogMessages.Skipped(logger, offset, reason));
     }
 }

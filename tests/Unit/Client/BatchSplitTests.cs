@@ -54,6 +54,46 @@ public sealed class BatchSplitTests
     }
 
     [Theory]
+    [MemberData(nameof(Seeds))]
+    [Trait("Category", "Slow")]
+    public async Task Send_FaultyClusterThatValidates_OnlyInvalidRecordsFail(int seed)
+    {
+        ModelCluster cluster =
+            new(seed, 1, faulty: true) { InvalidMark = '!', MaxMessageBytes = 500 * (1 + (seed % 8)) };
+        Random random = new(seed);
+        string[] values = Array.ConvertAll(Values(random, 200, () => 50), one => random.Next(9) == 0 ? $"!{one}" : one);
+        await using KafkaProducer producer = KafkaProducer.Create(Quick, cluster.Runtime);
+
+        Task<RecordMetadata>[] sends = await SendAsync(producer, values);
+
+        Assert.Equal(values.Where(value => value[0] != '!'), cluster.Partitions[0].Values);
+        foreach ((string value, Task<RecordMetadata> send) in values.Zip(sends))
+        {
+            Assert.Equal(value, value[0] == '!'
+                ? (await Assert.ThrowsAsync<KafkaException>(() => send)).Message
+                : cluster.Partitions[0].Values[(int)(await send).Offset]);
+        }
+
+        Assert.Equal(0, producer.BufferedBytes);
+    }
+
+    [Fact]
+    public async Task Commit_WithAnInvalidRecord_FailsAndNamesIt()
+    {
+        ModelCluster cluster = new(1, 1, faulty: false) { InvalidMark = '!' };
+        await using KafkaProducer producer = KafkaProducer.Create(
+            Quick with { TransactionalId = "tx" }, cluster.Runtime);
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+
+        Task<RecordMetadata>[] sends = await SendAsync(producer, ["good", "!bad"]);
+
+        Assert.Equal("!bad", (await Assert.ThrowsAsync<KafkaException>(() => sends[1])).Message);
+        await Assert.ThrowsAsync<KafkaException>(() => producer.CommitTransactionAsync());
+        Assert.Empty(cluster.Partitions[0].Committed);
+    }
+
+    [Theory]
     [InlineData(0)]
     [InlineData(2)]
     public async Task Commit_BatchesTooLarge_CommitsEveryRecord(int transactionVersion)

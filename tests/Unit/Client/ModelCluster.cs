@@ -36,6 +36,9 @@ internal sealed class ModelCluster : IConnector
 
     public int MaxMessageBytes { get; set; } = int.MaxValue;
 
+    /// <summary>The first byte of the values that make a batch invalid, or null.</summary>
+    public char? InvalidMark { get; set; }
+
     /// <summary>The number of coming requests that break their connection.</summary>
     public int LostRequests { get; set; }
 
@@ -202,6 +205,13 @@ internal sealed class ModelCluster : IConnector
             && Transactions.MayAppend(transactionalId, data.Index) is not ErrorCode.None and var error)
         {
             response.ErrorCode = error;
+            return response;
+        }
+
+        response.RecordErrors.AddRange(InvalidMark is { } mark ? ModelPartition.Marked(data.Records!.Value, mark) : []);
+        if (response.RecordErrors.Count > 0)
+        {
+            response.ErrorCode = ErrorCode.InvalidRecord;
             return response;
         }
 

@@ -30,6 +30,24 @@ internal sealed class ModelPartition
     /// <summary>The end offsets of earlier leader epochs.</summary>
     public Dictionary<int, long> EpochEnds { get; } = [];
 
+    /// <summary>Returns an error with the text of each value that begins with a mark.</summary>
+    public static List<ProduceResponse.BatchIndexAndErrorMessage> Marked(ReadOnlyMemory<byte> bytes, char mark)
+    {
+        List<ProduceResponse.BatchIndexAndErrorMessage> errors = [];
+        Assert.True(RecordBatchView.TryParse(bytes.Span, out RecordBatchView batch));
+        using RecordReader records = new(batch);
+        for (int index = 0; records.MoveNext(); index++)
+        {
+            string value = Encoding.UTF8.GetString(records.Current.Value);
+            if (value.StartsWith(mark))
+            {
+                errors.Add(new() { BatchIndex = index, BatchIndexErrorMessage = value });
+            }
+        }
+
+        return errors;
+    }
+
     /// <summary>Drops the producer state and rejects unknown producers, as brokers before 2.5 do. Later brokers accept
     /// any sequence from an unknown producer.</summary>
     public void ForgetProducers()

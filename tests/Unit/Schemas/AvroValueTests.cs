@@ -3,6 +3,7 @@ using Avro;
 using Avro.Generic;
 using Avro.IO;
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
 using static KRaftSharp.Tests.Unit.Schemas.SampleSchemas;
 
 namespace KRaftSharp.Tests.Unit.Schemas;
@@ -26,6 +27,29 @@ public sealed class AvroValueTests
     [Trait("Category", "Slow")]
     public void Decode_GeneratedValueOfApache_EncodesToTheSameBytes() => ForGenerated((theirs, ours, datum, _) =>
         Assert.Equal(Write(theirs, datum), Encode(ours, ours.Decode(Write(theirs, datum), []))));
+
+    /// <summary>The manual names the cases in which only Apache.Avro accepts the bytes.</summary>
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void Check_GeneratedAndMutatedBytes_AgreesWithApache() => ForGenerated((theirs, ours, datum, _) =>
+    {
+        byte[] bytes = Write(theirs, datum);
+        Assert.Null(ours.TypeAt([]).Check(bytes, new()));
+        bytes = Mutations.Of(bytes, _random);
+        string? verdict = null;
+        if (theirs.Tag == Schema.Type.Bytes
+            || Record.Exception(() => verdict = ours.TypeAt([]).Check(bytes, new(10_000))) is LimitException)
+        {
+            return;
+        }
+
+        // Apache.Avro allocates the length that the bytes name, before it reads them.
+        Exception? error = verdict?.EndsWith("middle of a value", StringComparison.Ordinal) == true
+            ? new EndOfStreamException()
+            : Record.Exception(() => Read(theirs, bytes));
+        bool isStricter = verdict?.Split(' ')[^1] is "UTF-8" or "int";
+        Assert.True(error is null == verdict is null || isStricter, $"{Convert.ToHexString(bytes)}: {verdict} {error}");
+    });
 
     [Fact]
     public void Encode_PlainIntegerForAnyUnionWithLong_IsReadExactly()

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Json.Schema;
@@ -40,11 +41,34 @@ public sealed class JsonSchemaValueTests
                 Exception? error = Record.Exception(() => Assert.Equal(json, ours.Decode(Encode(ours, json), [])));
 
                 LazyAssert.True(isValid ? error is null : error is FormatException, () => $"{text}\n{json}\n{error}");
+                string? verdict = ours.TypeAt([]).Check(Encoding.UTF8.GetBytes(json), new());
+                LazyAssert.True(isValid == verdict is null, () => $"{text}\n{json}\n{verdict}");
                 valid += isValid ? 1 : 0;
             }
         }
 
         Assert.InRange(valid, 2 * Rounds, 8 * Rounds);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void Check_MutatedText_AgreesWithJsonSchemaNet()
+    {
+        (string text, string value) = ByType["JSON"];
+        text = text.Replace(@"\\p{Alpha}", "[a-z]");
+        (JsonSchema theirs, PayloadType ours) = (JsonSchema.FromText(text), Parse("JSON", text).TypeAt([]));
+        for (int i = 0; i < 10 * Rounds; i++)
+        {
+            byte[] bytes = Mutations.Of(Encoding.UTF8.GetBytes(value), _random);
+            bool isValid = false;
+            _ = Record.Exception(() => isValid = theirs.Evaluate(JsonNode.Parse(bytes)).IsValid);
+
+            string? verdict = ours.Check(bytes, new());
+
+            LazyAssert.True(
+                isValid == verdict is null || verdict?.Contains("UTF-8", StringComparison.Ordinal) == true,
+                () => $"{Encoding.UTF8.GetString(bytes)}\n{verdict}");
+        }
     }
 
     /// <summary>The first line has texts. Each other one has a pattern, and for each text the result of

@@ -91,6 +91,13 @@ internal sealed class PendingProduce(ReplicaManager replicas, RequestContext con
     private void Report(PartitionAppend append, ProduceResponse.PartitionProduceResponse response)
     {
         LogAppendResult result = append.Result;
+        if (append is { IsAppended: false, Refusal: { } refusal } && refusal.Error == append.Error)
+        {
+            result = result with { ErrorMessage = refusal.Message, RecordErrors = refusal.Records };
+            response.ErrorMessage = refusal.Message;
+            append.Partition.Traffic.SchemaRefused(refusal.Records.Count);
+        }
+
         if ((result.RecordErrors is [var first, ..] ? first.Message : result.ErrorMessage) is { } cause)
         {
             context.NewNote().Causes[append.Partition.TopicPartition] = cause;

@@ -5,7 +5,8 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Handlers.Records;
 
-/// <summary>A validated batch that awaits transaction verification before it is appended.</summary>
+/// <summary>A batch that waits before it is appended: for transaction verification, for schema validation, or for an
+/// earlier batch of its connection.</summary>
 internal sealed class ProduceCandidate(
     Partition partition, LeaderAppend append, int slot, ProduceResponse.PartitionProduceResponse result,
     bool isTransactional)
@@ -20,6 +21,11 @@ internal sealed class ProduceCandidate(
     public ProduceResponse.PartitionProduceResponse Result => result;
 
     public bool IsTransactional => isTransactional;
+
+    /// <summary>True if the batch has not passed schema validation at once.</summary>
+    public bool NeedsValidation { get; init; }
+
+    public BatchRefusal? Refusal { get; set; }
 
     public ErrorCode Error { get; set; }
 

@@ -24,6 +24,9 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
     // Kafka allows this client id to write to internal topics.
     private const string AdminClientId = "__admin_client";
 
+    /// <summary>Set before the node serves. Without it, no topic validates schemas.</summary>
+    public IRecordValidation? Validation { get; set; }
+
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var produce = (ProduceRequest)request;
@@ -34,7 +37,10 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
         }
 
         var operation = new PendingProduce(replicas, context, produce.Acks, produce.TimeoutMs);
-        List<ProduceCandidate>? candidates = isTransactional ? [] : null;
+
+        // Null while no batch has to wait. A batch must not overtake one of its connection that does.
+        List<ProduceCandidate>? candidates =
+            isTransactional || !context.Connection.ProducesQueued.IsCompleted ? [] : null;
         List<ProduceResponse.TopicProduceResponse> results = operation.Response.Responses;
         results.Capacity = produce.TopicData.Count;
         int slot = 0;
@@ -42,7 +48,7 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             produce.TopicData, static topic => (topic.Name, topic.TopicId), static topic => topic.PartitionData,
             static partition => partition.Index))
         {
-            results.Add(Prepare(context, produce, topic, operation, ref slot, candidates));
+            results.Add(Prepare(context, produce, topic, operation, ref slot, ref candidates));
         }
 
         if (results.Exists(static topic =>
@@ -68,8 +74,8 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
         return new(operation.Task);
     }
 
-    /// <summary>Verifies transactional batches with the coordinator, then appends them in the connection's request
-    /// order.</summary>
+    /// <summary>Validates schemas and verifies transactional batches with the coordinator, then appends the batches in
+    /// the connection's request order.</summary>
     private async ValueTask<IApiMessage?> AdmitAsync(
         RequestContext context, ProduceRequest produce, List<ProduceCandidate> candidates, PendingProduce operation)
     {
@@ -79,6 +85,12 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
         try
         {
             await before;
+            foreach (ProduceCandidate candidate in candidates.Where(static candidate => candidate.NeedsValidation))
+            {
+                candidate.Refusal =
+                    await Validation!.JudgeAsync(context, candidate.Partition, candidate.Append.Records);
+            }
+
             if (transactions is not null)
             {
                 await transactions.AdmitAsync(
@@ -90,7 +102,7 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             {
                 if (candidate.Error == ErrorCode.None)
                 {
-                    operation.Add(candidate.Partition, candidate.Append, candidate.Slot);
+                    Add(operation, candidate.Partition, candidate.Append, candidate.Slot).Refusal = candidate.Refusal;
                     continue;
                 }
 
@@ -120,7 +132,7 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
         ProduceRequest.TopicProduceData topic,
         ProduceOperation operation,
         ref int slot,
-        List<ProduceCandidate>? candidates)
+        ref List<ProduceCandidate>? candidates)
     {
         var results = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
         results.PartitionResponses.Capacity = topic.PartitionData.Count;
@@ -148,15 +160,16 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             else if (partition is not null)
             {
                 var append = new LeaderAppend(MemoryMarshal.AsMemory(data.Records!.Value));
-                if (candidates is null)
+                bool passes = Validation?.PassesAtOnce(context, partition, append.Records.Span) != false;
+                if (passes && candidates is null)
                 {
-                    operation.Add(partition, append, slot).ExpectedOffset =
-                        SchemasTopic.TakeExpectedOffset(name.Topic, append.Records);
+                    Add(operation, partition, append, slot);
                 }
                 else
                 {
-                    candidates.Add(new ProduceCandidate(
-                        partition, append, slot, response, ProduceChecks.IsTransactional(append.Records.Span)));
+                    bool isTransactional = ProduceChecks.IsTransactional(append.Records.Span);
+                    (candidates ??= []).Add(
+                        new(partition, append, slot, response, isTransactional) { NeedsValidation = !passes });
                 }
             }
             else if (hasId || TopicNames.IsValid(topic.Name))
@@ -170,6 +183,13 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
         }
 
         return results;
+    }
+
+    private static PartitionAppend Add(ProduceOperation operation, Partition partition, LeaderAppend write, int slot)
+    {
+        PartitionAppend append = operation.Add(partition, write, slot);
+        append.ExpectedOffset = SchemasTopic.TakeExpectedOffset(partition.TopicPartition.Topic, write.Records);
+        return append;
     }
 
     private static ErrorCode Check(

@@ -10,6 +10,9 @@ public sealed class ReceiveBatch
     /// <summary>True while more requests of this receive are about to be started.</summary>
     public bool IsOpen { get; private set; }
 
+    /// <summary>The work that schema validation has done on the connection's thread during this receive.</summary>
+    internal long ValidationSteps { get; set; }
+
     /// <summary>Calls back after the last request of the receive has started, or immediately if it already
     /// has.</summary>
     public void AtEnd(Action<object?> callback, object? state)
@@ -24,7 +27,7 @@ public sealed class ReceiveBatch
         }
     }
 
-    internal void Open() => IsOpen = true;
+    internal void Open() => (IsOpen, ValidationSteps) = (true, 0);
 
     internal void Complete()
     {

@@ -39,6 +39,8 @@ public sealed partial class Partition
         {
             not ErrorCode.None => Reject(append, error),
             _ when _services.Rejected.Overtakes(this, write.Records.Span, nowMs) => ErrorCode.OutOfOrderSequenceNumber,
+            _ when append.Refusal is { } refusal && !Log.IsDuplicate(write.Records.Span) =>
+                Reject(append, refusal.Error),
             _ => ErrorCode.None,
         };
     }

@@ -24,6 +24,9 @@ internal sealed class PartitionAppend(ProduceOperation operation, Partition part
     /// <summary>The only offset at which the batch may be appended, or -1 for any.</summary>
     public long ExpectedOffset { get; set; } = -1;
 
+    /// <summary>Null unless the batch has failed schema validation.</summary>
+    public BatchRefusal? Refusal { get; set; }
+
     /// <summary>The high watermark that acks=all requires.</summary>
     public long RequiredOffset { get; private set; }
 

@@ -12,6 +12,8 @@ public sealed class TopicTraffic(string topic)
     private long _fetches;
     private long _failedProduces;
     private long _failedFetches;
+    private long _schemaRefusals;
+    private long _schemaMismatches;
 
     public string Topic => topic;
 
@@ -38,6 +40,20 @@ public sealed class TopicTraffic(string topic)
     public long FailedProduces => Interlocked.Read(ref _failedProduces);
 
     public long FailedFetches => Interlocked.Read(ref _failedFetches);
+
+    /// <summary>Records that schema validation has refused.</summary>
+    public long SchemaRefusals => Interlocked.Read(ref _schemaRefusals);
+
+    /// <summary>Invalid records that schema validation has only reported.</summary>
+    public long SchemaMismatches => Interlocked.Read(ref _schemaMismatches);
+
+    internal void SchemaRefused(int records)
+    {
+        ProduceFailed();
+        Interlocked.Add(ref _schemaRefusals, records);
+    }
+
+    internal void SchemaMismatched(int records) => Interlocked.Add(ref _schemaMismatches, records);
 
     internal void Produced(int bytes, long messages)
     {

@@ -56,7 +56,7 @@ internal static class ConfigRules
             return new(ErrorCode.InvalidTopic, wrong);
         }
 
-        string? error = TopicConfigs.Validate(values) ?? TieredTopics.Validate(
+        string? error = TopicConfigs.Validate(values) ?? SchemaValidation.Check(name, values) ?? TieredTopics.Validate(
             key => configs.Topic(image, values, TopicConfigs.All[key]).Value,
             wasEnabled: TieredTopics.IsEnabled(image.For(ConfigResource.Topic(name))),
             nodeHasTiering: configs.BrokerValue(image, TieringKeys.Enable) == "true");

@@ -31,10 +31,10 @@ internal sealed class EcmaPattern
 
     /// <summary>True if the pattern matches anywhere in the text.</summary>
     /// <exception cref="FormatException">The pattern is not supported, or the limit is exceeded.</exception>
-    public bool Matches(string text, WorkLimit limit)
+    public bool Matches(ReadOnlySpan<char> text, WorkLimit limit)
     {
         long held = limit.HeldBytes;
-        bool matches = new PatternMatcher(_program ?? throw new FormatException(_unsupported), text, limit).Search();
+        bool matches = PatternMatcher.Matches(_program ?? throw new FormatException(_unsupported), text, limit);
         limit.ReleaseTo(held);
         return matches;
     }

@@ -6,36 +6,51 @@ namespace KRaftSharp.Schemas.Json.Patterns;
 /// <summary>Runs a pattern on one text by backtracking, and charges for each instruction and code point.</summary>
 internal sealed class PatternMatcher
 {
-    private const int MovesPerStep = 8;
     private const int BytesPerEntry = 24;
+    private const int MaxKeptLength = 4096;
     private const int Unset = -1;
     private const int Failed = -1;
 
-    private readonly PatternProgram _program;
-    private readonly WorkLimit _limit;
-    private readonly int[] _text;
-    private readonly int _length;
-    private readonly int[] _registers;
-    private readonly List<Entry> _trail = [];
-    private int _heldEntries;
-    private int _moves;
+    // A thread keeps its matcher with the buffers, so that validating a record allocates nothing.
+    [ThreadStatic]
+    private static PatternMatcher? _idle;
 
-    public PatternMatcher(PatternProgram program, string text, WorkLimit limit)
+    private readonly List<Entry> _trail = [];
+    private PatternProgram _program = null!;
+    private WorkLimit _limit = null!;
+    private int[] _text = [];
+    private int[] _registers = [];
+    private int _length;
+    private int _heldEntries;
+
+    public static bool Matches(PatternProgram program, ReadOnlySpan<char> text, WorkLimit limit)
     {
-        (_program, _limit) = (program, limit);
+        PatternMatcher matcher = _idle ?? new();
+        _idle = null;
+        matcher.Reset(program, text, limit);
+        bool matches = matcher.Search();
+        (matcher._program, matcher._limit) = (null!, null!);
+        _idle = text.Length + program.Registers + matcher._heldEntries <= MaxKeptLength ? matcher : null;
+        return matches;
+    }
+
+    private void Reset(PatternProgram program, ReadOnlySpan<char> text, WorkLimit limit)
+    {
+        (_program, _limit, _length, _heldEntries) = (program, limit, 0, 0);
         limit.Scan((long)text.Length + program.Registers);
         limit.Hold(sizeof(int) * ((long)text.Length + program.Registers));
-        _text = new int[text.Length];
+        _text = _text.Length < text.Length ? new int[text.Length] : _text;
         foreach (Rune rune in text.EnumerateRunes())
         {
             _text[_length++] = rune.Value;
         }
 
-        _registers = new int[program.Registers];
-        Array.Fill(_registers, Unset);
+        _registers = _registers.Length < program.Registers ? new int[program.Registers] : _registers;
+        Array.Fill(_registers, Unset, 0, program.Registers);
+        _trail.Clear();
     }
 
-    public bool Search()
+    private bool Search()
     {
         Instruction first = _program.Instructions[0];
         bool isAnchored = first is { Operation: Operation.Edge, Direction: < 0 } && first.Set == CodePointSet.None;
@@ -261,14 +276,7 @@ internal sealed class PatternMatcher
         _trail.Add(entry);
     }
 
-    private void Move()
-    {
-        if (++_moves == MovesPerStep)
-        {
-            _moves = 0;
-            _limit.Step();
-        }
-    }
+    private void Move() => _limit.Move();
 
     /// <summary>An instruction to try at the positions from Value to Last, or the old value of a register.</summary>
     /// <param name="Target">The index of the instruction, or the complement of the register's.</param>

@@ -29,9 +29,7 @@ internal sealed class HttpBudget
         Reserve = new FairLimit(heapBytes / 16, "bytes of memory for small HTTP requests");
         MaxWorkBytes = Math.Min(heapBytes / 16 * 3, 1 << 30);
         MaxPageBytes = (int)Math.Min(heapBytes / 32, 64 << 20);
-        Registry = new RegistryLimits(
-            MaxStoredBytes: heapBytes / 16 * 9, MaxCachedBytes: Math.Min(heapBytes / 16, 256 << 20),
-            MaxDecodedBytes: (int)Math.Min(heapBytes / 128, 64 << 20));
+        Registry = RegistryLimits.Of(heapBytes);
         int cores = Environment.ProcessorCount;
         ScanThreads = Math.Min(cores, (int)Math.Clamp(heapBytes / HeapBytesPerScanThread, 2, MaxScanThreads));
         ShortTurns = new TurnQueue(share, time, Math.Clamp(ScanThreads / 2, 2, MaxTurnThreads));

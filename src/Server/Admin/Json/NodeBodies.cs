@@ -39,6 +39,9 @@ internal sealed record NodeSample(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TopicFault>? TopicFaults { get; init; }
 
+    /// <summary>False on an older release, which ignores the settings for schema validation.</summary>
+    public bool ValidatesSchemas { get; init; }
+
     /// <summary>A warning about the node's next start, such as a removed keytab. Null if its check finds nothing, and
     /// from a node of an older release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

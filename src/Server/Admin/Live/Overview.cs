@@ -42,7 +42,7 @@ internal sealed class Overview(AdminServices services)
             : Task.FromResult<OfflinePartitionsData?>(null);
         Task<BrokerState[]> brokers = BrokersAsync(image, reach, limit.Token);
         Task ownCheck = checksNextStart ? services.CheckNextStartAsync() : Task.CompletedTask;
-        (NodeSample[] others, int[] silent) = await _peers.CollectAsync(reach, checksNextStart);
+        (NodeSample[] others, int[] silent, int[] foreign) = await _peers.CollectAsync(reach, checksNextStart);
         await ownCheck;
         IReadOnlyList<NodeSample> samples = [.. others.Append(services.Sample()).OrderBy(sample => sample.Node)];
         QuorumData? quorum = await describing;
@@ -52,6 +52,8 @@ internal sealed class Overview(AdminServices services)
                 .Concat(SilenceHealth.Reasons(silent)).Concat(ScanHealth.Reasons(samples))
                 .Concat(MirrorHealth.Reasons(image, samples.SelectMany(sample => sample.MirrorFaults ?? [])))
                 .Concat(RestoreHealth.Reasons(image))
+                .Concat(ValidationHealth.Reasons(
+                    image, [.. foreign, .. others.Where(one => !one.ValidatesSchemas).Select(one => one.Node)]))
                 .Concat(InternalTopicHealth.Reasons(samples.SelectMany(sample => sample.TopicFaults ?? [])))
                 .Concat(ClockHealth.Reasons(services.Node.WrongClocks))).WithConditions(samples)
             .WithCauses(image, services.Effective);

@@ -61,7 +61,7 @@ internal static class RestartCheck
     {
         using IDisposable scope = AdminCaller.AsNode();
         await (id == reach.Self ? services.CheckNextStartAsync() : Task.CompletedTask);
-        (NodeSample[] samples, int[] silent) = await new PeerSamples(services.Node, services.Peers, services.Time)
+        (NodeSample[] samples, int[] silent, _) = await new PeerSamples(services.Node, services.Peers, services.Time)
             .CollectAsync(reach, checksNextStart: true, only: id);
         return (id == reach.Self ? services.NextStartWarning() : samples.FirstOrDefault()?.NextStart) is { } warning
             ? [FailureCodes.RestartWouldFail.Finding($"Node {id}: {warning}", [])]

@@ -1,5 +1,7 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Server.Admin.Metrics;
 
@@ -29,6 +31,19 @@ internal sealed class TopicMetrics(KafkaNode node) : IMetricsSource
             one => one.Fetches);
         Counter(sink, topics, "failedproducerequests_total", "Failed appends.", one => one.FailedProduces);
         Counter(sink, topics, "failedfetchrequests_total", "Failed reads.", one => one.FailedFetches);
+
+        // Only validated topics have these series, so that a large cluster does not pay for them.
+        MetadataImage image = node.Image;
+        topics.RemoveAll(one => one is { SchemaRefusals: 0, SchemaMismatches: 0 }
+            && SchemaValidation.Of(image.Configs.For(ConfigResource.Topic(one.Topic))) is null);
+        MetricFamily refused = sink.Begin(
+            "kraftsharp_schema_refused_records_total", "counter", "Records that schema validation has refused.",
+            "topic");
+        topics.ForEach(one => refused.Add(one.SchemaRefusals, one.Topic));
+        MetricFamily reported = sink.Begin(
+            "kraftsharp_schema_reported_records_total", "counter",
+            "Invalid records that a topic took, because its schema validation only reports.", "topic");
+        topics.ForEach(one => reported.Add(one.SchemaMismatches, one.Topic));
     }
 
     private static void Counter(

@@ -16,20 +16,22 @@ internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvi
     private readonly NodeCalls _calls = new(node, time);
 
     /// <summary>Returns the samples, and the running nodes that should have sent one but did not.</summary>
+    /// <returns>Also the nodes that have responded without a sample, as Apache Kafka does.</returns>
     /// <param name="only">The node to ask, or null for all.</param>
-    public async Task<(NodeSample[] Samples, int[] Silent)> CollectAsync(
+    public async Task<(NodeSample[] Samples, int[] Silent, int[] Foreign)> CollectAsync(
         Reachability reach, bool checksNextStart, int? only = null)
     {
-        (NodeSample? Sample, int? Silent)[] results = await Task.WhenAll(
+        (NodeSample? Sample, int? Silent, int? Foreign)[] results = await Task.WhenAll(
             from id in _calls.Nodes
             where id != reach.Self && !reach.IsUnreachable(id) && id == (only ?? id)
             select AskAsync(id, node.Image.Cluster.Broker(id), isExpected: reach.Outage is null, checksNextStart));
         return (
             [.. results.Select(one => one.Sample).OfType<NodeSample>()],
-            [.. results.Select(one => one.Silent).OfType<int>()]);
+            [.. results.Select(one => one.Silent).OfType<int>()],
+            [.. results.Select(one => one.Foreign).OfType<int>()]);
     }
 
-    private async Task<(NodeSample? Sample, int? Silent)> AskAsync(
+    private async Task<(NodeSample? Sample, int? Silent, int? Foreign)> AskAsync(
         int id, BrokerRegistration? broker, bool isExpected, bool checksNextStart)
     {
         // A dedicated controller does not probe brokers, and may have no login for them.
@@ -41,12 +43,12 @@ internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvi
             id, "health", OwnMessages.NodeSample, question, AdminJson.Default.NodeSample, patience);
         if (!hasResponded)
         {
-            return (null, isExpected ? id : null);
+            return (null, isExpected ? id : null, null);
         }
 
         // An older release has only the route. Apache Kafka has neither.
         sample ??= broker is null ? null : await endpoints.TryGetAsync(
             id, "/v1/node", AdminJson.Default.NodeSample, cancellation: limit.Token);
-        return (sample, null);
+        return (sample, null, sample is null && isExpected ? id : null);
     }
 }

@@ -46,6 +46,7 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
         {
             MirrorFaults = MirrorHealth.FaultsOf(node.Mirrors().DescribeLocal(), time.GetUtcNow()),
             TopicFaults = InternalTopicHealth.FaultsOf(node),
+            ValidatesSchemas = true,
             Scan = node.Scan,
             MetadataDisk = node.MetadataDisk,
         };

@@ -2,6 +2,7 @@ using System.Globalization;
 using KRaftSharp.Log;
 using KRaftSharp.Operations;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Health;
@@ -117,6 +118,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                    own.Sum(one => one.Damaged))
                {
                    FullLag = lags[topic.Name].Max(lag => lag.Full),
+                   SchemaValidation = ValidationOf(call, image, topic.Name),
                    AuthorizedOperations = call.Caller.OperationsOn(AclResourceType.Topic, topic.Name),
                },
         ];
@@ -126,6 +128,12 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         IEnumerable<TopicUsage>? Sizes(TopicImage topic) =>
             call.Caller.MaySeeSizeOf(topic.Name) ? parts[topic.Name] : null;
     }
+
+    private static TopicValidation? ValidationOf(AdminCall call, MetadataImage image, string topic) =>
+        SchemaValidation.Of(image.Configs.For(ConfigResource.Topic(topic))) is var (mode, _, sides)
+        && call.Caller.Allows(AclOperation.DescribeConfigs, AclResourceType.Topic, topic)
+            ? new($"{mode}".ToLowerInvariant(), sides.Any(one => one.IsKey), sides.Any(one => !one.IsKey))
+            : null;
 
     private async ValueTask<AdminResponse> GroupsAsync(AdminCall call)
     {

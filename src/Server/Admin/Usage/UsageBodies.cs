@@ -96,9 +96,15 @@ internal sealed record TopicRow(
     /// <summary>Like <see cref="Lag"/>, with the records of the partitions that have no commit.</summary>
     public long? FullLag { get; init; }
 
+    /// <summary>What the topic checks against its schemas. Null if nothing, and without DESCRIBE_CONFIGS.</summary>
+    public TopicValidation? SchemaValidation { get; init; }
+
     /// <summary>The operations that the caller may perform on the topic.</summary>
     public string[] AuthorizedOperations { get; init; } = [];
 }
+
+/// <param name="Mode">id, payload or report.</param>
+internal sealed record TopicValidation(string Mode, bool Keys, bool Values);
 
 /// <param name="IsAvailable">True if this node has tiered storage.</param>
 /// <param name="IsCopying">False for a tiered topic whose remote records are only read.</param>

@@ -61,6 +61,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new ShareSimulation(),
         new OwnClientSimulation(),
         new RegistrySimulation(),
+        new ValidationSimulation(),
         new SilenceSimulation(),
         new YoungNodeSimulation(),
         new OutageSimulation(),

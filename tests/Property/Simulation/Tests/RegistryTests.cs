@@ -15,6 +15,18 @@ public sealed class RegistryTests
         SimulationAssert.Seeds(_simulation, 1, 8, minAcknowledged: 20);
 
     [Fact]
+    public void Validation_FixedSeeds_BreakNoInvariant() =>
+        SimulationAssert.Seeds(new ValidationSimulation(), 1, 6, minAcknowledged: 20);
+
+    [Fact]
+    public void Validation_SameSeedTwice_GivesTheSameTrace() => SimulationAssert.Repeats(new ValidationSimulation(), 7);
+
+    [Fact]
+    public void Validation_ThatOnlyReports_IsFound() => Assert.Contains(
+        new ValidationSimulation { Mode = "report" }.Run(new Scenario(1, 3, 5000, []), false).Violations,
+        found => found.StartsWith(ValidationWorkload.NoInvalidRecord, StringComparison.Ordinal));
+
+    [Fact]
     public void Registry_SameSeedTwice_GivesTheSameTrace() => SimulationAssert.Repeats(_simulation, 7);
 
     [Fact]

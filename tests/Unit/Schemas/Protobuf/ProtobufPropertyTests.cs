@@ -39,6 +39,30 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
         });
     }
 
+    /// <summary>The manual names the cases in which only Google.Protobuf accepts the bytes.</summary>
+    [Theory]
+    [MemberData(nameof(GeneratedClasses.All), MemberType = typeof(GeneratedClasses))]
+    public void GooglesBytes_AsWrittenAndMutated_GetGooglesVerdict(string syntax)
+    {
+        ParsedSchema schema = Parse(classes.TextOf(syntax));
+        Random random = new(GeneratedClasses.Seed);
+
+        ForAll(syntax, RandomProtoFile.Messages, (type, value) =>
+        {
+            PayloadType ours = schema.TypeAt([type.Index]);
+            Assert.Null(ours.Check(value.ToByteArray(), new()));
+            for (int i = 0; i < 10; i++)
+            {
+                byte[] bytes = Mutations.Of(value.ToByteArray(), random);
+                Exception? error = Record.Exception(() => type.Parser.ParseFrom(bytes));
+                string? verdict = ours.Check(bytes, new());
+                LazyAssert.True(
+                    error is null == verdict is null || (verdict is not null && StricterVerdict().IsMatch(verdict)),
+                    () => $"{Convert.ToHexString(bytes)}: {verdict} {error}");
+            }
+        });
+    }
+
     [Theory]
     [MemberData(nameof(GeneratedClasses.All), MemberType = typeof(GeneratedClasses))]
     public void GooglesBytes_DecodedHere_AreTheSameValueForGoogle(string syntax)
@@ -162,6 +186,9 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
 
     [GeneratedRegex(@"message (\w+) {\s*option map_entry[^}]*?(\S+) key =[^}]*?(\S+) value =[^}]*}")]
     private static partial Regex MapEntry();
+
+    [GeneratedRegex("is not of type|is missing$")]
+    private static partial Regex StricterVerdict();
 
     [GeneratedRegex(@"^(\w+): (.*)$", RegexOptions.Multiline)]
     private static partial Regex OuterScalar();

@@ -1,5 +1,5 @@
 // Actions on the schema registry.
-import { call, url } from '../lib/api.js';
+import { call, get, url } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { pretty } from '../lib/json.js';
 import { codeEditor, referenceEditor } from '../ui/editor.js';
@@ -59,6 +59,10 @@ export const deleteSchema = (subject, version) => ({
   about: 'This is a soft deletion: consumers can still decode existing records.',
   danger: true,
   confirm: subject,
+  check: () => get(REGISTRY + url`/subjects/${subject}/topics`),
+  preview: topics => topics.length > 0 && note('warn', `This subject validates the records of ${topics.join(', ')}. `
+    + 'The ids of deleted versions still pass, but serializers no longer find those versions, and JSON without an id '
+    + 'needs a version that is not deleted.'),
   request: () => ['DELETE', REGISTRY + url`/subjects/${subject}` + (version ? `/versions/${version}` : '')],
   done: () => {
     location.hash = version ? url`#/schemas/${subject}` : '#/schemas';

@@ -12,8 +12,10 @@ const SOURCES = { DYNAMIC_TOPIC_CONFIG: 'Topic', DYNAMIC_BROKER_CONFIG: 'Broker'
 const IMPORTANT = ['retention.ms', 'retention.hours', 'retention.bytes', 'cleanup.policy', 'min.insync.replicas',
   'max.message.bytes', 'message.max.bytes', 'compression.type', 'segment.ms', 'segment.bytes', 'delete.retention.ms',
   'min.compaction.lag.ms', 'max.compaction.lag.ms', 'unclean.leader.election.enable'];
-// Brokers describe this key only while it is set.
-const PROTECTION = { name: 'kraftsharp.deletion.protection', value: 'false', is_default: true, synonyms: [] };
+// Brokers describe these keys only while they are set.
+const HIDDEN = [['kraftsharp.deletion.protection', 'false'], ['kraftsharp.schema.validation', null],
+  ['confluent.key.schema.validation', 'false'], ['confluent.value.schema.validation', 'false']]
+  .map(([name, value]) => ({ name, value, is_default: true, synonyms: [] }));
 let schema;
 
 const rank = row => IMPORTANT.indexOf(row.name.replace(/^log\./, '')) + 1 || (row.ignored ? 200 : 100 + row.is_default);
@@ -98,7 +100,7 @@ export function configsTab(view, resource, owner) {
     schema ??= new Map((await get('/v1/config-schema')).map(key => [`${key.resource} ${key.name}`, key]));
     const configs = await getAll(path);
     rights ??= resource === 'topic' ? (await get(url`/v1/lists/topics?name=${owner}`)).items[0] : clusterRights();
-    if (resource === 'topic' && !configs.some(({ name }) => name === PROTECTION.name)) configs.push(PROTECTION);
+    if (resource === 'topic') configs.push(...HIDDEN.filter(key => !configs.some(({ name }) => name === key.name)));
     return configs.map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config }))
       .filter(row => view.matches(row.name) && !(view.query.show && row.is_default))
       .sort((a, b) => isOwn(b) - isOwn(a) || rank(a) - rank(b));

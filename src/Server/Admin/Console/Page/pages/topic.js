@@ -18,6 +18,15 @@ import { copyState, recordCount, topicSize, topicState } from './topics.js';
 // Keeps the figures on screen while another tab of the same topic loads.
 let lastPage = null;
 
+function validationText({ mode, keys, values }) {
+  const sides = [keys && 'key', values && 'value'].filter(Boolean).join(' or ');
+  return {
+    id: `Schema validation: this topic refuses a record whose ${sides} lacks a schema id of its subject.`,
+    payload: `Schema validation: this topic refuses a record whose ${sides} does not match its schema.`,
+    report: `Schema validation: this topic takes a record whose ${sides} does not match its schema, and reports it.`,
+  }[mode];
+}
+
 function summary(page) {
   lastPage = page;
   const [topic] = page.items;
@@ -30,6 +39,7 @@ function summary(page) {
     ['Lag', exact(topic.full_lag), plural(topic.groups, 'group')],
     ['Partitions', exact(topic.partitions)],
     ['Replicas', topic.replication_factor, topicState(topic) || pill('In sync', 'good')]), incomplete(page),
+  topic.schema_validation && note('', h('p', validationText(topic.schema_validation))),
   topic.read_only && note('', h('p', topic.read_only, ' ',
     topic.mirror && allows('DESCRIBE') && link(url`#/mirrors/${topic.mirror}`, 'Open the mirror')))];
 }

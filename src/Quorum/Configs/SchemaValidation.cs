@@ -1,0 +1,116 @@
+using KRaftSharp.Quorum.Topics;
+
+namespace KRaftSharp.Quorum.Configs;
+
+/// <summary>The values of <see cref="SchemaValidation.ModeKey"/>.</summary>
+public enum ValidationMode
+{
+    Id,
+    Payload,
+    Report,
+}
+
+/// <summary>The validation of either the keys or the values of a topic.</summary>
+/// <param name="Strategy">The short name of the subject name strategy.</param>
+/// <param name="AllowsPlainJson">True if JSON without a schema id is checked, rather than refused.</param>
+public sealed record ValidatedSide(bool IsKey, string Strategy, bool AllowsPlainJson);
+
+/// <summary>What the configs of a topic demand of its records. Redpanda's names win over Confluent's, as they do in
+/// Redpanda.</summary>
+/// <param name="Context">The registry's context that has the subjects, or null for the default one.</param>
+/// <param name="Sides">At least one.</param>
+public sealed record SchemaValidation(ValidationMode Mode, string? Context, IReadOnlyList<ValidatedSide> Sides)
+{
+    public const string ModeKey = "kraftsharp.schema.validation";
+    public const string ByTopic = "TopicNameStrategy";
+    public const string ByRecord = "RecordNameStrategy";
+    public const string ByBoth = "TopicRecordNameStrategy";
+
+    private const string ContextKey = "confluent.schema.validation.context.name";
+    private const string DefaultContext = "default";
+    private const string JavaPackage = "io.confluent.kafka.serializers.subject.";
+
+    private static readonly SideKeys OfKeys = new(
+        "key", "confluent.key.schema.validation", "redpanda.key.schema.id.validation",
+        "confluent.key.subject.name.strategy", "redpanda.key.subject.name.strategy");
+
+    private static readonly SideKeys OfValues = new(
+        "value", "confluent.value.schema.validation", "redpanda.value.schema.id.validation",
+        "confluent.value.subject.name.strategy", "redpanda.value.subject.name.strategy");
+
+    /// <summary>All are hidden unless they are set, so that other topics are described as by Kafka.</summary>
+    internal static ConfigKey[] Keys { get; } = Array.ConvertAll<ConfigKey, ConfigKey>(
+        [
+            .. OfKeys.Declare(), .. OfValues.Declare(),
+            new(ContextKey, ConfigType.String, DefaultContext, new ConfigValidator.NonEmptyString(),
+                "The context of the schema registry that has the subjects of a validated topic."),
+            new(ModeKey, ConfigType.String, null, new ConfigValidator.OneOf("id", "payload", "report"),
+                "What a validated topic checks: the schema id alone, or also the payload. With report, it checks both "
+                + "and refuses nothing. Setting this also validates the values, unless their own setting is false."),
+        ],
+        static key => key with { IsInternal = true });
+
+    public static bool IsKey(string name) => Array.Exists(Keys, key => key.Name == name);
+
+    /// <summary>Returns null for a topic that validates nothing.</summary>
+    /// <param name="configs">The configs that are set on the topic.</param>
+    public static SchemaValidation? Of(IReadOnlyDictionary<string, string> configs)
+    {
+        ValidationMode? mode = Enum.TryParse(Value(ModeKey), ignoreCase: true, out ValidationMode set) ? set : null;
+        List<ValidatedSide> sides = [];
+        foreach (SideKeys side in (SideKeys[])[OfKeys, OfValues])
+        {
+            bool isKey = side == OfKeys;
+            bool? needsId = bool.TryParse(Value(side.RedpandaSwitch) ?? Value(side.Switch), out bool on) ? on : null;
+            if (needsId ?? (!isKey && mode is not null))
+            {
+                string strategy = (Value(side.RedpandaStrategy) ?? Value(side.Strategy) ?? ByTopic).Split('.')[^1];
+                sides.Add(new(isKey, strategy, needsId is null && mode != ValidationMode.Id));
+            }
+        }
+
+        string? context = Value(ContextKey) is { } name and not DefaultContext ? name : null;
+        return sides.Count == 0 ? null : new(mode ?? ValidationMode.Id, context, sides);
+
+        string? Value(string key) => configs.GetValueOrDefault(key)?.Trim();
+    }
+
+    /// <summary>Returns the reason why a topic cannot have the validation in its configs, or null.</summary>
+    public static string? Check(string topic, IReadOnlyDictionary<string, string> configs)
+    {
+        const string DeadLetters = "errors.deadletterqueue.group.enable";
+        if (Of(configs) is null)
+        {
+            return null;
+        }
+
+        if (!TopicNames.CanBeTiered(topic) || topic == SchemasTopic.Name)
+        {
+            return $"Topic {topic} cannot validate schemas, because the cluster writes its own records to it.";
+        }
+
+        return bool.TryParse(configs.GetValueOrDefault(DeadLetters), out bool isQueue) && isQueue
+            ? $"A topic with {DeadLetters}=true cannot validate schemas, because a share group would drop the dead "
+                + "letters that it refuses."
+            : null;
+    }
+
+    private sealed record SideKeys(
+        string Name, string Switch, string RedpandaSwitch, string Strategy, string RedpandaStrategy)
+    {
+        public ConfigKey[] Declare()
+        {
+            ConfigValidator.OneOf strategies = new(
+                ByTopic, ByRecord, ByBoth, JavaPackage + ByTopic, JavaPackage + ByRecord, JavaPackage + ByBoth);
+            return
+            [
+                new(Switch, ConfigType.Boolean, "false", null,
+                    $"Refuses a record unless its {Name} has the id of a schema in the topic's subject."),
+                new(RedpandaSwitch, ConfigType.Boolean, "false", null, $"Redpanda's name for {Switch}."),
+                new(Strategy, ConfigType.String, JavaPackage + ByTopic, strategies,
+                    $"The rule that gives the subject of a validated {Name}."),
+                new(RedpandaStrategy, ConfigType.String, ByTopic, strategies, $"Redpanda's name for {Strategy}."),
+            ];
+        }
+    }
+}

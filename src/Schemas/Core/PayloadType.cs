@@ -1,0 +1,17 @@
+namespace KRaftSharp.Schemas.Core;
+
+/// <summary>The type that a whole key or value must have: the root of a schema, or one Protobuf message.</summary>
+/// <remarks>A node checks each record of a validated topic with it. So a check builds no JSON, allocates nothing for
+/// an ordinary valid payload, and returns a mismatch instead of throwing it. Thread-safe.</remarks>
+internal abstract class PayloadType(string? name)
+{
+    protected const string EndsEarly = "the data ends in the middle of a value";
+
+    /// <summary>The name from which the record name strategies make a subject.</summary>
+    public string? Name => name;
+
+    /// <summary>Returns the first mismatch with its field, or null. The text has no value from the payload, because it
+    /// is also written to the server log.</summary>
+    /// <exception cref="FormatException">The limit is exceeded, or the schema has an unsupported pattern.</exception>
+    public abstract string? Check(ReadOnlySpan<byte> payload, WorkLimit limit);
+}

@@ -1,0 +1,188 @@
+using System.Text.Json;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
+
+namespace KRaftSharp.Schemas.Json;
+
+/// <summary>One value or name of a document. The members of a container follow it, each value after its name.</summary>
+internal struct JsonToken
+{
+    public JsonTokenType Type;
+
+    /// <summary>The position of its bytes in the document.</summary>
+    public int Start;
+    public int Length;
+
+    /// <summary>The position of the characters of a string or name.</summary>
+    public int TextStart;
+
+    /// <summary>The number of characters, items or properties.</summary>
+    public int Count;
+
+    /// <summary>The index of the token after it and its members.</summary>
+    public int Next;
+
+    /// <summary>The index of its container, or -1.</summary>
+    public int Parent;
+}
+
+/// <summary>An index of one JSON document. Unlike a <see cref="JsonDocument"/>, it is used again for the next document
+/// of its thread, so that validating a record allocates nothing.</summary>
+internal sealed class JsonTokens : IDisposable
+{
+    private const int MaxKeptBytes = 64 * 1024;
+    private const int FirstCapacity = 64;
+    private const int BytesPerToken = 44;
+
+    [ThreadStatic]
+    private static JsonTokens? _idle;
+
+    private JsonToken[] _tokens = new JsonToken[FirstCapacity];
+    private char[] _characters = [];
+    private int[] _nameSlots = [];
+    private int _count;
+    private int _nameCount;
+
+    public ref readonly JsonToken this[int index] => ref _tokens[index];
+
+    public static JsonTokens Rent()
+    {
+        JsonTokens tokens = _idle ?? new();
+        _idle = null;
+        return tokens;
+    }
+
+    public void Dispose() =>
+        _idle = Math.Max(_characters.Length, _tokens.Length * sizeof(long)) <= MaxKeptBytes ? this : null;
+
+    public ReadOnlySpan<char> TextOf(int index) => _characters.AsSpan(_tokens[index].TextStart, _tokens[index].Count);
+
+    /// <summary>Reads a document. Returns the reason if it is not JSON, or if an object has a name twice: readers
+    /// differ on the value of such a name.</summary>
+    public string? Read(ReadOnlySpan<byte> utf8, JsonReaderOptions options, WorkLimit limit)
+    {
+        const int StepsPerException = 200;
+        limit.Scan(utf8.Length / 4);
+        limit.Hold(sizeof(char) * (long)utf8.Length);
+        if (_characters.Length < utf8.Length)
+        {
+            _characters = new char[Math.Max(utf8.Length, Math.Min(2L * utf8.Length, MaxKeptBytes))];
+        }
+
+        Utf8JsonReader reader = new(utf8, options);
+        try
+        {
+            ReadTokens(ref reader, limit);
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            limit.Step(StepsPerException);
+            return error is JsonException
+                ? $"it is not valid JSON after {reader.BytesConsumed} bytes"
+                : $"{PathOf(_count - 1)}the text is not valid UTF-8, or has half of a surrogate pair";
+        }
+
+        return FindRepeatedName() is > 0 and int name ? $"{PathOf(name)}it occurs twice" : null;
+    }
+
+    /// <summary>Returns the way to a token, such as <c>property lines: item 2: </c>.</summary>
+    public string PathOf(int index)
+    {
+        int parent = _tokens[index].Parent;
+        if (parent < 0)
+        {
+            return "";
+        }
+
+        if (_tokens[parent].Type == JsonTokenType.StartObject)
+        {
+            int name = _tokens[index].Type == JsonTokenType.PropertyName ? index : index - 1;
+            return $"{PathOf(parent)}property {JsonInput.Brief(TextOf(name).ToString())}: ";
+        }
+
+        int position = 0;
+        for (int item = parent + 1; item < index; item = _tokens[item].Next)
+        {
+            position++;
+        }
+
+        return $"{PathOf(parent)}item {position}: ";
+    }
+
+    private void ReadTokens(ref Utf8JsonReader reader, WorkLimit limit)
+    {
+        (_count, _nameCount) = (0, 0);
+        (int open, int characters) = (-1, 0);
+        while (reader.Read())
+        {
+            limit.Move();
+            (JsonTokenType type, int start) = (reader.TokenType, (int)reader.TokenStartIndex);
+            if (type is JsonTokenType.EndObject or JsonTokenType.EndArray)
+            {
+                ref JsonToken closed = ref _tokens[open];
+                (closed.Length, closed.Next, open) = (start + 1 - closed.Start, _count, closed.Parent);
+                continue;
+            }
+
+            limit.Hold(BytesPerToken);
+            if (_count == _tokens.Length)
+            {
+                Array.Resize(ref _tokens, 2 * _count);
+            }
+
+            ref JsonToken token = ref _tokens[_count++];
+            int length = reader.ValueSpan.Length;
+            token = new() { Type = type, Start = start, Length = length, Next = _count, Parent = open };
+            if (type is JsonTokenType.String or JsonTokenType.PropertyName)
+            {
+                (token.Length, token.TextStart) = (length + "\"\"".Length, characters);
+                characters += token.Count = reader.CopyString(_characters.AsSpan(characters));
+            }
+
+            if (type == JsonTokenType.PropertyName)
+            {
+                _nameCount++;
+            }
+            else if (open >= 0)
+            {
+                _tokens[open].Count++;
+            }
+
+            open = type is JsonTokenType.StartObject or JsonTokenType.StartArray ? _count - 1 : open;
+        }
+    }
+
+    /// <summary>Puts the names of all objects into one hash table. Returns the first repeated one, or 0.</summary>
+    private int FindRepeatedName()
+    {
+        int size = (2 * _nameCount) + 1;
+        if (_nameSlots.Length < size)
+        {
+            _nameSlots = new int[2 * size];
+        }
+
+        Span<int> slots = _nameSlots.AsSpan(0, size);
+        slots.Clear();
+        for (int name = 1; name < _count; name++)
+        {
+            if (_tokens[name].Type != JsonTokenType.PropertyName)
+            {
+                continue;
+            }
+
+            int parent = _tokens[name].Parent;
+            int slot = (int)((uint)HashCode.Combine(parent, string.GetHashCode(TextOf(name))) % (uint)size);
+            for (; slots[slot] != 0; slot = (slot + 1) % size)
+            {
+                if (_tokens[slots[slot]].Parent == parent && TextOf(slots[slot]).SequenceEqual(TextOf(name)))
+                {
+                    return name;
+                }
+            }
+
+            slots[slot] = name;
+        }
+
+        return 0;
+    }
+}

@@ -1,0 +1,179 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Broker.Handlers.Records;
+using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Network.Scheduling;
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Broker.Replication;
+using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Registry;
+
+namespace KRaftSharp.Server.SchemaRegistry;
+
+/// <summary>Decides whether a validated topic accepts a batch, and on which thread that is checked.</summary>
+/// <remarks>The cost of a check is unknown beforehand: a pattern can take a second for a record of 30 bytes. So a check
+/// begins on the connection's thread. If it outgrows its budget, it begins again in the pool, and then on one of a few
+/// threads for long checks. Each connection has one batch at a time there.</remarks>
+internal sealed class RecordValidation(
+    KafkaNode node, LocalRegistry registry, ReplicaManager replicas, TimeProvider time) : IRecordValidation
+{
+    // About 1 ms for all batches of one receive, and 20 ms for one batch in the pool.
+    private const long InlineSteps = 5000;
+    private const long PoolSteps = 100_000;
+    private const int MaxLongThreads = 4;
+
+    // The default of request.timeout.ms. The client has then given up, and may have sent the batch again.
+    private const long MaxWaitMs = 30_000;
+
+    private static readonly EventPace ReportPace = new(perPeriod: 1, maxKeys: 100);
+
+    private readonly RegistryReads _reads = new(node, registry, time);
+    private readonly FairQueue? _longChecks = node.Environment.Offload is { } offload
+        ? new(time, offload, Math.Clamp(node.Environment.Cores / 2, 1, MaxLongThreads))
+        : null;
+
+    private volatile Validators _validators = new(ConfigsImage.Empty, new());
+
+    public bool PassesAtOnce(RequestContext context, Partition partition, ReadOnlySpan<byte> batch)
+    {
+        if (ValidatorOf(partition) is not { } validator || !RecordBatchView.TryParse(batch, out RecordBatchView view))
+        {
+            return true;
+        }
+
+        // Work that is sure to exceed the budget is not begun.
+        long steps = InlineSteps - context.Batch.ValidationSteps;
+        if (steps <= view.RecordCount || steps <= batch.Length / 32 || _reads.IsOutdatedAt(context.ReceivedAtMs))
+        {
+            return false;
+        }
+
+        ValidationBudget budget = new(steps, RecordReader.MaxHeldBytes);
+        bool passes = validator.Check(view, budget, IfUnknown.Stop) is { End: CheckEnd.Complete, Count: 0 };
+        context.Batch.ValidationSteps += passes ? budget.UsedSteps : steps;
+        return passes;
+    }
+
+    public async Task<BatchRefusal?> JudgeAsync(RequestContext context, Partition partition, ReadOnlyMemory<byte> batch)
+    {
+        if (ValidatorOf(partition) is not { } validator)
+        {
+            return null;
+        }
+
+        if (!partition.View.IsLeader)
+        {
+            return new(ErrorCode.NotLeaderOrFollower, ErrorCodes.Message(ErrorCode.NotLeaderOrFollower), []);
+        }
+
+        if (_reads.IsOutdatedAt(context.ReceivedAtMs))
+        {
+            await _reads.ReadAfterAsync(context.ReceivedAtMs);
+        }
+
+        BatchCheck check = await CheckAsync(context, validator, batch, IfUnknown.Stop);
+        if (check.End == CheckEnd.Unknown)
+        {
+            // A topic that only reports must not slow its producers down during an outage.
+            string? outage = validator.OnlyReports && _reads.IsAway
+                ? "it is away"
+                : await _reads.ReadAfterAsync(context.ReceivedAtMs);
+            if (outage is not null && !validator.OnlyReports)
+            {
+                // All clients retry this error. Kafka also uses it while a transaction's coordinator is away.
+                return new(
+                    ErrorCode.NotEnoughReplicas,
+                    $"The schema of a record cannot be looked up in the topic {SchemasTopic.Name}: {outage}", []);
+            }
+
+            check = await CheckAsync(context, validator, batch, outage is null ? IfUnknown.Refuse : IfUnknown.Pass);
+        }
+
+        // The log refuses a batch that was damaged on its way, with an error that the producer retries.
+        if (check is { End: CheckEnd.Complete, Count: 0 } || !IsIntact(batch.Span))
+        {
+            return null;
+        }
+
+        BatchRefusal refusal = RefusalOf(check);
+        return validator.OnlyReports ? Report(context, partition, refusal, check.Count) : refusal;
+    }
+
+    private static bool IsIntact(ReadOnlySpan<byte> batch) =>
+        RecordBatchView.TryParse(batch, out RecordBatchView view) && view.IsCrcValid();
+
+    private static BatchRefusal RefusalOf(BatchCheck check) => check switch
+    {
+        { Errors: [var only] } => new(ErrorCode.InvalidRecord, only.Message, check.Errors),
+        { Errors: [var first, ..] } => new(
+            ErrorCode.InvalidRecord, $"{first.Message} The batch has {check.Count} invalid records.", check.Errors),
+        { End: CheckEnd.Late } => new(
+            ErrorCode.RequestTimedOut, "The batch has waited too long for the check against its schemas.", []),
+
+        // Producers split the batch after this error.
+        _ => new(
+            ErrorCode.MessageTooLarge,
+            "The batch is too costly to check against its schemas. Send fewer records in one batch.", []),
+    };
+
+    private static BatchCheck Check(TopicValidator validator, ReadOnlySpan<byte> batch, long steps, IfUnknown ifUnknown)
+    {
+        _ = RecordBatchView.TryParse(batch, out RecordBatchView view);
+        return validator.Check(view, new(steps, RecordReader.MaxHeldBytes) { MayParse = true }, ifUnknown);
+    }
+
+    private async Task<BatchCheck> CheckAsync(
+        RequestContext context, TopicValidator validator, ReadOnlyMemory<byte> batch, IfUnknown ifUnknown)
+    {
+        await node.Environment.OtherThread;
+        BatchCheck check = Check(validator, batch.Span, PoolSteps, ifUnknown);
+        if (check.End != CheckEnd.OverBudget)
+        {
+            return check;
+        }
+
+        await (_longChecks?.NewSwitch() ?? default);
+        check = time.MonotonicMs() - context.ReceivedAtMs > MaxWaitMs
+            ? new(CheckEnd.Late, null, 0)
+            : Check(validator, batch.Span, ValidationBudget.MaxSteps, ifUnknown);
+
+        // The append and the connection's next requests must not keep that thread.
+        await node.Environment.OtherThread;
+        return check;
+    }
+
+    /// <summary>Counts and tells a refusal instead of applying it. Returns null.</summary>
+    private BatchRefusal? Report(RequestContext context, Partition partition, BatchRefusal refusal, int count)
+    {
+        partition.Traffic.SchemaMismatched(count);
+        string topic = partition.TopicPartition.Topic;
+        NodeEvent told = NodeEvent.OfTopic(
+            EventKinds.Refusal, topic, $"took a batch that it would refuse without {SchemaValidation.ModeKey}=report");
+        node.Watching.Events.Add(
+            told.By(context.Actor) with { Why = refusal.Message }, ReportPace, $"{topic} {context.Actor}");
+        return null;
+    }
+
+    private TopicValidator? ValidatorOf(Partition partition)
+    {
+        (ConfigsImage configs, Validators known) = (replicas.Image.Configs, _validators);
+        if (!ReferenceEquals(known.Configs, configs))
+        {
+            _validators = known = new(configs, new(StringComparer.Ordinal));
+        }
+
+        return known.ByTopic.GetOrAdd(
+            partition.TopicPartition.Topic, static (topic, from) => from.registry.NewValidator(topic, from.configs),
+            (registry, configs));
+    }
+
+    /// <summary>The topics that got records under one image of the configs. Null for a topic without validation.
+    /// </summary>
+    private sealed record Validators(ConfigsImage Configs, ConcurrentDictionary<string, TopicValidator?> ByTopic);
+}

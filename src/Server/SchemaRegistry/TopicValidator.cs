@@ -1,0 +1,133 @@
+using KRaftSharp.Protocol.Records;
+using KRaftSharp.Registry;
+
+namespace KRaftSharp.Server.SchemaRegistry;
+
+/// <summary>The point at which a check of a batch has ended.</summary>
+internal enum CheckEnd
+{
+    Complete,
+
+    /// <summary>At a record that a newer registration could make valid.</summary>
+    Unknown,
+
+    /// <summary>The records together need more work than the budget has.</summary>
+    OverBudget,
+
+    /// <summary>Before its start, because the client has given up meanwhile.</summary>
+    Late,
+}
+
+/// <summary>The treatment of a record that a newer registration could make valid.</summary>
+internal enum IfUnknown
+{
+    Stop,
+    Refuse,
+    Pass,
+}
+
+/// <param name="Errors">The first invalid records; null if there is none.</param>
+/// <param name="Count">The number of invalid records.</param>
+internal readonly record struct BatchCheck(CheckEnd End, List<RecordError>? Errors, int Count);
+
+/// <summary>Checks the batches of one validated topic, record by record. Thread-safe.</summary>
+internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
+{
+    private const int MaxListedErrors = 1000;
+
+    public bool OnlyReports => onlyReports;
+
+    /// <remarks>A record that takes most of the largest budget by itself is invalid.</remarks>
+    public BatchCheck Check(RecordBatchView batch, ValidationBudget budget, IfUnknown ifUnknown)
+    {
+        BatchCheck result = default;
+        int index = 0;
+        using RecordReader records = new(batch, Math.Min(budget.MaxReadBytes, RecordReader.MaxHeldBytes));
+        for (; records.MoveNext(); index++)
+        {
+            long before = budget.UsedSteps;
+            Verdict verdict = Check(records.Current, budget);
+            switch (verdict.Kind)
+            {
+                case VerdictKind.Valid:
+                case VerdictKind.Unknown when ifUnknown == IfUnknown.Pass:
+                    continue;
+                case VerdictKind.Unknown when ifUnknown == IfUnknown.Stop:
+                    return result with { End = CheckEnd.Unknown };
+                case VerdictKind.OverBudget:
+                    return OverBudget(budget.UsedSteps - before > budget.Steps / 2 || batch.RecordCount == 1);
+            }
+
+            Add(verdict.Reason!);
+            if (!budget.MayParse || (result.Count == MaxListedErrors && !onlyReports))
+            {
+                return result;
+            }
+        }
+
+        if (records.Error == RecordErrorKind.DecompressedTooLarge)
+        {
+            return OverBudget(isOfRecord: batch.RecordCount == 1);
+        }
+
+        // The log skips the contents of compressed records, so it could accept one that was not checked here.
+        if (records.Error != RecordErrorKind.None)
+        {
+            Add("it is malformed");
+        }
+
+        return result;
+
+        BatchCheck OverBudget(bool isOfRecord)
+        {
+            if (!isOfRecord || budget.Steps < ValidationBudget.MaxSteps)
+            {
+                return result with { End = CheckEnd.OverBudget };
+            }
+
+            Add("it is too costly to check against its schema. Make it smaller, or let the topic check only the id");
+            return result;
+        }
+
+        void Add(string reason)
+        {
+            result = result with { Errors = result.Errors ?? [], Count = result.Count + 1 };
+            if (result.Count <= MaxListedErrors)
+            {
+                result.Errors!.Add(new(index, $"Record {index} of the batch: {reason}."));
+            }
+        }
+    }
+
+    // The last header of a name counts, as in Confluent's deserializers.
+    private static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey)
+    {
+        ReadOnlySpan<byte> found = default;
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            found = header.Key.SequenceEqual(RecordDecoder.HeaderName(isKey)) ? header.Value : found;
+        }
+
+        return found;
+    }
+
+    private Verdict Check(in RecordView record, ValidationBudget budget)
+    {
+        if (!budget.TryRead(record.SizeInBytes, record.HeaderCount))
+        {
+            return new(VerdictKind.OverBudget);
+        }
+
+        foreach (RecordValidator side in sides)
+        {
+            if ((side.IsKey ? record.HasKey : record.HasValue)
+                && side.Check(side.IsKey ? record.Key : record.Value, IdHeaderOf(record, side.IsKey), budget) is
+                { Kind: not VerdictKind.Valid } verdict)
+            {
+                return verdict;
+            }
+        }
+
+        return default;
+    }
+}

@@ -1,0 +1,121 @@
+using System.Text;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
+using static KRaftSharp.Tests.Unit.Schemas.SampleSchemas;
+
+namespace KRaftSharp.Tests.Unit.Schemas;
+
+/// <summary>The checks with which a validated topic judges payloads. The tests of each language compare them with its
+/// library.</summary>
+public sealed class PayloadCheckTests
+{
+    private const string Avro = "{'type':'record','name':'R','fields':[{'name':'lines','type':{'type':'array','items':"
+        + "{'type':'record','name':'L','fields':[{'name':'n','type':['null','int']},{'name':'s','type':'string'}]}}}]}";
+
+    private const string Proto = "syntax = 'proto2'; message M { required int32 n = 1; optional string s = 2; "
+        + "optional M inner = 3; repeated fixed32 p = 4; }";
+
+    private const string Json = "{'required':['n'],'additionalProperties':false,'properties':{'n':{'type':'integer'},"
+        + "'lines':{'items':{'type':['object','null'],'properties':{'s':{'enum':['a',1]}}}}}}";
+
+    [Theory]
+    [InlineData("AVRO", Avro, "020202026100", null)]
+    [InlineData("AVRO", Avro, "010802020261" + "00", null)]
+    [InlineData("AVRO", Avro, "0204", "field lines: item 0: field n: the union has no such branch")]
+    [InlineData("AVRO", Avro, "02028080808010", "field lines: item 0: field n: it is too large for the type int")]
+    [InlineData("AVRO", Avro, "020002FF00", "field lines: item 0: field s: the text is not valid UTF-8")]
+    [InlineData("AVRO", Avro, "020001", "field lines: item 0: field s: the data ends in the middle of a value")]
+    [InlineData("AVRO", Avro, "000000", "2 bytes follow the Avro value")]
+    [InlineData("AVRO", "'bytes'", "FF", null)]
+    [InlineData("PROTOBUF", Proto, "0801" + "7801" + "2501000000" + "220401000000", null)]
+    [InlineData("PROTOBUF", Proto, "120161", "field n is missing")]
+    [InlineData("PROTOBUF", Proto, "08011A00", "field inner: field n is missing")]
+    [InlineData("PROTOBUF", Proto, "0A0161", "field n: it is not of type int32")]
+    [InlineData("PROTOBUF", Proto, "08011201FF", "field s: the text is not valid UTF-8")]
+    [InlineData("PROTOBUF", Proto, "0801220101", "field p: the data ends in the middle of a value")]
+    [InlineData("PROTOBUF", Proto, "08017B", "the data has an invalid Protobuf tag")]
+    public void Bytes_OfAKnownCase_GetItsVerdict(string type, string schema, string hex, string? verdict) =>
+        Assert.Equal(verdict, Parse(type, schema).TypeAt([0]).Check(Convert.FromHexString(hex), new()));
+
+    [Theory]
+    [InlineData(@"{'\u006e':1.0,'lines':[null,{'s':'\u0061'},{'s':1e0}]}", null)]
+    [InlineData("{}", "property n is missing")]
+    [InlineData("{'n':'secret'}", "property n: a string is not of type integer")]
+    [InlineData("{'n':1,'x':1}", "property x: the schema does not allow it")]
+    [InlineData("{'n':1,'lines':[{},{'s':2}]}", "property lines: item 1: property s: a number violates 'enum'")]
+    [InlineData("{'n':1,'n':1}", "property n: it occurs twice")]
+    [InlineData(@"{'n':'\ud800'}", "property n: the text is not valid UTF-8, or has half of a surrogate pair")]
+    [InlineData("{'n':1} // note", "it is not valid JSON after 8 bytes")]
+    [InlineData("", "it is not valid JSON after 0 bytes")]
+    public void Json_OfAKnownCase_GetsItsVerdictWithoutAValue(string json, string? verdict) => Assert.Equal(
+        verdict, Parse("JSON", Json).TypeAt([]).Check(Encoding.UTF8.GetBytes(json.Replace('\'', '"')), new()));
+
+    [Theory]
+    [InlineData(new[] { 1, 0 }, "B.C")]
+    [InlineData(new[] { 0, 1 }, "B.C")]
+    [InlineData(new[] { 1, 1 }, "B.C")]
+    [InlineData(new[] { 0 }, "A")]
+    public void Indexes_ReversedOrCountingAMap_NameTheOnlyMessageThatTheyCanMean(int[] path, string name) =>
+        Assert.Equal(
+            name,
+            Parse("PROTOBUF", "syntax = 'proto3'; message A {} message B { map<int32, A> m = 1; message C {} }")
+                .TypeAt(path).Name);
+
+    [Theory]
+    [MemberData(nameof(Types), MemberType = typeof(SampleSchemas))]
+    public void Payload_Valid_AllocatesNothing(string type)
+    {
+        // Only arrays of strings are unique without an allocation.
+        ParsedSchema schema = Parse(type, ByType[type].Schema.Replace("\"uniqueItems\":true", "\"minItems\":1"));
+        (PayloadType check, byte[] bytes) = (schema.TypeAt([0]), Encode(schema, ByType[type].Value));
+        WorkLimit limit = new(long.MaxValue);
+
+        // The first rounds fill the thread's buffers, and code that is not optimized yet can box a value.
+        long least = long.MaxValue;
+        for (int i = 0; i < 5; i++)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            string? verdict = check.Check(bytes, limit);
+            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            Assert.Null(verdict);
+        }
+
+        Assert.Equal(0, least);
+    }
+
+    [Theory]
+    [MemberData(nameof(Types), MemberType = typeof(SampleSchemas))]
+    public void Payload_Mutated_GetsAVerdictAndIsDecodedIfItPasses(string type)
+    {
+        const int Rounds = 5000;
+        Random random = new(GeneratedValues.First(1));
+        ParsedSchema schema = Parse(type, ByType[type].Schema);
+        byte[] sample = Encode(schema, ByType[type].Value);
+        int passed = 0;
+        for (int i = 0; i < Rounds; i++)
+        {
+            byte[] bytes = Mutations.Of(sample, random);
+
+            Exception? error = Record.Exception(() =>
+            {
+                if (schema.TypeAt([0]).Check(bytes, new()) is null)
+                {
+                    passed++;
+                    schema.Decode(bytes, [0]);
+                }
+            });
+
+            LazyAssert.True(error is null, () => $"{Convert.ToHexString(bytes)}\n{error}");
+        }
+
+        Assert.InRange(passed, 1, Rounds - 1);
+    }
+
+    [Theory]
+    [InlineData("AVRO", "{'type':'array','items':'null'}", "FEFFFFFFFFFFFFFF7F00")]
+    [InlineData("JSON", "{'pattern':'^(a+)+$'}", "22" + "616161616161616161616161616161616161616161616161" + "2122")]
+    [InlineData("JSON", "{'$ref':'#'}", "31")]
+    public void Payload_ShortButCostly_EndsAtTheLimit(string type, string schema, string hex) =>
+        Assert.Throws<LimitException>(
+            () => Parse(type, schema).TypeAt([]).Check(Convert.FromHexString(hex), new(maxSteps: 10_000)));
+}

@@ -59,6 +59,9 @@ for load in "${loads[@]}"; do
   tool topics alter "$load" --config "kraftsharp.schema.validation=$mode" >/dev/null
 done
 
+# The idle consumers of the other topics cost CPU time too, so both nodes get as many.
+[ -z "$against" ] || for i in 1 2 3 4 5 6; do run "other-json-idle$i" 0; done
+
 # The first half of the rounds warms up.
 for _ in $(seq $((2 * rounds))); do
   for load in "${loads[@]}"; do

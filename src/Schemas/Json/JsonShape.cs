@@ -82,11 +82,11 @@ internal sealed class EnumShape(JsonKind kind, JsonMap keywords, HashSet<string>
 /// <summary>A JSON type with its keywords. Null and boolean have none, and need no class of their own.</summary>
 internal class TypeShape(JsonKind kind, JsonMap keywords) : JsonShape(kind, keywords)
 {
-    private readonly (string Keyword, ComparableNumber Value)[] _bounds =
+    private readonly (string Keyword, ExactNumber Value)[] _bounds =
     [
         .. from entry in keywords
            where entry is { Value: JsonNumber } && Array.IndexOf(BoundKeywords, entry.Key) >= 0
-           select (entry.Key, ComparableNumber.Of(ExactNumber.Parse(((JsonNumber)entry.Value!).Text))),
+           select (entry.Key, ExactNumber.Parse(((JsonNumber)entry.Value!).Text)),
     ];
 
     private static string[] BoundKeywords { get; } =
@@ -95,29 +95,47 @@ internal class TypeShape(JsonKind kind, JsonMap keywords) : JsonShape(kind, keyw
         "minItems", "maxItems", "minContains", "maxContains", "minProperties", "maxProperties",
     ];
 
-    public bool HasBounds => _bounds.Length > 0;
+    /// <summary>The bounds of a number, or of the size of another value. Built when the first value needs
+    /// them.</summary>
+    public JsonBound[] Range => field ??= Kind switch
+    {
+        JsonKind.String => RangeOf("minLength", "maxLength"),
+        JsonKind.Array => RangeOf("minItems", "maxItems"),
+        JsonKind.Object => RangeOf("minProperties", "maxProperties"),
+        _ => [.. RangeOf("minimum", "maximum"), .. RangeOf("exclusiveMinimum", "exclusiveMaximum", isExclusive: true)],
+    };
 
     /// <summary>True when the type is implied by keywords, so that values of other types are valid.</summary>
     public bool IsImplied { get; set; }
 
     /// <summary>Returns the number of a keyword such as "minimum".</summary>
-    public ExactNumber? Bound(string keyword) => Find(keyword)?.Exact;
-
-    /// <summary>Compares the number of a keyword with another. Returns null without that keyword.</summary>
-    public int? Compare(string keyword, in ComparableNumber number) => Find(keyword)?.CompareTo(number);
-
-    protected ComparableNumber? Find(string keyword)
+    public ExactNumber? Bound(string keyword)
     {
-        foreach (ref readonly (string Keyword, ComparableNumber Value) bound in _bounds.AsSpan())
+        foreach ((string name, ExactNumber value) in _bounds)
         {
-            if (bound.Keyword == keyword)
+            if (name == keyword)
             {
-                return bound.Value;
+                return value;
             }
         }
 
         return null;
     }
+
+    // In draft 4, an exclusive keyword is a flag on the inclusive bound.
+    protected JsonBound[] RangeOf(string min, string max, bool isExclusive = false) =>
+    [
+        .. from end in ((string Keyword, int Sign, string Inclusive)[])[(min, 1, "minimum"), (max, -1, "maximum")]
+           let bound = Bound(isExclusive && Keywords.Get(end.Keyword) is true ? end.Inclusive : end.Keyword)
+           where bound is not null
+           select new JsonBound(end.Keyword, ComparableNumber.Of(bound.Value), end.Sign, isExclusive),
+    ];
+}
+
+/// <param name="Sign">1 for a lower bound, -1 for an upper one.</param>
+internal sealed record JsonBound(string Keyword, ComparableNumber Value, int Sign, bool IsExclusive)
+{
+    public bool Allows(in ComparableNumber number) => Sign * Value.CompareTo(number) < (IsExclusive ? 0 : 1);
 }
 
 internal sealed class StringShape(JsonMap keywords, EcmaPattern? pattern) : TypeShape(JsonKind.String, keywords)
@@ -131,18 +149,13 @@ internal sealed class NumberShape(JsonMap keywords, bool isInteger) : TypeShape(
 
     public ExactNumber? Factor => Bound("multipleOf");
 
-    // The keywords with the numbers of the exclusive bounds. In draft 4, a flag makes the inclusive bound exclusive.
-    public string ExclusiveMinimum => Keywords.Get("exclusiveMinimum") is true ? "minimum" : "exclusiveMinimum";
+    /// <summary>The factor, if there is one, in the form for comparing values.</summary>
+    public ComparableNumber[] Units => field ??= Factor is { } factor ? [ComparableNumber.Of(factor)] : [];
 
-    public string ExclusiveMaximum => Keywords.Get("exclusiveMaximum") is true ? "maximum" : "exclusiveMaximum";
-
-    /// <summary>True also if there is no "multipleOf".</summary>
-    public bool FactorDivides(in ComparableNumber number, WorkLimit limit) => Find("multipleOf") switch
-    {
-        null => true,
-        { Small: { } factor and not 0 } when number.Small is { } value => value % factor == 0,
-        { } factor => Divides(factor.Exact, number.Exact, limit),
-    };
+    public static bool Divides(in ComparableNumber factor, in ComparableNumber number, WorkLimit limit) =>
+        (factor.Small, number.Small) is ({ } unit and not 0, { } value)
+            ? value % unit == 0
+            : Divides(factor.Exact, number.Exact, limit);
 
     public static bool Divides(ExactNumber factor, ExactNumber number, WorkLimit limit)
     {
@@ -174,7 +187,9 @@ internal sealed class ArrayShape(JsonMap keywords) : ContainerShape(JsonKind.Arr
 
     public JsonShape? Contains { get; init; }
 
-    public bool IsUnique => Keywords.Get("uniqueItems") is true;
+    public JsonBound[] ContainsRange => field ??= RangeOf("minContains", "maxContains");
+
+    public bool IsUnique { get; } = keywords.Get("uniqueItems") is true;
 }
 
 internal sealed class ObjectShape(JsonMap keywords) : ContainerShape(JsonKind.Object, keywords)
@@ -190,6 +205,15 @@ internal sealed class ObjectShape(JsonMap keywords) : ContainerShape(JsonKind.Ob
     public Dictionary<string, HashSet<string>> DependentNames { get; } = [];
 
     public Dictionary<string, JsonShape> DependentShapes { get; } = [];
+
+    /// <summary>The listed and the required properties, so that a name needs one lookup. Built at its first use.
+    /// </summary>
+    public Dictionary<string, (JsonShape? Shape, bool IsRequired)> Members => field ??= Properties.Keys.Union(Required)
+        .ToDictionary(name => name, name => (Properties.GetValueOrDefault(name), Required.Contains(name)));
+
+    /// <summary>True if a keyword other than "properties" and "required" judges the names.</summary>
+    public bool HasRulesForNames => PatternProperties.Count + DependentNames.Count + DependentShapes.Count > 0
+        || PropertyNames is not null;
 
     public override bool IsOpen => base.IsOpen && PatternProperties.Count == 0;
 

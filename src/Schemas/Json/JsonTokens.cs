@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using System.Text.Json;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
@@ -12,9 +14,6 @@ internal struct JsonToken
     /// <summary>The position of its bytes in the document.</summary>
     public int Start;
     public int Length;
-
-    /// <summary>The position of the characters of a string or name.</summary>
-    public int TextStart;
 
     /// <summary>The number of characters, items or properties.</summary>
     public int Count;
@@ -32,16 +31,18 @@ internal sealed class JsonTokens : IDisposable
 {
     private const int MaxKeptBytes = 64 * 1024;
     private const int FirstCapacity = 64;
-    private const int BytesPerToken = 44;
+    private const int BytesPerToken = 40;
+    private const int MaxNamesComparedInPairs = 16;
 
     [ThreadStatic]
     private static JsonTokens? _idle;
 
     private JsonToken[] _tokens = new JsonToken[FirstCapacity];
+
+    // The content of each string and name, at the position that its bytes have in the document.
     private char[] _characters = [];
     private int[] _nameSlots = [];
     private int _count;
-    private int _nameCount;
 
     public ref readonly JsonToken this[int index] => ref _tokens[index];
 
@@ -55,7 +56,7 @@ internal sealed class JsonTokens : IDisposable
     public void Dispose() =>
         _idle = Math.Max(_characters.Length, _tokens.Length * sizeof(long)) <= MaxKeptBytes ? this : null;
 
-    public ReadOnlySpan<char> TextOf(int index) => _characters.AsSpan(_tokens[index].TextStart, _tokens[index].Count);
+    public ReadOnlySpan<char> TextOf(int index) => _characters.AsSpan(_tokens[index].Start + 1, _tokens[index].Count);
 
     /// <summary>Reads a document. Returns the reason if it is not JSON, or if an object has a name twice: readers
     /// differ on the value of such a name.</summary>
@@ -72,7 +73,8 @@ internal sealed class JsonTokens : IDisposable
         Utf8JsonReader reader = new(utf8, options);
         try
         {
-            ReadTokens(ref reader, limit);
+            bool isAscii = Ascii.ToUtf16(utf8, _characters, out _) == OperationStatus.Done;
+            return ReadTokens(ref reader, isAscii, limit) is > 0 and int name ? $"{PathOf(name)}it occurs twice" : null;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -81,8 +83,6 @@ internal sealed class JsonTokens : IDisposable
                 ? $"it is not valid JSON after {reader.BytesConsumed} bytes"
                 : $"{PathOf(_count - 1)}the text is not valid UTF-8, or has half of a surrogate pair";
         }
-
-        return FindRepeatedName() is > 0 and int name ? $"{PathOf(name)}it occurs twice" : null;
     }
 
     /// <summary>Returns the way to a token, such as <c>property lines: item 2: </c>.</summary>
@@ -109,10 +109,11 @@ internal sealed class JsonTokens : IDisposable
         return $"{PathOf(parent)}item {position}: ";
     }
 
-    private void ReadTokens(ref Utf8JsonReader reader, WorkLimit limit)
+    /// <summary>Returns a name that its object has twice, or 0.</summary>
+    private int ReadTokens(ref Utf8JsonReader reader, bool isAscii, WorkLimit limit)
     {
-        (_count, _nameCount) = (0, 0);
-        (int open, int characters) = (-1, 0);
+        _count = 0;
+        int open = -1;
         while (reader.Read())
         {
             limit.Move();
@@ -120,7 +121,13 @@ internal sealed class JsonTokens : IDisposable
             if (type is JsonTokenType.EndObject or JsonTokenType.EndArray)
             {
                 ref JsonToken closed = ref _tokens[open];
-                (closed.Length, closed.Next, open) = (start + 1 - closed.Start, _count, closed.Parent);
+                (closed.Length, closed.Next) = (start + 1 - closed.Start, _count);
+                if (type == JsonTokenType.EndObject && FindRepeatedName(open) is > 0 and int name)
+                {
+                    return name;
+                }
+
+                open = closed.Parent;
                 continue;
             }
 
@@ -135,54 +142,65 @@ internal sealed class JsonTokens : IDisposable
             token = new() { Type = type, Start = start, Length = length, Next = _count, Parent = open };
             if (type is JsonTokenType.String or JsonTokenType.PropertyName)
             {
-                (token.Length, token.TextStart) = (length + "\"\"".Length, characters);
-                characters += token.Count = reader.CopyString(_characters.AsSpan(characters));
+                token.Length += "\"\"".Length;
+                token.Count =
+                    isAscii && !reader.ValueIsEscaped ? length : reader.CopyString(_characters.AsSpan(start + 1));
             }
 
-            if (type == JsonTokenType.PropertyName)
-            {
-                _nameCount++;
-            }
-            else if (open >= 0)
+            if (type != JsonTokenType.PropertyName && open >= 0)
             {
                 _tokens[open].Count++;
             }
 
             open = type is JsonTokenType.StartObject or JsonTokenType.StartArray ? _count - 1 : open;
         }
+
+        return 0;
     }
 
-    /// <summary>Puts the names of all objects into one hash table. Returns the first repeated one, or 0.</summary>
-    private int FindRepeatedName()
+    private int FindRepeatedName(int map)
     {
-        int size = (2 * _nameCount) + 1;
-        if (_nameSlots.Length < size)
+        if (_tokens[map].Count > MaxNamesComparedInPairs)
         {
-            _nameSlots = new int[2 * size];
+            return FindRepeatedNameByHash(map);
         }
 
-        Span<int> slots = _nameSlots.AsSpan(0, size);
-        slots.Clear();
-        for (int name = 1; name < _count; name++)
+        for (int name = map + 1; name < _count; name = _tokens[name + 1].Next)
         {
-            if (_tokens[name].Type != JsonTokenType.PropertyName)
+            for (int earlier = map + 1; earlier < name; earlier = _tokens[earlier + 1].Next)
             {
-                continue;
+                if (AreEqual(earlier, name))
+                {
+                    return name;
+                }
             }
+        }
 
-            int parent = _tokens[name].Parent;
-            int slot = (int)((uint)HashCode.Combine(parent, string.GetHashCode(TextOf(name))) % (uint)size);
-            for (; slots[slot] != 0; slot = (slot + 1) % size)
+        return 0;
+    }
+
+    private int FindRepeatedNameByHash(int map)
+    {
+        int size = 2 * _tokens[map].Count;
+        _nameSlots = _nameSlots.Length < size ? new int[size] : _nameSlots;
+        Array.Clear(_nameSlots, 0, size);
+        for (int name = map + 1; name < _count; name = _tokens[name + 1].Next)
+        {
+            int slot = (int)((uint)string.GetHashCode(TextOf(name)) % (uint)size);
+            for (; _nameSlots[slot] != 0; slot = (slot + 1) % size)
             {
-                if (_tokens[slots[slot]].Parent == parent && TextOf(slots[slot]).SequenceEqual(TextOf(name)))
+                if (AreEqual(_nameSlots[slot], name))
                 {
                     return name;
                 }
             }
 
-            slots[slot] = name;
+            _nameSlots[slot] = name;
         }
 
         return 0;
     }
+
+    private bool AreEqual(int name, int other) =>
+        _tokens[name].Count == _tokens[other].Count && TextOf(name).SequenceEqual(TextOf(other));
 }

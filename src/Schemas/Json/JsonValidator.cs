@@ -76,13 +76,13 @@ internal ref struct JsonValidator
 
     private readonly ComparableNumber NumberOf(int value)
     {
-        _limit.Scan(_tokens[value].Length);
+        _limit.Move(2 + (_tokens[value].Length / 4));
         return ComparableNumber.Read(Raw(value));
     }
 
     private readonly ReadOnlySpan<char> TextOf(int value)
     {
-        _limit.Move(_tokens[value].Count / 16);
+        _limit.Move(1 + (_tokens[value].Count / 16));
         return _tokens.TextOf(value);
     }
 
@@ -140,15 +140,25 @@ internal ref struct JsonValidator
         _ => shape.IsImplied || Fail(new(value, Type: shape)),
     };
 
-    private bool CheckRange(TypeShape shape, string min, string max, in ComparableNumber size, int value) =>
-        Require(!(shape.Compare(min, size) > 0), min, value) && Require(!(shape.Compare(max, size) < 0), max, value);
+    private bool CheckRange(JsonBound[] range, in ComparableNumber size, int value)
+    {
+        foreach (JsonBound bound in range)
+        {
+            if (!bound.Allows(size))
+            {
+                return Fail(new(value, Keyword: bound.Keyword));
+            }
+        }
 
-    private bool CheckCount(TypeShape shape, string min, string max, int count, int value) =>
-        !shape.HasBounds || CheckRange(shape, min, max, new(count), value);
+        return true;
+    }
+
+    private bool CheckCount(JsonBound[] range, int count, int value) =>
+        range.Length == 0 || CheckRange(range, new(count), value);
 
     private bool CheckString(StringShape shape, int value)
     {
-        if (shape is { HasBounds: false, Pattern: null })
+        if (shape is { Range: [], Pattern: null })
         {
             return true;
         }
@@ -160,28 +170,26 @@ internal ref struct JsonValidator
             codePoints -= char.IsLowSurrogate(letter) ? 1 : 0;
         }
 
-        return CheckCount(shape, "minLength", "maxLength", codePoints, value)
+        return CheckCount(shape.Range, codePoints, value)
             && Require(shape.Pattern?.Matches(text, _limit) != false, "pattern", value);
     }
 
     private bool CheckNumber(NumberShape shape, int value)
     {
         _limit.Move(_tokens[value].Length / 64);
-        if (!shape.HasBounds && !(shape.IsInteger && Raw(value).ContainsAny(".eE"u8)))
+        if (shape is { Range: [], Units: [] } && !(shape.IsInteger && Raw(value).ContainsAny(".eE"u8)))
         {
             return true;
         }
 
         ComparableNumber number = NumberOf(value);
         return Require(!shape.IsInteger || number.IsInteger, "type", value)
-            && CheckRange(shape, "minimum", "maximum", number, value)
-            && Require(!(shape.Compare(shape.ExclusiveMinimum, number) >= 0), "exclusiveMinimum", value)
-            && Require(!(shape.Compare(shape.ExclusiveMaximum, number) <= 0), "exclusiveMaximum", value)
-            && Require(shape.FactorDivides(number, _limit), "multipleOf", value);
+            && CheckRange(shape.Range, number, value)
+            && Require(shape.Units is not [var unit] || NumberShape.Divides(unit, number, _limit), "multipleOf", value);
     }
 
     private bool CheckArray(ArrayShape shape, int array) =>
-        CheckCount(shape, "minItems", "maxItems", _tokens[array].Count, array)
+        CheckCount(shape.Range, _tokens[array].Count, array)
         && Require(!shape.IsUnique || AreUnique(array), "uniqueItems", array)
         && (shape.Contains is not { } wanted || CheckContains(shape, wanted, array))
         && CheckItems(shape, array);
@@ -204,7 +212,6 @@ internal ref struct JsonValidator
         {
             for (int other = item + 1; other < end; other++)
             {
-                _limit.Move();
                 if (TextOf(item).SequenceEqual(_tokens.TextOf(other)))
                 {
                     return false;
@@ -224,7 +231,7 @@ internal ref struct JsonValidator
         }
 
         return Require(found > 0 || shape.Bound("minContains") is not null, "contains", array)
-            && CheckCount(shape, "minContains", "maxContains", found, array);
+            && CheckCount(shape.ContainsRange, found, array);
     }
 
     private bool CheckItems(ArrayShape shape, int array)
@@ -248,34 +255,26 @@ internal ref struct JsonValidator
 
     private bool CheckObject(ObjectShape shape, int map)
     {
-        bool isValid = CheckCount(shape, "minProperties", "maxProperties", _tokens[map].Count, map)
-            && CheckPresent(shape.Required, map, map);
+        var members = shape.Members.GetAlternateLookup<ReadOnlySpan<char>>();
+        (int missing, bool hasRulesForNames) = (shape.Required.Count, shape.HasRulesForNames);
+        bool isValid = CheckCount(shape.Range, _tokens[map].Count, map);
         for (int name = map + 1; isValid && name < _tokens[map].Next; name = _tokens[name + 1].Next)
         {
-            isValid = CheckProperty(shape, map, name);
+            members.TryGetValue(TextOf(name), out (JsonShape? Shape, bool IsRequired) member);
+            missing -= member.IsRequired ? 1 : 0;
+            bool isMatched = false;
+            isValid = (!hasRulesForNames || CheckName(shape, map, name, out isMatched))
+                && ((member.Shape ?? (isMatched ? null : shape.Additional)) is not { } own || Check(own, name + 1));
         }
 
-        return isValid;
+        return isValid && (missing == 0 || Fail(new(map, Required: shape.Required)));
     }
 
-    /// <param name="cause">The object, or the name that depends on the others.</param>
-    private bool CheckPresent(HashSet<string> names, int map, int cause)
+    /// <param name="isMatched">True if a pattern of "patternProperties" matches the name.</param>
+    private bool CheckName(ObjectShape shape, int map, int name, out bool isMatched)
     {
-        int missing = names.Count;
-        for (int name = map + 1; missing > 0 && name < _tokens[map].Next; name = _tokens[name + 1].Next)
-        {
-            _limit.Move();
-            missing -= names.GetAlternateLookup<ReadOnlySpan<char>>().Contains(TextOf(name)) ? 1 : 0;
-        }
-
-        return missing == 0 || Fail(new(cause, Required: names));
-    }
-
-    private bool CheckProperty(ObjectShape shape, int map, int name)
-    {
-        _limit.Move();
         ReadOnlySpan<char> text = TextOf(name);
-        bool isMatched = false;
+        isMatched = false;
         foreach ((EcmaPattern pattern, JsonShape rule) in shape.PatternProperties)
         {
             bool matches = pattern.Matches(text, _limit);
@@ -287,11 +286,20 @@ internal ref struct JsonValidator
             isMatched |= matches;
         }
 
-        JsonShape? own = Find(shape.Properties, text) ?? (isMatched ? null : shape.Additional);
-        return (own is null || Check(own, name + 1))
-            && (shape.PropertyNames is not { } allowed || Check(allowed, name))
-            && (Find(shape.DependentNames, text) is not { } names || CheckPresent(names, map, name))
+        return (shape.PropertyNames is not { } allowed || Check(allowed, name))
+            && (Find(shape.DependentNames, text) is not { } names || CheckDependents(names, map, name))
             && (Find(shape.DependentShapes, text) is not { } dependent || Check(dependent, map));
+    }
+
+    private bool CheckDependents(HashSet<string> names, int map, int cause)
+    {
+        int missing = names.Count;
+        for (int name = map + 1; missing > 0 && name < _tokens[map].Next; name = _tokens[name + 1].Next)
+        {
+            missing -= names.GetAlternateLookup<ReadOnlySpan<char>>().Contains(TextOf(name)) ? 1 : 0;
+        }
+
+        return missing == 0 || Fail(new(cause, Required: names));
     }
 
     private static T? Find<T>(Dictionary<string, T> byName, ReadOnlySpan<char> name)

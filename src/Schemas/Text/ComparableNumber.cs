@@ -17,11 +17,13 @@ internal readonly struct ComparableNumber(decimal? small, ExactNumber? exact = n
 
     public bool IsInteger => small is { } value ? decimal.IsInteger(value) : Exact.IsInteger;
 
-    public static ComparableNumber Read(ReadOnlySpan<byte> token) =>
-        token.Length <= MaxSmallDigits && !token.ContainsAny("eE"u8)
-        && Utf8Parser.TryParse(token, out decimal value, out _)
-            ? new(value)
-            : new(null, ExactNumber.Parse(Encoding.ASCII.GetString(token)));
+    public static ComparableNumber Read(ReadOnlySpan<byte> token) => token.Length switch
+    {
+        _ when Utf8Parser.TryParse(token, out long integer, out int read) && read == token.Length => new(integer),
+        <= MaxSmallDigits when !token.ContainsAny("eE"u8) && Utf8Parser.TryParse(token, out decimal value, out _) =>
+            new(value),
+        _ => new(null, ExactNumber.Parse(Encoding.ASCII.GetString(token))),
+    };
 
     public static ComparableNumber Of(ExactNumber number) =>
         number is { Digits.Length: <= MaxSmallDigits, Magnitude: <= MaxSmallDigits, Exponent: >= -MaxSmallDigits }

@@ -47,9 +47,10 @@ internal sealed class RecordValidation(
             return true;
         }
 
-        // Work that is sure to exceed the budget is not begun.
+        // Work that is likely to exceed the budget is not begun.
         long steps = InlineSteps - context.Batch.ValidationSteps;
-        if (steps <= view.RecordCount || steps <= batch.Length / 32 || _reads.IsOutdatedAt(context.ReceivedAtMs))
+        if (steps <= Math.Max(0, view.RecordCount * validator.StepsPerRecord)
+            || _reads.IsOutdatedAt(context.ReceivedAtMs))
         {
             return false;
         }

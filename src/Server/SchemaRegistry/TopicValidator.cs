@@ -37,6 +37,10 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
 
     public bool OnlyReports => onlyReports;
 
+    /// <summary>The work for a record of the last batch that was read to its end. It is a forecast for the
+    /// next.</summary>
+    public long StepsPerRecord { get; private set; } = 1;
+
     /// <remarks>A record that takes most of the largest budget by itself is invalid.</remarks>
     public BatchCheck Check(RecordBatchView batch, ValidationBudget budget, IfUnknown ifUnknown)
     {
@@ -69,6 +73,8 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
         {
             return OverBudget(isOfRecord: batch.RecordCount == 1);
         }
+
+        StepsPerRecord = Math.Max(1, budget.UsedSteps / Math.Max(1, index));
 
         // The log skips the contents of compressed records, so it could accept one that was not checked here.
         if (records.Error != RecordErrorKind.None)

@@ -82,6 +82,18 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
         await SucceedAsync("topics delete ledger");
     }
 
+    [Fact]
+    public async Task ValidatedTopic_InAFileWithoutItsSetting_NeedsConsent()
+    {
+        const string Key = "kraftsharp.schema.validation";
+        await SucceedAsync($"topics create checked -c {Key}=payload");
+
+        await RefuseAsync("loses its schema validation", ApplyAsync("topics: [{name: checked}]"));
+
+        Assert.Equal(0, (await ApplyAsync($"topics: [{{name: checked, configs: {{{Key}: id}}}}]")).Code);
+        await SucceedAsync("topics delete checked");
+    }
+
     [Theory]
     [InlineData("--to-latest", """{"to":"latest"}""", true)]
     [InlineData("quiet --to-latest", """{"to":"latest","topics":["quiet"]}""", false)]

@@ -142,6 +142,28 @@ public sealed class CopyPlanTests
         Assert.Equal(fits, !CopyPlan.Of(new(new TopicPattern(null), [topic]), here).With(PlanResults.NoRoom).Any());
     }
 
+    [Theory]
+    [InlineData("a", "_schemas", "TopicNameStrategy", null)]
+    [InlineData("a", "other", "TopicNameStrategy", "the registry is not copied")]
+    [InlineData("b", "_schemas", "TopicNameStrategy", "under its new name")]
+    [InlineData("b", "_schemas", "RecordNameStrategy", null)]
+    [InlineData("a", "_schemas", "com.example.Strategy", "confluent.value.schema.validation is 'false' here")]
+    public void Validation_ThatWouldRefuseTheOriginalsProducers_IsNamed(
+        string newName, string alsoCopied, string strategy, string? warning)
+    {
+        ConfigEntry[] configs =
+        [
+            Entry("confluent.value.schema.validation", "true"),
+            Entry("confluent.value.subject.name.strategy", strategy),
+        ];
+        OriginalTopic[] topics = [new("a", 1, 1, configs) { NewName = newName }, new(alsoCopied, 1, 1, [])];
+
+        CopyPlan plan = CopyPlan.Of(new(new TopicPattern(null), topics), new() { Replicas = 1 });
+
+        Assert.Equal(warning is null, !plan.Named.Any());
+        Assert.Contains(warning ?? "", string.Concat(plan.Named.Select(item => item.Detail)));
+    }
+
     private static ConfigEntry Entry(string key, string value, sbyte source = OnTopic) =>
         new(key, value, source, false, false);
 

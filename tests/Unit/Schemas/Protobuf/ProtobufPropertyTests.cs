@@ -58,7 +58,7 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
                 string? verdict = ours.Check(bytes, new());
                 LazyAssert.True(
                     error is null == verdict is null || (verdict is not null && StricterVerdict().IsMatch(verdict)),
-                    () => $"{Convert.ToHexString(bytes)}: {verdict} {error}");
+                    () => $"{BitConverter.ToString(bytes)}: {verdict} {error}");
             }
         });
     }

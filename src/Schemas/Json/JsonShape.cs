@@ -29,7 +29,11 @@ internal abstract class JsonShape(JsonKind kind, JsonMap keywords)
 {
     public JsonKind Kind => kind;
 
-    public JsonMap Keywords => keywords;
+    public JsonMap Keywords { get; } = keywords;
+
+    /// <summary>True if a keyword that the validator does not check could make a value invalid.</summary>
+    public bool HasUncheckedKeyword { get; } = keywords.ContainsKey("format")
+        || keywords.ContainsKey("unevaluatedProperties") || keywords.ContainsKey("unevaluatedItems");
 }
 
 /// <summary>A schema that accepts every value, or none.</summary>

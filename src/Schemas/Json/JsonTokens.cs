@@ -34,9 +34,6 @@ internal sealed class JsonTokens : IDisposable
     private const int BytesPerToken = 40;
     private const int MaxNamesComparedInPairs = 16;
 
-    [ThreadStatic]
-    private static JsonTokens? _idle;
-
     private JsonToken[] _tokens = new JsonToken[FirstCapacity];
 
     // The content of each string and name, at the position that its bytes have in the document.
@@ -46,15 +43,18 @@ internal sealed class JsonTokens : IDisposable
 
     public ref readonly JsonToken this[int index] => ref _tokens[index];
 
+    [field: ThreadStatic]
+    private static JsonTokens? Idle { get; set; }
+
     public static JsonTokens Rent()
     {
-        JsonTokens tokens = _idle ?? new();
-        _idle = null;
+        JsonTokens tokens = Idle ?? new();
+        Idle = null;
         return tokens;
     }
 
     public void Dispose() =>
-        _idle = Math.Max(_characters.Length, _tokens.Length * sizeof(long)) <= MaxKeptBytes ? this : null;
+        Idle = Math.Max(_characters.Length, _tokens.Length * sizeof(long)) <= MaxKeptBytes ? this : null;
 
     public ReadOnlySpan<char> TextOf(int index) => _characters.AsSpan(_tokens[index].Start + 1, _tokens[index].Count);
 
@@ -74,7 +74,9 @@ internal sealed class JsonTokens : IDisposable
         try
         {
             bool isAscii = Ascii.ToUtf16(utf8, _characters, out _) == OperationStatus.Done;
-            return ReadTokens(ref reader, isAscii, limit) is > 0 and int name ? $"{PathOf(name)}it occurs twice" : null;
+            return ReadTokens(ref reader, utf8, isAscii, limit) is > 0 and int name
+                ? $"{PathOf(name)}it occurs twice"
+                : null;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -110,7 +112,7 @@ internal sealed class JsonTokens : IDisposable
     }
 
     /// <summary>Returns a name that its object has twice, or 0.</summary>
-    private int ReadTokens(ref Utf8JsonReader reader, bool isAscii, WorkLimit limit)
+    private int ReadTokens(ref Utf8JsonReader reader, ReadOnlySpan<byte> utf8, bool isAscii, WorkLimit limit)
     {
         _count = 0;
         int open = -1;
@@ -134,7 +136,7 @@ internal sealed class JsonTokens : IDisposable
             limit.Hold(BytesPerToken);
             if (_count == _tokens.Length)
             {
-                Array.Resize(ref _tokens, 2 * _count);
+                Array.Resize(ref _tokens, (int)Math.Clamp(JsonInput.MaxTokens(utf8), 2L * _count, 16L * _count));
             }
 
             ref JsonToken token = ref _tokens[_count++];

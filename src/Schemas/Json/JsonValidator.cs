@@ -17,6 +17,7 @@ internal ref struct JsonValidator
     private readonly JsonTokens _tokens;
     private readonly WorkLimit _limit;
     private Violation _violation;
+    private bool _isInDoubt;
 
     private JsonValidator(ReadOnlySpan<byte> utf8, JsonTokens tokens, WorkLimit limit)
     {
@@ -31,7 +32,6 @@ internal ref struct JsonValidator
     {
         long held = limit.HeldBytes;
         using JsonTokens tokens = JsonTokens.Rent();
-        utf8 = utf8[JsonInput.StartOf(utf8)..];
         JsonValidator validator = new(utf8, tokens, limit);
         JsonReaderOptions options = isUserInput ? JsonInput.Options : new() { MaxDepth = JsonText.MaxDepth };
         string? error = tokens.Read(utf8, options, limit)
@@ -43,16 +43,31 @@ internal ref struct JsonValidator
     private bool Check(JsonShape shape, int value)
     {
         _limit.Move();
+        _isInDoubt |= shape.HasUncheckedKeyword;
         return shape switch
         {
             TypeShape type => CheckType(type, value),
             TrivialShape => shape.Kind == JsonKind.True || Fail(new(value)),
             ReferenceShape reference => Check(reference.Target, value),
             CombinationShape combination => CheckBranches(combination, value),
-            NegationShape negation => Require(!Check(negation.Negated, value), "not", value),
-            ConditionShape choice => Check(choice.Branch(Check(choice.Condition, value)), value),
+            NegationShape negation => Require(Judge(negation.Negated, value) != true, "not", value),
+            ConditionShape choice => Judge(choice.Condition, value) is { } isMet
+                ? Check(choice.Branch(isMet), value)
+                : Check(choice.Branch(true), value) || Check(choice.Branch(false), value),
             _ => Require(IsListed((EnumShape)shape, value), shape.Kind == JsonKind.Enum ? "enum" : "const", value),
         };
+    }
+
+    /// <summary>Like <see cref="Check"/>, but returns null if a keyword that is not checked could decide.</summary>
+    /// <remarks>Such a keyword must never cause a refusal. For example, an address seems to match both branches of a
+    /// "oneOf" with the formats ipv4 and ipv6.</remarks>
+    private bool? Judge(JsonShape shape, int value)
+    {
+        (bool wasInDoubt, _isInDoubt) = (_isInDoubt, false);
+        bool isValid = Check(shape, value);
+        bool? verdict = isValid && _isInDoubt ? null : isValid;
+        _isInDoubt = wasInDoubt || verdict is null;
+        return verdict;
     }
 
     private bool Require(bool isValid, string keyword, int value) => isValid || Fail(new(value, Keyword: keyword));
@@ -96,6 +111,8 @@ internal ref struct JsonValidator
                 return shape.SmallNumbers.Contains(number);
             case JsonTokenType.True or JsonTokenType.False or JsonTokenType.Null:
                 return shape.Keys.Contains(JsonKeys.OfLiteral(_tokens[value].Type));
+            case var _ when _tokens[value].Next - value > shape.MaxKeyLength:
+                return false; // Each token adds to the length of a key.
             default:
                 long held = _limit.HeldBytes;
                 bool isListed = shape.Keys.Contains(JsonKeys.Of(ElementOf(value), _limit, shape.MaxKeyLength));
@@ -106,21 +123,23 @@ internal ref struct JsonValidator
 
     private bool CheckBranches(CombinationShape shape, int value)
     {
-        int accepted = 0;
+        (int accepted, int certain) = (0, 0);
         Violation? inner = null;
         foreach (JsonShape branch in shape.Branches)
         {
-            bool isValid = Check(branch, value);
+            bool? verdict = Judge(branch, value);
+            bool isValid = verdict != false;
             if ((shape.Kind, isValid) is (JsonKind.AllOf, false) or (JsonKind.AnyOf, true))
             {
                 return isValid;
             }
 
             accepted += isValid ? 1 : 0;
+            certain += verdict == true ? 1 : 0;
             inner ??= !isValid && (_violation.Token != value || _violation.Required is not null) ? _violation : null;
         }
 
-        if (shape.Kind == JsonKind.AllOf || accepted == 1)
+        if (shape.Kind == JsonKind.AllOf || (accepted > 0 && certain <= 1))
         {
             return true;
         }
@@ -224,14 +243,23 @@ internal ref struct JsonValidator
 
     private bool CheckContains(ArrayShape shape, JsonShape wanted, int array)
     {
-        int found = 0;
+        (int found, int certain) = (0, 0);
         for (int item = array + 1; item < _tokens[array].Next; item = _tokens[item].Next)
         {
-            found += Check(wanted, item) ? 1 : 0;
+            bool? verdict = Judge(wanted, item);
+            found += verdict != false ? 1 : 0;
+            certain += verdict == true ? 1 : 0;
         }
 
-        return Require(found > 0 || shape.Bound("minContains") is not null, "contains", array)
-            && CheckCount(shape.ContainsRange, found, array);
+        foreach (JsonBound bound in shape.ContainsRange)
+        {
+            if (!bound.Allows(new(bound.Sign > 0 ? found : certain)))
+            {
+                return Fail(new(array, Keyword: bound.Keyword));
+            }
+        }
+
+        return Require(found > 0 || shape.Bound("minContains") is not null, "contains", array);
     }
 
     private bool CheckItems(ArrayShape shape, int array)

@@ -12,7 +12,7 @@ internal sealed class ParsedProtobuf : ParsedSchema
 {
     private readonly ProtoFile _file;
     private readonly ProtoPool _pool;
-    private readonly ConcurrentDictionary<ProtoBlock, ProtoPayload> _payloads = new(concurrencyLevel: 1, capacity: 1);
+    private readonly ConcurrentDictionary<string, ProtoPayload> _payloads = new(concurrencyLevel: 1, capacity: 1);
 
     public ParsedProtobuf(string text, IReadOnlyList<SchemaImport> imports, WorkLimit limit)
     {
@@ -78,10 +78,13 @@ internal sealed class ParsedProtobuf : ParsedSchema
     public ProtoBlock MessageAt(int[] path) =>
         Find(path) ?? throw new FormatException($"the schema has no message at index {string.Join('.', path)}");
 
-    /// <remarks>Indexes that name no message get the other readings of <see cref="PathsOf"/>.</remarks>
-    public override PayloadType TypeAt(int[] messagePath) => _payloads.GetOrAdd(
-        FindInClass(messagePath) ?? FindInClass([.. Enumerable.Reverse(messagePath)]) ?? MessageAt(messagePath),
-        static message => new ProtoPayload(message));
+    /// <remarks>The indexes can have each of the meanings of <see cref="PathsOf"/>.</remarks>
+    public override PayloadType TypeAt(int[] messagePath) => _payloads.GetOrAdd(string.Join('.', messagePath), _ =>
+    {
+        int[] reversed = [.. Enumerable.Reverse(messagePath)];
+        ProtoBlock?[] found = [Find(messagePath), FindInClass(messagePath), Find(reversed), FindInClass(reversed)];
+        return new(found.OfType<ProtoBlock>().Distinct().ToArray() is [_, ..] all ? all : [MessageAt(messagePath)]);
+    });
 
     protected override void ReadPayload(
         ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>
@@ -101,10 +104,9 @@ internal sealed class ParsedProtobuf : ParsedSchema
     private ProtoBlock? Find(int[] path) =>
         path.Aggregate((ProtoBlock?)_file.Root, (scope, index) => scope?.Messages.ElementAtOrDefault(index));
 
-    /// <summary>Finds a message by indexes that may also count the entries of the maps before it.</summary>
+    /// <summary>Finds a message by the indexes of its generated class, which count the entries of maps first.</summary>
     private ProtoBlock? FindInClass(int[] path) => path.Aggregate((ProtoBlock?)_file.Root, (scope, index) =>
-        scope?.Messages.ElementAtOrDefault(index)
-        ?? scope?.Messages.ElementAtOrDefault(index - scope.Fields.Count(member => member.MapKey is not null)));
+        scope?.Messages.ElementAtOrDefault(index - scope.Fields.Count(member => member.MapKey is not null)));
 
     private int[]? FindPath(Func<ProtoBlock, bool> isWanted) =>
         Walk(_file.Root, []).FirstOrDefault(one => isWanted(one.Message)).Path;

@@ -8,16 +8,32 @@ namespace KRaftSharp.Schemas.Protobuf;
 /// <summary>Checks that bytes are a Protobuf message of one type.</summary>
 /// <remarks>Fields that the schema lacks pass, because libraries keep them when they copy a message. A known field
 /// with another wire type does not pass: a library would set it aside, and its reader would see the default.</remarks>
-internal sealed class ProtoPayload(ProtoBlock message) : PayloadType(message.FullName[1..])
+/// <param name="messages">The messages that the indexes of a record can mean, the standard meaning first.</param>
+internal sealed class ProtoPayload(ProtoBlock[] messages) : PayloadType(messages[0].FullName[1..])
 {
     // The default limit of Google's libraries.
     private const int MaxDepth = 100;
     private const int MaxRequiredOnStack = 256;
     private const int NoGroup = 0;
     private const string InvalidTag = "the data has an invalid Protobuf tag";
+    private const string TooLong = "a tag or a length has more than 32 bits";
 
-    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit) =>
-        SkipFields(message, ref payload, NoGroup, limit, 0);
+    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit)
+    {
+        string? first = null;
+        foreach (ProtoBlock message in messages)
+        {
+            ReadOnlySpan<byte> input = payload;
+            if (SkipFields(message, ref input, NoGroup, limit, 0) is not { } error)
+            {
+                return null;
+            }
+
+            first ??= error;
+        }
+
+        return $"message {Name}: {first}";
+    }
 
     /// <param name="type">Null for a group that the schema lacks.</param>
     /// <param name="group">The number of the field whose end tag ends the message.</param>
@@ -37,7 +53,7 @@ internal sealed class ProtoPayload(ProtoBlock message) : PayloadType(message.Ful
             limit.Move();
             if (!TryReadVarint(ref input, out ulong tag) || tag is < 8 or > uint.MaxValue)
             {
-                return InvalidTag;
+                return tag > uint.MaxValue ? TooLong : InvalidTag;
             }
 
             (int number, WireType wire) = ((int)(tag >> 3), TagReader.WireOf((uint)tag));
@@ -85,7 +101,7 @@ internal sealed class ProtoPayload(ProtoBlock message) : PayloadType(message.Ful
 
         if (!TryReadVarint(ref input, out ulong length) || !TryTake(ref input, length, out var content))
         {
-            return EndsEarly;
+            return length > uint.MaxValue ? TooLong : EndsEarly;
         }
 
         return field?.Kind switch
@@ -114,6 +130,7 @@ internal sealed class ProtoPayload(ProtoBlock message) : PayloadType(message.Ful
         WireType.Varint => TryReadVarint(ref input, out _) ? null : EndsEarly,
         WireType.Fixed32 => TryTake(ref input, sizeof(uint), out _) ? null : EndsEarly,
         WireType.Fixed64 => TryTake(ref input, sizeof(ulong), out _) ? null : EndsEarly,
+        WireType.GroupEnd => "an end tag does not belong to its group",
         _ => InvalidTag,
     };
 }

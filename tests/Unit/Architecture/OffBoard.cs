@@ -68,6 +68,7 @@ internal static class OffBoard
     {
         ["It serves one socket, whose failure is a result for its caller"] =
             ["SocketListener", "SocketThreadProbe", "PeerSocketChannel", "SocketTransport", "SourceTransport"],
-        ["It only waits for work that has an owner"] = ["ReadAhead", "PendingReads", "RemoteCatalog", "StateLoader"],
+        ["It only waits for work that has an owner"] =
+            ["ReadAhead", "PendingReads", "RemoteCatalog", "StateLoader", "RegistryReads"],
     };
 }

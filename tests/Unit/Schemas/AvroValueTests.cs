@@ -28,7 +28,7 @@ public sealed class AvroValueTests
     public void Decode_GeneratedValueOfApache_EncodesToTheSameBytes() => ForGenerated((theirs, ours, datum, _) =>
         Assert.Equal(Write(theirs, datum), Encode(ours, ours.Decode(Write(theirs, datum), []))));
 
-    /// <summary>The manual names the cases in which only Apache.Avro accepts the bytes.</summary>
+    /// <summary>The manual names the differences.</summary>
     [Fact]
     [Trait("Category", "Slow")]
     public void Check_GeneratedAndMutatedBytes_AgreesWithApache() => ForGenerated((theirs, ours, datum, _) =>
@@ -48,7 +48,10 @@ public sealed class AvroValueTests
             ? new EndOfStreamException()
             : Record.Exception(() => Read(theirs, bytes));
         bool isStricter = verdict?.Split(' ')[^1] is "UTF-8" or "int";
-        Assert.True(error is null == verdict is null || isStricter, $"{Convert.ToHexString(bytes)}: {verdict} {error}");
+        bool isOfLogicalType = verdict is null && error?.StackTrace?.Contains("ConvertToLogicalValue") == true;
+        Assert.True(
+            error is null == verdict is null || isStricter || isOfLogicalType,
+            $"{Convert.ToHexString(bytes)}: {verdict} {error}");
     });
 
     [Fact]

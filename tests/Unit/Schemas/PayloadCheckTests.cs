@@ -28,12 +28,12 @@ public sealed class PayloadCheckTests
     [InlineData("AVRO", Avro, "000000", "2 bytes follow the Avro value")]
     [InlineData("AVRO", "'bytes'", "FF", null)]
     [InlineData("PROTOBUF", Proto, "0801" + "7801" + "2501000000" + "220401000000", null)]
-    [InlineData("PROTOBUF", Proto, "120161", "field n is missing")]
-    [InlineData("PROTOBUF", Proto, "08011A00", "field inner: field n is missing")]
-    [InlineData("PROTOBUF", Proto, "0A0161", "field n: it is not of type int32")]
-    [InlineData("PROTOBUF", Proto, "08011201FF", "field s: the text is not valid UTF-8")]
-    [InlineData("PROTOBUF", Proto, "0801220101", "field p: the data ends in the middle of a value")]
-    [InlineData("PROTOBUF", Proto, "08017B", "the data has an invalid Protobuf tag")]
+    [InlineData("PROTOBUF", Proto, "120161", "message M: field n is missing")]
+    [InlineData("PROTOBUF", Proto, "08011A00", "message M: field inner: field n is missing")]
+    [InlineData("PROTOBUF", Proto, "0A0161", "message M: field n: it is not of type int32")]
+    [InlineData("PROTOBUF", Proto, "08011201FF", "message M: field s: the text is not valid UTF-8")]
+    [InlineData("PROTOBUF", Proto, "0801220101", "message M: field p: the data ends in the middle of a value")]
+    [InlineData("PROTOBUF", Proto, "08017B", "message M: the data has an invalid Protobuf tag")]
     public void Bytes_OfAKnownCase_GetItsVerdict(string type, string schema, string hex, string? verdict) =>
         Assert.Equal(verdict, Parse(type, schema).TypeAt([0]).Check(Convert.FromHexString(hex), new()));
 
@@ -46,9 +46,36 @@ public sealed class PayloadCheckTests
     [InlineData("{'n':1,'n':1}", "property n: it occurs twice")]
     [InlineData(@"{'n':'\ud800'}", "property n: the text is not valid UTF-8, or has half of a surrogate pair")]
     [InlineData("{'n':1} // note", "it is not valid JSON after 8 bytes")]
+    [InlineData("\uFEFF{'n':1}", "it is not valid JSON after 0 bytes")]
     [InlineData("", "it is not valid JSON after 0 bytes")]
     public void Json_OfAKnownCase_GetsItsVerdictWithoutAValue(string json, string? verdict) => Assert.Equal(
         verdict, Parse("JSON", Json).TypeAt([]).Check(Encoding.UTF8.GetBytes(json.Replace('\'', '"')), new()));
+
+    [Theory]
+    [InlineData("{'oneOf':[{'type':'string','format':'ipv4'},{'type':'string','format':'ipv6'}]}", "'::1'", "1")]
+    [InlineData("{'oneOf':[{'type':'object','unevaluatedProperties':false},{'type':'object'}]}", "{'a':1}", "1")]
+    [InlineData("{'type':'string','not':{'allOf':[{'format':'email'}]}}", "'bob'", "1")]
+    [InlineData("{'if':{'format':'date'},'then':{'minLength':10},'else':{'maxLength':3}}", "'bob'", "'four'")]
+    public void Keyword_ThatIsNotChecked_CausesNoRefusal(string schema, string good, string bad)
+    {
+        PayloadType type = Parse("JSON", schema).TypeAt([]);
+
+        Assert.Null(type.Check(Encoding.UTF8.GetBytes(good.Replace('\'', '"')), new()));
+        Assert.NotNull(type.Check(Encoding.UTF8.GetBytes(bad.Replace('\'', '"')), new()));
+    }
+
+    [Fact]
+    public void Indexes_WithTwoMeanings_PassEachOfThem()
+    {
+        PayloadType type = Parse(
+            "PROTOBUF",
+            "syntax = 'proto3'; message O { map<int32, O> m = 1; "
+            + "message A { string a = 1; } message B { bool b = 1; } }").TypeAt([0, 1]);
+
+        Assert.Null(type.Check([0x0A, 0], new()));
+        Assert.Null(type.Check([0x08, 1], new()));
+        Assert.Equal("message O.B: field b: it is not of type bool", type.Check([0x0D, 0, 0, 0, 0], new()));
+    }
 
     [Theory]
     [InlineData(new[] { 1, 0 }, "B.C")]

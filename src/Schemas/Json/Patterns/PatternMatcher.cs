@@ -11,10 +11,6 @@ internal sealed class PatternMatcher
     private const int Unset = -1;
     private const int Failed = -1;
 
-    // A thread keeps its matcher with the buffers, so that validating a record allocates nothing.
-    [ThreadStatic]
-    private static PatternMatcher? _idle;
-
     private readonly List<Entry> _trail = [];
     private PatternProgram _program = null!;
     private WorkLimit _limit = null!;
@@ -23,14 +19,18 @@ internal sealed class PatternMatcher
     private int _length;
     private int _heldEntries;
 
+    // A thread keeps its matcher with the buffers, so that validating a record allocates nothing.
+    [field: ThreadStatic]
+    private static PatternMatcher? Idle { get; set; }
+
     public static bool Matches(PatternProgram program, ReadOnlySpan<char> text, WorkLimit limit)
     {
-        PatternMatcher matcher = _idle ?? new();
-        _idle = null;
+        PatternMatcher matcher = Idle ?? new();
+        Idle = null;
         matcher.Reset(program, text, limit);
         bool matches = matcher.Search();
         (matcher._program, matcher._limit) = (null!, null!);
-        _idle = text.Length + program.Registers + matcher._heldEntries <= MaxKeptLength ? matcher : null;
+        Idle = text.Length + program.Registers + matcher._heldEntries <= MaxKeptLength ? matcher : null;
         return matches;
     }
 

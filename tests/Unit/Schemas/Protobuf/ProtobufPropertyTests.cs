@@ -58,7 +58,7 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
                 string? verdict = ours.Check(bytes, new());
                 LazyAssert.True(
                     error is null == verdict is null || (verdict is not null && StricterVerdict().IsMatch(verdict)),
-                    () => $"{BitConverter.ToString(bytes)}: {verdict} {error}");
+                    () => $"{verdict} {error?.Message}: {BitConverter.ToString(bytes)}");
             }
         });
     }
@@ -187,7 +187,7 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
     [GeneratedRegex(@"message (\w+) {\s*option map_entry[^}]*?(\S+) key =[^}]*?(\S+) value =[^}]*}")]
     private static partial Regex MapEntry();
 
-    [GeneratedRegex("is not of type|is missing$")]
+    [GeneratedRegex("is not of type|is missing$|more than 32 bits|an end tag")]
     private static partial Regex StricterVerdict();
 
     [GeneratedRegex(@"^(\w+): (.*)$", RegexOptions.Multiline)]

@@ -179,10 +179,10 @@ public sealed class RecordValidator
             if ((mayBeJson ? _rule.SubjectsIn(state, null).Select(state.Latest).LastOrDefault(one => one is not null)
                 : null) is not { } version || version.Content.Type != SchemaLanguage.Json.Upper())
             {
-                return Refuse(
-                    mayBeJson ? VerdictKind.Unknown : VerdictKind.Invalid,
-                    "has no schema id, neither in front nor in a header. Write it with a serializer for "
-                    + Expected(lookups));
+                const string NoId = "has no schema id, neither in front nor in a header";
+                return mayBeJson
+                    ? Refuse(VerdictKind.Unknown, $"{NoId}, and {Expected(lookups)} has no JSON Schema for plain JSON")
+                    : Refuse(VerdictKind.Invalid, $"{NoId}. Write it with a serializer for {Expected(lookups)}");
             }
 
             type = Parse(state, version, budget).TypeAt([]);

@@ -143,7 +143,7 @@ internal sealed class BatchResultHandler(
             accumulator.Split(batch);
         }
         else if (error == ErrorCode.OutOfOrderSequenceNumber && !isBehindGap
-            && batch.Split is { Original.Attempts: > 1 })
+            && batch.Split is { Original.Attempts: > 1 } or { HasDroppedRecords: true })
         {
             FailParts(batch, error);
         }
@@ -171,7 +171,9 @@ internal sealed class BatchResultHandler(
             ClientLogMessages.BatchRetried(
                 _logger, batch.Count, batch.Queue.Partition, batch.Attempts, error, message);
             TimeSpan pause = cluster.Rng.Backoff(options.RetryBackoff, options.RetryBackoffMax, batch.Attempts);
-            batch.RetryAtMs = nowMs + (long)pause.TotalMilliseconds;
+            batch.RetryAtMs = isBehindGap && batch.Queue.HasRefusedRecords
+                ? nowMs
+                : nowMs + (long)pause.TotalMilliseconds;
             accumulator.Schedule.Requeue(batch);
         }
     }
@@ -188,6 +190,7 @@ internal sealed class BatchResultHandler(
     private void OnInvalidRecords(ProducerBatch batch, Dictionary<int, BatchResult> invalid, string? message)
     {
         const ErrorCode Error = ErrorCode.InvalidRecord;
+        batch.Queue.HasRefusedRecords = true;
         if (transaction is not null || invalid.Count == batch.Count)
         {
             BatchResult other = new(Error, $"another record of its batch was refused: {message}", -1, -1);
@@ -225,11 +228,15 @@ internal sealed class BatchResultHandler(
         error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;
 
     // The whole batch may have been written before the limit was lowered. A new epoch would write it twice.
+    // Or a broker that had forgotten this producer has taken the batch behind an invalid one, whose rest is now too
+    // late.
     private void FailParts(ProducerBatch first, ErrorCode error)
     {
         for (ProducerBatch? part = first; part is not null;)
         {
-            Fail(part, error, "the batch was split after an attempt that may have written it");
+            Fail(part, error, first.Split!.HasDroppedRecords
+                ? "another record of its batch was refused, and this one could not be sent again in its order"
+                : "the batch was split after an attempt that may have written it");
             part = first.Queue.TakeIf(first.Split, static (next, split) => next.Split == split);
         }
     }
@@ -256,8 +263,7 @@ internal sealed class BatchResultHandler(
             batch.Queue.LastError = ErrorCode.None;
         }
 
-        // Not set when the records are dropped: a sequence error of the rest must still mean that an earlier attempt
-        // has written the whole batch.
+        // Not set when the records are dropped: a sequence error of the rest must not lead to a new epoch.
         batch.Queue.MayHaveGap |= batch is { IsStamped: true, Split.HasDroppedRecords: true };
         Count(batch, batch.Count, result.Error);
         accumulator.Finish(batch, result);

@@ -38,6 +38,10 @@ internal sealed class PartitionQueue(TopicPartition partition)
     /// were sent keep their sequences until the broker responds, because it may have written them.</summary>
     public bool MayHaveGap { get; set; }
 
+    /// <summary>True after the broker has refused invalid records. The batches behind them then fail with a sequence
+    /// error, for which a backoff would be of no use.</summary>
+    public bool HasRefusedRecords { get; set; }
+
     /// <summary>True when the broker has rejected the oldest sequence, so all must restart under the next epoch.
     /// </summary>
     public bool NeedsNewEpoch { get; set; }
@@ -49,7 +53,7 @@ internal sealed class PartitionQueue(TopicPartition partition)
     public string? LastMessage { get; set; }
 
     public void RestartSequences(ProducerIdentity identity) =>
-        (Identity, NextSequence, MayHaveGap, NeedsNewEpoch) = (identity, 0, false, false);
+        (Identity, NextSequence, MayHaveGap, NeedsNewEpoch, HasRefusedRecords) = (identity, 0, false, false, false);
 
     /// <summary>Adds the cause of the retries to the message of a timeout.</summary>
     public string WithLastError(string timeout) => LastError is not ErrorCode.None and var error

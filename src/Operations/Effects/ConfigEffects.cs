@@ -21,7 +21,7 @@ internal static class ConfigEffects
         changes.Select(change => change.Operation == ConfigOperation.Delete
             ? OfReset(resource, current, change.Name)
             : OfUnreadKey(resource, change.Name, node, change.Value) ?? OfSameValue(resource, current, change))
-        .OfType<Effect>();
+        .Append(OfIdleValidation(resource, current, [.. changes])).OfType<Effect>();
 
     public static IEnumerable<Effect> Of(DataLoss? loss) => loss?.Sentences.Select(text => new Effect(
         loss switch
@@ -71,6 +71,25 @@ internal static class ConfigEffects
         TableOf(type)?.TryGet(key, out ConfigKey? known) == true
             ? ConfigValue.Normalize(known, one) == ConfigValue.Normalize(known, other)
             : one == other;
+
+    private static Effect? OfIdleValidation(
+        ConfigResource resource, IReadOnlyList<ConfigEntry>? current, ConfigChange[] changes)
+    {
+        if (resource.Type != ConfigResourceType.Topic || !changes.Any(one => SchemaValidation.IsKey(one.Name)))
+        {
+            return null;
+        }
+
+        Dictionary<string, string> after = changes.Select(one => (one.Name, one.Value))
+            .Concat(from one in current ?? [] where IsSetOn(resource, one) select (one.Name, one.Value))
+            .DistinctBy(one => one.Name).Where(one => one.Value is not null)
+            .ToDictionary(one => one.Name, one => one.Value!);
+        return after.ContainsKey(SchemaValidation.ModeKey) && SchemaValidation.Of(after) is null
+            ? Effect.Notice(
+                $"The setting '{SchemaValidation.ModeKey}' has no effect while another one turns the validation of "
+                + "values off.")
+            : null;
+    }
 
     private static Effect? OfReset(ConfigResource resource, IReadOnlyList<ConfigEntry>? current, string key)
     {

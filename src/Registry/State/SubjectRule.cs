@@ -25,7 +25,7 @@ public sealed record SubjectRule(string Topic, bool IsKey, SubjectStrategy Strat
             ? "Records with the ids of the removed versions will be refused"
             : "The ids of deleted versions still pass, but serializers no longer find those versions, and JSON without "
                 + "an id needs a version that is not deleted";
-        return topics.Count == 0 ? null : $"Subject '{subject}' validates the records of {names}. {effect}.";
+        return topics.Count == 0 ? null : $"The schema validation of {names} accepts subject '{subject}'. {effect}.";
     }
 
     /// <summary>Returns the subject by the strategy, and then those of the topic's associations, which newer

@@ -17,7 +17,7 @@ internal sealed class AvroPayload(AvroType root) : PayloadType(root.BranchName)
         }
 
         return Skip(root, ref payload, limit, 0)
-            ?? (payload.IsEmpty ? null : $"{payload.Length} bytes follow the Avro value");
+            ?? (payload.IsEmpty ? null : "the data continues after the Avro value");
     }
 
     private static string? Skip(AvroType type, ref ReadOnlySpan<byte> input, WorkLimit limit, int depth)

@@ -131,6 +131,6 @@ internal sealed class ProtoPayload(ProtoBlock[] messages) : PayloadType(messages
         WireType.Fixed32 => TryTake(ref input, sizeof(uint), out _) ? null : EndsEarly,
         WireType.Fixed64 => TryTake(ref input, sizeof(ulong), out _) ? null : EndsEarly,
         WireType.GroupEnd => "an end tag does not belong to its group",
-        _ => InvalidTag,
+        _ => "a tag has an unknown wire type",
     };
 }

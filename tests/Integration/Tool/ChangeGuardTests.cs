@@ -91,6 +91,8 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
         await RefuseAsync("loses its schema validation", ApplyAsync("topics: [{name: checked}]"));
 
         Assert.Equal(0, (await ApplyAsync($"topics: [{{name: checked, configs: {{{Key}: id}}}}]")).Code);
+        ToolRun off = await SucceedAsync("topics alter checked -c confluent.value.schema.validation=false");
+        Assert.Contains("has no effect", off.Error);
         await SucceedAsync("topics delete checked");
     }
 

@@ -25,7 +25,7 @@ public sealed class PayloadCheckTests
     [InlineData("AVRO", Avro, "02028080808010", "field lines: item 0: field n: it is too large for the type int")]
     [InlineData("AVRO", Avro, "020002FF00", "field lines: item 0: field s: the text is not valid UTF-8")]
     [InlineData("AVRO", Avro, "020001", "field lines: item 0: field s: the data ends in the middle of a value")]
-    [InlineData("AVRO", Avro, "000000", "2 bytes follow the Avro value")]
+    [InlineData("AVRO", Avro, "000000", "the data continues after the Avro value")]
     [InlineData("AVRO", "'bytes'", "FF", null)]
     [InlineData("PROTOBUF", Proto, "0801" + "7801" + "2501000000" + "220401000000", null)]
     [InlineData("PROTOBUF", Proto, "120161", "message M: field n is missing")]

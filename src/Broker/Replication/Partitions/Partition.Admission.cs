@@ -39,8 +39,7 @@ public sealed partial class Partition
         {
             not ErrorCode.None => Reject(append, error),
             _ when _services.Rejected.Overtakes(this, write.Records.Span, nowMs) => ErrorCode.OutOfOrderSequenceNumber,
-            _ when append.Refusal is { } refusal && !Log.IsDuplicate(write.Records.Span) =>
-                Reject(append, refusal.Error),
+            _ when append.Refusal is { } refusal && !Log.IsDuplicate(write.Records.Span) => Refuse(write, refusal),
             _ => ErrorCode.None,
         };
     }
@@ -56,6 +55,13 @@ public sealed partial class Partition
             _ when offset >= 0 && (offset != Log.LogEndOffset || bytesAhead > 0) => ErrorCode.OffsetOutOfRange,
             _ => Space.AdmitAsLeader(write, bytesAhead),
         };
+
+    // Also after a final error, a producer may send the valid records again. Its next batch must not overtake them.
+    private ErrorCode Refuse(in LeaderAppend write, BatchRefusal refusal)
+    {
+        _services.Rejected.Add(TopicPartition.Topic, TopicPartition.Partition, write.Records.Span, _services.NowMs);
+        return refusal.Error;
+    }
 
     private ErrorCode Reject(PartitionAppend append, ErrorCode error)
     {

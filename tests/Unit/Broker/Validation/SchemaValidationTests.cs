@@ -203,6 +203,21 @@ public sealed class SchemaValidationTests
     }
 
     [Fact]
+    public void SecondBatch_OfAnUnknownProducer_WaitsForTheValidRestOfTheFirst()
+    {
+        _cluster.WithOrders(ById);
+        byte[] valid = Framed(Register(Subject, Avro));
+
+        ErrorCode[] results =
+        [
+            Send(Batch([valid, [1]], Sequence(5))).ErrorCode, Send(Batch([valid], Sequence(7))).ErrorCode,
+            Send(Batch([valid], Sequence(5))).ErrorCode,
+        ];
+
+        Assert.Equal([ErrorCode.InvalidRecord, ErrorCode.OutOfOrderSequenceNumber, ErrorCode.None], results);
+    }
+
+    [Fact]
     public void Retry_OfABatchFromBeforeTheValidation_Succeeds()
     {
         _cluster.WithOrders();
@@ -248,7 +263,7 @@ public sealed class SchemaValidationTests
 
         Assert.Null(Call("DELETE /subjects/other-value").Warning);
         Assert.Equal("[\"orders\"]", Encoding.UTF8.GetString(Call($"GET /subjects/{Subject}/topics").Body));
-        Assert.Contains("validates the records of orders", Call($"DELETE /subjects/{Subject}").Warning);
+        Assert.Contains("schema validation of orders", Call($"DELETE /subjects/{Subject}").Warning);
         Assert.Equal(ErrorCode.None, Send(batch).ErrorCode);
         Assert.Contains("will be refused", Call($"DELETE /subjects/{Subject}?permanent=true").Warning);
         _cluster.Advance(1100);

@@ -39,7 +39,8 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
         });
     }
 
-    /// <summary>The manual names the cases in which only Google.Protobuf accepts the bytes.</summary>
+    /// <summary>Google.Protobuf overlooks some damage in maps, wrappers and groups, so protoc judges those cases. The
+    /// manual names the other differences.</summary>
     [Theory]
     [MemberData(nameof(GeneratedClasses.All), MemberType = typeof(GeneratedClasses))]
     public void GooglesBytes_AsWrittenAndMutated_GetGooglesVerdict(string syntax)
@@ -57,7 +58,10 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
                 Exception? error = Record.Exception(() => type.Parser.ParseFrom(bytes));
                 string? verdict = ours.Check(bytes, new());
                 LazyAssert.True(
-                    error is null == verdict is null || (verdict is not null && StricterVerdict().IsMatch(verdict)),
+                    verdict is null
+                        ? error is null
+                        : error is not null || StricterVerdict().IsMatch(verdict) || Record.Exception(
+                            () => _protoc.Decode(classes.TextOf(syntax), type.FullName, bytes)) is not null,
                     () => $"{verdict} {error?.Message}: {BitConverter.ToString(bytes)}");
             }
         });
@@ -187,7 +191,7 @@ public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
     [GeneratedRegex(@"message (\w+) {\s*option map_entry[^}]*?(\S+) key =[^}]*?(\S+) value =[^}]*}")]
     private static partial Regex MapEntry();
 
-    [GeneratedRegex("is not of type|is missing$|more than 32 bits|an end tag")]
+    [GeneratedRegex("is not of type|is missing$|more than 32 bits")]
     private static partial Regex StricterVerdict();
 
     [GeneratedRegex(@"^(\w+): (.*)$", RegexOptions.Multiline)]

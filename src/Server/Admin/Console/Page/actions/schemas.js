@@ -60,7 +60,8 @@ export const deleteSchema = (subject, version) => ({
   danger: true,
   confirm: subject,
   check: () => get(REGISTRY + url`/subjects/${subject}/topics`),
-  preview: topics => topics.length > 0 && note('warn', `This subject validates the records of ${topics.join(', ')}. `
+  preview: topics => topics.length > 0 && note('warn',
+    `The schema validation of ${topics.join(', ')} accepts this subject. `
     + 'The ids of deleted versions still pass, but serializers no longer find those versions, and JSON without an id '
     + 'needs a version that is not deleted.'),
   request: () => ['DELETE', REGISTRY + url`/subjects/${subject}` + (version ? `/versions/${version}` : '')],

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
@@ -152,9 +153,18 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
                 ? new JsonSerializer<Note>(registry).SerializeAsync(new("text"), to[1])
                 : new JsonSerializer<Tally>(registry).SerializeAsync(new(round, [new("text")]), to[1]),
             round % 2 == 0
-                ? new ProtobufSerializer<Timestamp>(registry).SerializeAsync(new() { Seconds = round }, to[2])
-                : new ProtobufSerializer<ListValue>(registry).SerializeAsync(
-                    new() { Values = { Value.ForString("text"), Value.ForNumber(round) } }, to[2]));
+                ? SerializeAsync(new Timestamp { Seconds = round })
+                : SerializeAsync(new ListValue { Values = { Value.ForString("text"), Value.ForNumber(round) } }));
+    }
+
+    /// <summary>Google.Protobuf writes the payload, and our serializer the id.</summary>
+    private async Task<byte[]> SerializeAsync<T>(T message)
+        where T : class, Google.Protobuf.IMessage<T>, new()
+    {
+        using SchemaRegistryClient registry = new(cluster.Urls);
+        ArrayBufferWriter<byte> bytes = new();
+        (await ProtobufSerdes.SerializerAsync<T>(registry, new("net-protobuf"))).Serialize(message, bytes);
+        return bytes.WrittenSpan.ToArray();
     }
 
     /// <summary>Reads until the key of the last round.</summary>

@@ -59,7 +59,8 @@ public sealed partial class Partition
     // Also after a final error, a producer may send the valid records again. Its next batch must not overtake them.
     private ErrorCode Refuse(in LeaderAppend write, BatchRefusal refusal)
     {
-        _services.Rejected.Add(TopicPartition.Topic, TopicPartition.Partition, write.Records.Span, _services.NowMs);
+        (string topic, int index) = TopicPartition;
+        _services.Rejected.Remember(topic, index, write.Records.Span, _services.NowMs);
         return refusal.Error;
     }
 

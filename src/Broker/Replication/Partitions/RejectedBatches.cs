@@ -25,12 +25,12 @@ internal sealed class RejectedBatches
     {
         if (ErrorCodes.IsRetriable(error) && error != ErrorCode.CorruptMessage)
         {
-            Add(topic, partition, records, nowMs);
+            Remember(topic, partition, records, nowMs);
         }
     }
 
     /// <summary>Remembers a batch of which its producer may send at least a part again, at the same sequence.</summary>
-    public void Add(string topic, int partition, ReadOnlySpan<byte> records, long nowMs)
+    public void Remember(string topic, int partition, ReadOnlySpan<byte> records, long nowMs)
     {
         if (!HasSequence(records, out RecordBatchView batch))
         {

@@ -148,7 +148,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         {
             try
             {
-                // One invalid record fails its whole batch, so each gets a second chance alone.
+                // A broker that does not name the invalid record fails its whole batch, so each gets a second chance
+                // alone.
                 bool isAmbiguous = sent.Exception?.InnerException is KafkaException { Code: ErrorCode.InvalidRecord };
                 Task plain = isAmbiguous ? SendAsync(letter, copy, cancellation) : sent;
                 await CompressIfTooLargeAsync(plain, CompressionCodec.None, copy, cancellation);

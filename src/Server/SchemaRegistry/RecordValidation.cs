@@ -18,15 +18,18 @@ namespace KRaftSharp.Server.SchemaRegistry;
 
 /// <summary>Decides whether a validated topic accepts a batch, and on which thread that is checked.</summary>
 /// <remarks>The cost of a check is unknown beforehand: a pattern can take a second for a record of 30 bytes. So a check
-/// begins on the connection's thread. If it outgrows its budget, it begins again in the pool, and then on one of a few
-/// threads for long checks. Each connection has one batch at a time there.</remarks>
+/// begins on the connection's thread, and begins again elsewhere whenever it outgrows its budget: in the pool, on the
+/// threads for large batches, and last on those for work that is out of proportion to its batch. Each connection has
+/// one batch at a time there.</remarks>
 internal sealed class RecordValidation(
     KafkaNode node, LocalRegistry registry, ReplicaManager replicas, TimeProvider time) : IRecordValidation
 {
     // About 1 ms for all batches of one receive, and 20 ms for one batch in the pool.
     private const long InlineSteps = 5000;
     private const long PoolSteps = 100_000;
-    private const int MaxLongThreads = 4;
+    private const long MaxLargeSteps = ValidationBudget.MaxSteps / 4;
+    private const long LargeStepsPerByte = 4;
+    private const int MaxThreadsOfAQueue = 4;
 
     // The default of request.timeout.ms. The client has then given up, and may have sent the batch again.
     private const long MaxWaitMs = 30_000;
@@ -34,10 +37,8 @@ internal sealed class RecordValidation(
     private static readonly EventPace ReportPace = new(perPeriod: 1, maxKeys: 100);
 
     private readonly RegistryReads _reads = new(node, registry, time);
-    private readonly FairQueue? _longChecks = node.Environment.Offload is { } offload
-        ? new(time, offload, Math.Clamp(node.Environment.Cores / 2, 1, MaxLongThreads))
-        : null;
-
+    private readonly FairQueue? _largeChecks = NewThreads(node.Environment, time);
+    private readonly FairQueue? _costlyChecks = NewThreads(node.Environment, time);
     private volatile Validators _validators = new(ConfigsImage.Empty, new());
 
     public bool PassesAtOnce(RequestContext context, Partition partition, ReadOnlySpan<byte> batch)
@@ -49,8 +50,7 @@ internal sealed class RecordValidation(
 
         // Work that is likely to exceed the budget is not begun.
         long steps = InlineSteps - context.Batch.ValidationSteps;
-        if (steps <= Math.Max(0, view.RecordCount * validator.StepsPerRecord)
-            || _reads.IsOutdatedAt(context.ReceivedAtMs))
+        if (steps <= validator.ExpectedSteps(view) || _reads.IsOutdatedAt(context.ReceivedAtMs))
         {
             return false;
         }
@@ -97,7 +97,7 @@ internal sealed class RecordValidation(
         }
 
         // The log refuses a batch that was damaged on its way, with an error that the producer retries.
-        if (check is { End: CheckEnd.Complete, Count: 0 } || !IsIntact(batch.Span))
+        if (check is { End: CheckEnd.Complete, Count: 0 } || !ViewOf(batch.Span).IsCrcValid())
         {
             return null;
         }
@@ -106,8 +106,15 @@ internal sealed class RecordValidation(
         return validator.OnlyReports ? Report(context, partition, refusal, check.Count) : refusal;
     }
 
-    private static bool IsIntact(ReadOnlySpan<byte> batch) =>
-        RecordBatchView.TryParse(batch, out RecordBatchView view) && view.IsCrcValid();
+    /// <summary>Returns null in a single-threaded environment.</summary>
+    private static FairQueue? NewThreads(NodeEnvironment environment, TimeProvider time) =>
+        environment.Offload is { } offload
+            ? new(time, offload, Math.Clamp(environment.Cores / 2, 1, MaxThreadsOfAQueue))
+            : null;
+
+    // PassesAtOnce lets the log refuse a batch without a header.
+    private static RecordBatchView ViewOf(ReadOnlySpan<byte> batch) =>
+        RecordBatchView.TryParse(batch, out RecordBatchView view) ? view : default;
 
     private static BatchRefusal RefusalOf(BatchCheck check) => check switch
     {
@@ -123,30 +130,38 @@ internal sealed class RecordValidation(
             "The batch is too costly to check against its schemas. Send fewer records in one batch.", []),
     };
 
-    private static BatchCheck Check(TopicValidator validator, ReadOnlySpan<byte> batch, long steps, IfUnknown ifUnknown)
-    {
-        _ = RecordBatchView.TryParse(batch, out RecordBatchView view);
-        return validator.Check(view, new(steps, RecordReader.MaxHeldBytes) { MayParse = true }, ifUnknown);
-    }
-
     private async Task<BatchCheck> CheckAsync(
         RequestContext context, TopicValidator validator, ReadOnlyMemory<byte> batch, IfUnknown ifUnknown)
     {
-        await node.Environment.OtherThread;
-        BatchCheck check = Check(validator, batch.Span, PoolSteps, ifUnknown);
-        if (check.End != CheckEnd.OverBudget)
+        long largeSteps = Math.Min(LargeStepsPerByte * batch.Length, MaxLargeSteps);
+        bool isLarge = largeSteps > PoolSteps;
+        BatchCheck check = new(CheckEnd.OverBudget, null, 0);
+        if (!isLarge || validator.ExpectedSteps(ViewOf(batch.Span)) < PoolSteps)
         {
-            return check;
+            await node.Environment.OtherThread;
+            check = Check(PoolSteps);
         }
 
-        await (_longChecks?.NewSwitch() ?? default);
-        check = time.MonotonicMs() - context.ReceivedAtMs > MaxWaitMs
-            ? new(CheckEnd.Late, null, 0)
-            : Check(validator, batch.Span, ValidationBudget.MaxSteps, ifUnknown);
+        if (check.End == CheckEnd.OverBudget && isLarge)
+        {
+            check = await CheckInAsync(_largeChecks, largeSteps);
+        }
 
-        // The append and the connection's next requests must not keep that thread.
-        await node.Environment.OtherThread;
-        return check;
+        return check.End == CheckEnd.OverBudget ? await CheckInAsync(_costlyChecks, ValidationBudget.MaxSteps) : check;
+
+        BatchCheck Check(long steps) =>
+            validator.Check(ViewOf(batch.Span), new(steps, RecordReader.MaxHeldBytes) { MayParse = true }, ifUnknown);
+
+        async Task<BatchCheck> CheckInAsync(FairQueue? threads, long steps)
+        {
+            await (threads?.NewSwitch() ?? default);
+            bool isLate = time.MonotonicMs() - context.ReceivedAtMs > MaxWaitMs;
+            BatchCheck result = isLate ? new(CheckEnd.Late, null, 0) : Check(steps);
+
+            // The append and the connection's next requests must not keep that thread.
+            await node.Environment.OtherThread;
+            return result;
+        }
     }
 
     /// <summary>Counts and tells a refusal instead of applying it. Returns null.</summary>

@@ -35,11 +35,12 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
 {
     private const int MaxListedErrors = 1000;
 
+    private long _stepsPerRecord = 1;
+
     public bool OnlyReports => onlyReports;
 
-    /// <summary>The work for a record of the last batch that was read to its end. It is a forecast for the
-    /// next.</summary>
-    public long StepsPerRecord { get; private set; } = 1;
+    /// <summary>Forecasts the work for a batch from the last one that was read to its end.</summary>
+    public long ExpectedSteps(RecordBatchView batch) => Math.Max(1, batch.RecordCount) * _stepsPerRecord;
 
     /// <remarks>A record that takes most of the largest budget by itself is invalid.</remarks>
     public BatchCheck Check(RecordBatchView batch, ValidationBudget budget, IfUnknown ifUnknown)
@@ -74,7 +75,7 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
             return OverBudget(isOfRecord: batch.RecordCount == 1);
         }
 
-        StepsPerRecord = Math.Max(1, budget.UsedSteps / Math.Max(1, index));
+        _stepsPerRecord = Math.Max(1, budget.UsedSteps / Math.Max(1, index));
 
         // The log skips the contents of compressed records, so it could accept one that was not checked here.
         if (records.Error != RecordErrorKind.None)

@@ -153,7 +153,7 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
                 ? new JsonSerializer<Note>(registry).SerializeAsync(new("text"), to[1])
                 : new JsonSerializer<Tally>(registry).SerializeAsync(new(round, [new("text")]), to[1]),
             round % 2 == 0
-                ? SerializeAsync(new Timestamp { Seconds = round })
+                ? SerializeAsync(new Duration { Seconds = round })
                 : SerializeAsync(new ListValue { Values = { Value.ForString("text"), Value.ForNumber(round) } }));
     }
 

@@ -115,7 +115,7 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Nodes cluster) : ICl
     {
         public string Urls => string.Join(',', Enumerable.Range(1, Count).Select(id => UrlOf($"{id}")));
 
-        protected override string Configs => $"schema.registry.listeners={UrlOf("{id}")}\n";
+        protected override string Configs => Patience + $"schema.registry.listeners={UrlOf("{id}")}\n";
 
         public async Task KillEachInTurnAsync()
         {

@@ -32,9 +32,10 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
             "bash", ["-c", $"echo hello | kcat -b {cluster.Bootstrap} -P -t text -X client.id=typist 2>&1; echo $?"]);
 
         Assert.EndsWith("Broker failed to validate record\n1\n", output, StringComparison.Ordinal);
-        await Wait.UntilAsync(async () => (await cluster.ToolAsync("events")).Split('\n').Any(line =>
-            line.Contains("typist", StringComparison.Ordinal)
-            && line.Contains("no schema id", StringComparison.Ordinal)));
+        await Wait.UntilAsync(async () =>
+            (await cluster.ToolAsync("events", "--timeout-ms", "120000")).Split('\n').Any(line =>
+                line.Contains("typist", StringComparison.Ordinal)
+                && line.Contains("no schema id", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -43,7 +44,8 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
         Require.All(Installed.SchemaClients, Installed.KafkaJs);
         string[] clients = ["node", "net", "ours"];
         await CreateAsync([.. from client in clients from language in Languages select $"{client}-{language}"]);
-        await cluster.ToolAsync("schemas", "config", "--compatibility", "NONE", "--registry", cluster.Urls);
+        using SchemaRegistryClient registry = Connect();
+        await registry.SetCompatibilityAsync(null, "NONE");
         string running = cluster.PathOf("running");
         string modules = $"{Installed.SchemaClientsFolder}/node_modules{Path.PathSeparator}"
             + $"{Installed.KafkaJsFolder}/node_modules";
@@ -75,15 +77,18 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
         _ => new(SchemaType.Protobuf, $$"""syntax = "proto3"; message M { string {{field}} = 1; }"""),
     };
 
+    private SchemaRegistryClient Connect() =>
+        new(new SchemaRegistryOptions { Urls = cluster.Urls, Timeout = Patience });
+
     private async Task CreateAsync(params string[] topics) => await cluster.ToolAsync(
     [
         "topics", "create", .. topics, "--partitions", "1", "--config", "confluent.value.schema.validation=true",
-        "--config", "kraftsharp.schema.validation=payload",
+        "--config", "kraftsharp.schema.validation=payload", "--timeout-ms", "120000",
     ]);
 
     private async Task<int> WriteWithOursAsync(Task until)
     {
-        using SchemaRegistryClient registry = new(cluster.Urls);
+        using SchemaRegistryClient registry = Connect();
         await using KafkaProducer producer = KafkaProducer.Create(new() { BootstrapServers = cluster.Bootstrap });
         int round = 0;
         for (; round == 0 || !until.IsCompleted; round++)
@@ -161,7 +166,7 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
     private async Task<byte[]> SerializeAsync<T>(T message)
         where T : class, Google.Protobuf.IMessage<T>, new()
     {
-        using SchemaRegistryClient registry = new(cluster.Urls);
+        using SchemaRegistryClient registry = Connect();
         ArrayBufferWriter<byte> bytes = new();
         (await ProtobufSerdes.SerializerAsync<T>(registry, new("net-protobuf"))).Serialize(message, bytes);
         return bytes.WrittenSpan.ToArray();

@@ -260,6 +260,7 @@ internal sealed class BatchResultHandler(
         if (result.Error == ErrorCode.None)
         {
             batch.Queue.AcknowledgedId = batch.Queue.Identity.Id;
+            batch.Queue.AcknowledgedAtMs = batch.CreatedAtMs;
             batch.Queue.LastError = ErrorCode.None;
         }
 

@@ -19,6 +19,9 @@ internal sealed class IdentitySource(
     // Brokers remember the last five batches of a producer and partition.
     private const long MaxUnacknowledged = 5;
 
+    // Far below any usual producer.id.expiration.ms, and long enough that one more round trip costs nothing.
+    private const long LongPauseMs = 60_000;
+
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.ProducerCategory);
     private ProducerIdentity _identity = ProducerIdentity.None;
     private Task<ProducerIdentity>? _initRequest;
@@ -107,10 +110,12 @@ internal sealed class IdentitySource(
 
         // A retried batch is sent alone: the broker detects duplicates only among the last five batches. The very first
         // batch is also sent alone: a broker accepts any sequence from an unknown producer, so after a transient error
-        // the second batch could overtake it.
+        // the second batch could overtake it. So is the first batch after a long pause, in which the broker may have
+        // forgotten the producer.
         return first.IsStamped
             ? queue.Unacknowledged[0] == first
             : queue.AcknowledgedId == queue.Identity.Id
+                && queue.Unacknowledged[0].CreatedAtMs - queue.AcknowledgedAtMs < LongPauseMs
                 && first.Order - queue.Unacknowledged[0].Order < MaxUnacknowledged
                 && queue.Unacknowledged.TrueForAll(batch => batch is { IsInFlight: true, Attempts: 1 });
     }

@@ -34,6 +34,9 @@ internal sealed class PartitionQueue(TopicPartition partition)
     /// <summary>The producer id under which a batch was last acknowledged; -1 when none was.</summary>
     public long AcknowledgedId { get; set; } = RecordBatchLayout.NoProducerId;
 
+    /// <summary>The time at which the last acknowledged batch was created.</summary>
+    public long AcknowledgedAtMs { get; set; }
+
     /// <summary>True after a batch with a sequence has failed. New batches then wait for the next epoch. Those that
     /// were sent keep their sequences until the broker responds, because it may have written them.</summary>
     public bool MayHaveGap { get; set; }

@@ -39,7 +39,8 @@ public sealed partial class Partition
         {
             not ErrorCode.None => Reject(append, error),
             _ when _services.Rejected.Overtakes(this, write.Records.Span, nowMs) => ErrorCode.OutOfOrderSequenceNumber,
-            _ when append.Refusal is { } refusal && !Log.IsDuplicate(write.Records.Span) => Refuse(write, refusal),
+            _ when append.Refusal is { } refusal && !Log.IsDuplicate(write.Records.Span) =>
+                Reject(append, refusal.Error),
             _ => ErrorCode.None,
         };
     }
@@ -55,14 +56,6 @@ public sealed partial class Partition
             _ when offset >= 0 && (offset != Log.LogEndOffset || bytesAhead > 0) => ErrorCode.OffsetOutOfRange,
             _ => Space.AdmitAsLeader(write, bytesAhead),
         };
-
-    // Also after a final error, a producer may send the valid records again. Its next batch must not overtake them.
-    private ErrorCode Refuse(in LeaderAppend write, BatchRefusal refusal)
-    {
-        (string topic, int index) = TopicPartition;
-        _services.Rejected.Remember(topic, index, write.Records.Span, _services.NowMs);
-        return refusal.Error;
-    }
 
     private ErrorCode Reject(PartitionAppend append, ErrorCode error)
     {

@@ -23,16 +23,8 @@ internal sealed class RejectedBatches
     /// <param name="topic">The topic's name, or its id as text while the name is unknown.</param>
     public void Add(string topic, int partition, ReadOnlySpan<byte> records, ErrorCode error, long nowMs)
     {
-        if (ErrorCodes.IsRetriable(error) && error != ErrorCode.CorruptMessage)
-        {
-            Remember(topic, partition, records, nowMs);
-        }
-    }
-
-    /// <summary>Remembers a batch of which its producer may send at least a part again, at the same sequence.</summary>
-    public void Remember(string topic, int partition, ReadOnlySpan<byte> records, long nowMs)
-    {
-        if (!HasSequence(records, out RecordBatchView batch))
+        if (!ErrorCodes.IsRetriable(error) || error == ErrorCode.CorruptMessage
+            || !HasSequence(records, out RecordBatchView batch))
         {
             return;
         }

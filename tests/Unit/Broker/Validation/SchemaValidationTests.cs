@@ -203,21 +203,6 @@ public sealed class SchemaValidationTests
     }
 
     [Fact]
-    public void SecondBatch_OfAnUnknownProducer_WaitsForTheValidRestOfTheFirst()
-    {
-        _cluster.WithOrders(ById);
-        byte[] valid = Framed(Register(Subject, Avro));
-
-        ErrorCode[] results =
-        [
-            Send(Batch([valid, [1]], Sequence(5))).ErrorCode, Send(Batch([valid], Sequence(7))).ErrorCode,
-            Send(Batch([valid], Sequence(5))).ErrorCode,
-        ];
-
-        Assert.Equal([ErrorCode.InvalidRecord, ErrorCode.OutOfOrderSequenceNumber, ErrorCode.None], results);
-    }
-
-    [Fact]
     public void Retry_OfABatchFromBeforeTheValidation_Succeeds()
     {
         _cluster.WithOrders();

@@ -29,6 +29,7 @@ internal sealed class ProtoBlock(BlockKind kind, string name)
     private Dictionary<string, ProtoField>? _byName;
     private ProtoField[]? _required;
     private ProtoField[]? _implicit;
+    private FieldLayout?[]? _layouts;
 
     public BlockKind Kind => kind;
 
@@ -87,6 +88,17 @@ internal sealed class ProtoBlock(BlockKind kind, string name)
         .Select(field => (field.Key, Field: field))
         .Concat(from field in Fields where kind != BlockKind.Enum select (Key: field.JsonName, Field: field))
         .DistinctBy(entry => entry.Key).ToDictionary()).GetValueOrDefault(key);
+
+    /// <summary>Finds the layout of a linked field. Those with the usual low numbers are kept in an array.</summary>
+    public FieldLayout? LayoutOf(int number)
+    {
+        const int MaxKept = 256;
+        _layouts ??= [.. Enumerable.Range(0, Math.Clamp(ByNumber.Keys.DefaultIfEmpty().Max(), 0, MaxKept) + 1)
+            .Select(Find)];
+        return number < _layouts.Length ? _layouts[number] : Find(number);
+
+        FieldLayout? Find(int wanted) => ByNumber.GetValueOrDefault(wanted)?.Layout;
+    }
 
     /// <summary>Adds a linked field, extension or enum value.</summary>
     public void Attach(ProtoField field)
@@ -168,6 +180,9 @@ internal sealed class ProtoField(FieldLabel? label, string type, string name, in
 
     public bool CanPack => IsRepeated && Wire is not (WireType.Sized or WireType.GroupStart);
 
+    /// <summary>Built at its first use, which must come after linking.</summary>
+    public FieldLayout Layout => field ??= new(this, Kind, Wire, CanPack, IsRequired);
+
     public bool IsPacked => Features.IsPacked && CanPack;
 
     public string JsonName => Option("json_name") ?? CamelName;
@@ -187,6 +202,9 @@ internal sealed class ProtoField(FieldLabel? label, string type, string name, in
 
     public string? Option(string key) => JsonText.ScalarText(Options.Find(option => option.Name == key)?.Value);
 }
+
+/// <summary>The facts about a field that the check of a payload needs for each value, computed once.</summary>
+internal sealed record FieldLayout(ProtoField Field, FieldKind? Kind, WireType Wire, bool CanPack, bool IsRequired);
 
 /// <param name="Value">A string, a bare word, or a list or map of values.</param>
 internal sealed record ProtoOption(string Name, object? Value);

@@ -62,14 +62,13 @@ internal sealed class ProtoPayload(ProtoBlock[] messages) : PayloadType(messages
                 break;
             }
 
-            ProtoField? field = null;
-            type?.ByNumber.TryGetValue(number, out field);
+            FieldLayout? field = type?.LayoutOf(number);
             if (SkipValue(field, number, wire, ref input, limit, depth) is { } error)
             {
-                return field is null ? error : limit.Charge($"field {JsonInput.Brief(field.Key)}: {error}");
+                return field is null ? error : limit.Charge($"field {JsonInput.Brief(field.Field.Key)}: {error}");
             }
 
-            if (field is { IsRequired: true } && Array.IndexOf(required, field) is >= 0 and int index)
+            if (field is { IsRequired: true } && Array.IndexOf(required, field.Field) is >= 0 and int index)
             {
                 limit.Step(index / 32);
                 isSet[index] = true;
@@ -82,16 +81,16 @@ internal sealed class ProtoPayload(ProtoBlock[] messages) : PayloadType(messages
     }
 
     private static string? SkipValue(
-        ProtoField? field, int number, WireType wire, ref ReadOnlySpan<byte> input, WorkLimit limit, int depth)
+        FieldLayout? field, int number, WireType wire, ref ReadOnlySpan<byte> input, WorkLimit limit, int depth)
     {
         if (field is not null && wire != field.Wire && !(wire == WireType.Sized && field.CanPack))
         {
-            return $"it is not of type {(field.IsMap ? "map" : JsonInput.Brief(field.Type))}";
+            return $"it is not of type {(field.Field.IsMap ? "map" : JsonInput.Brief(field.Field.Type))}";
         }
 
         if (wire == WireType.GroupStart)
         {
-            return SkipFields(field?.Target, ref input, number, limit, depth + 1);
+            return SkipFields(field?.Field.Target, ref input, number, limit, depth + 1);
         }
 
         if (wire != WireType.Sized)
@@ -108,7 +107,7 @@ internal sealed class ProtoPayload(ProtoBlock[] messages) : PayloadType(messages
         {
             null or FieldKind.Bytes => null,
             FieldKind.String => Utf8.IsValid(content) ? null : "the text is not valid UTF-8",
-            FieldKind.Message => SkipFields(field.Target, ref content, NoGroup, limit, depth + 1),
+            FieldKind.Message => SkipFields(field.Field.Target, ref content, NoGroup, limit, depth + 1),
             _ => SkipPacked(field.Wire, content, limit),
         };
     }

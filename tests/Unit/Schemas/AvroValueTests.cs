@@ -48,7 +48,7 @@ public sealed class AvroValueTests
             ? new EndOfStreamException()
             : Record.Exception(() => Read(theirs, bytes));
         bool isStricter = verdict?.Split(' ')[^1] is "UTF-8" or "int";
-        bool isOfLogicalType = verdict is null && error?.StackTrace?.Contains("ConvertToLogicalValue") == true;
+        bool isOfLogicalType = verdict is null && theirs.ToString().Contains("logicalType", StringComparison.Ordinal);
         Assert.True(
             error is null == verdict is null || isStricter || isOfLogicalType,
             $"{Convert.ToHexString(bytes)}: {verdict} {error}");

@@ -7,7 +7,8 @@ using KRaftSharp.Server.Waiting;
 
 namespace KRaftSharp.Testing;
 
-/// <summary>The clients with which a test arranges and checks. They meet no fault. Thread-safe.</summary>
+/// <summary>The clients that the test cluster uses to set up data and check results for a test. Their requests skip the
+/// request faults that a test injects. Thread-safe.</summary>
 /// <remarks>They use the system's clock, so that a test can advance the cluster's during a wait.</remarks>
 internal sealed class OwnClients
 {
@@ -20,7 +21,8 @@ internal sealed class OwnClients
     {
         _cluster = cluster;
 
-        // The cluster's own timeout comes first, because it tells more.
+        // Give the clients a longer timeout than the test cluster's. The cluster's timeout then fires first, and its
+        // exception includes a report on the cluster.
         TimeSpan longer = timeout + TimeSpan.FromMinutes(1);
         _admin = new(() => Create(KafkaAdmin.Create, (ClientOptions)new AdminOptions { ApiTimeout = longer }));
         _producer = new(() => Create(KafkaProducer.Create, new ProducerOptions
@@ -33,7 +35,8 @@ internal sealed class OwnClients
         }));
     }
 
-    /// <summary>A name that no application can guess.</summary>
+    /// <summary>The client id by which <c>ClientRequests</c> exempts these clients from injected faults. It is random,
+    /// so that the application under test does not have the same id.</summary>
     public string ClientId { get; } = $"test-cluster-{Random.Shared.NextInt64():x16}";
 
     public KafkaAdmin Admin => _admin.Value;

@@ -20,6 +20,9 @@ internal interface IRestoreTarget
     /// <summary>Returns the topics that a restore has created and not finished.</summary>
     Task<IReadOnlyCollection<string>> ListUnfinishedAsync(string id, CancellationToken cancellation);
 
+    /// <summary>Reads the facts about this cluster, such as its defaults, that are needed to plan the
+    /// restore.</summary>
+    /// <param name="original">The topics that were chosen from the backup, with their groups and ACLs.</param>
     /// <param name="others">The topics of the cluster that do not belong to the restore.</param>
     Task<Destination> DescribeAsync(Original original, IReadOnlySet<string> others, CancellationToken cancellation);
 
@@ -53,14 +56,17 @@ internal interface IRestoreTarget
 
     Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation);
 
-    /// <summary>Aborts the open transactions, and then makes all topics ordinary ones in one step.</summary>
+    /// <summary>Aborts the transactions that are still open in the restored logs, and then marks all topics as finished
+    /// in one step, so that applications can use them.</summary>
     /// <param name="lacks">The notes on missing records that the topics inherit from the backup, if the cluster can
     /// store them.</param>
     Task FinishAsync(
         string id, IReadOnlyList<NewTopic> topics, ILookup<string, Lack> lacks, CancellationToken cancellation);
 }
 
+/// <summary>The result of <c>IRestoreTarget.CheckAsync</c>.</summary>
 /// <param name="Topics">The topics without the configs that the cluster refuses.</param>
-/// <param name="Gaps">The items that name those configs.</param>
+/// <param name="Gaps">The lines of the restore plan that tell the user which configs the cluster refuses.</param>
+/// <param name="MaxBatchBytes">The size of the largest batch that the restore may write to the cluster.</param>
 internal sealed record AcceptedTopics(
     IReadOnlyList<NewTopic> Topics, IReadOnlyList<PlanItem> Gaps, int MaxBatchBytes = int.MaxValue);

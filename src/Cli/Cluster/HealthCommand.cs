@@ -50,7 +50,8 @@ internal static class HealthCommand
         });
     }
 
-    /// <summary>Words the reasons. A terminal gets the effects below their cause, and a script a flat list.</summary>
+    /// <summary>Formats the report's findings as lines. A finding that only results from a lost node names its cause. A
+    /// terminal shows it below that cause, and a script gets a flat list.</summary>
     internal static IEnumerable<string> Lines(JsonElement[] reasons, bool isTerminal)
     {
         ILookup<string?, JsonElement> byCause = reasons.ToLookup(reason =>
@@ -64,7 +65,10 @@ internal static class HealthCommand
         byte[] json = await admin.Cluster.DescribeHealthAsync(cancellation) ?? throw new ToolException(
             "no broker reports the health of the cluster",
             "this needs a current KRaftSharp broker; 'kraftsharp topics list --unavailable' works with any");
-        context.Outage.Observe(null); // the report is newer, and names an outage itself
+
+        // Forget any outage that the client has noticed, so that the tool prints no separate warning. The health report
+        // is more recent, and describes an outage itself.
+        context.Outage.Observe(null);
         return json;
     }
 
@@ -161,7 +165,9 @@ internal static class HealthCommand
 
     private static IEnumerable<string> Finding(JsonElement reason, JsonElement[] effects, bool isBrief)
     {
-        // The effects come most severe first. The lesser ones count the same replicas in other ways.
+        // One lost broker causes several findings about the same replicas, such as offline and under-replicated. They
+        // arrive with the most severe first. Print the Red ones in full, or else the first one, and only name the
+        // others.
         JsonElement[] red = Array.FindAll(effects, effect => Text(effect, "status") == "Red");
         JsonElement[] told = red is [] ? [.. effects.Take(1)] : red;
         string?[] others = [.. effects.Select(one => Text(one, "code")).Except(told.Select(one => Text(one, "code")))];

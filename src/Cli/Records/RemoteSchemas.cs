@@ -32,8 +32,8 @@ internal sealed record LoadedSchema(RegisteredSchema Registered, ParsedSchema Pa
     }
 }
 
-/// <summary>The schemas that a command needs for its records. It connects to the registry at the first need, and asks
-/// for each schema once.</summary>
+/// <summary>The schemas that a command needs for its records. It connects to the registry at the first need, and caches
+/// up to 1,000 answers, separately for the keys and the values of each topic.</summary>
 internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, CancellationToken cancellation)
     : IDisposable
 {
@@ -74,8 +74,8 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
     /// <summary>Returns true if the user names a registry, or the cluster has the topic of one.</summary>
     public Task<bool> IsExpectedAsync() => _isExpected ??= LookForRegistryAsync();
 
-    /// <summary>Returns the schema that a record names, or null if the registry lacks it. Blocks only for the first
-    /// record of each schema.</summary>
+    /// <summary>Returns the schema that a record names, or null if the registry lacks it. Blocks if the answer is not
+    /// cached.</summary>
     public LoadedSchema? Find(SchemaFrame frame, string topic, bool isKey)
     {
         if (!_known.TryGetValue((frame, topic, isKey), out Task<LoadedSchema?>? schema))

@@ -1,5 +1,6 @@
 namespace KRaftSharp.Client.Network;
 
-/// <summary>A connection was closed before its first response. The message guesses at a wrong security setting, which
-/// misleads if the address has worked before.</summary>
+/// <summary>The peer closed a connection before its first response. The message advises the user to check the TLS or
+/// SASL settings. <c>BrokerSocketChannel</c> recognizes this type, and leaves out the advice if the address has
+/// responded before.</summary>
 internal sealed class EarlyCloseException(string advice, Exception? cause = null) : IOException(advice, cause);

@@ -10,8 +10,10 @@ namespace KRaftSharp.Tiering.Tasks;
 
 /// <summary>Handles the partitions that have objects in the store and that the metadata lacks. It deletes those whose
 /// deletion is proven (<c>DeletionProofs</c>), and reports the others as orphaned. One run at a time.</summary>
-/// <remarks>The catalog is the list of this work, so it needs no replica and survives every crash. The leader of the
-/// catalog's partition does it.</remarks>
+/// <remarks>The catalog is the list of remote segments that all brokers share in an internal topic. A deleted partition
+/// stays in the catalog until its objects are gone, so the cleanup survives a crash and needs no replica of that
+/// partition. Normally the broker that leads the internal topic's partition with those entries does the
+/// cleanup.</remarks>
 internal sealed class DeletedTopics(TierServices services, SegmentRemover remover, DeletionProofs proofs)
 {
     // After this time any broker does the work, because the leader of the catalog's partition can be a Kafka broker,
@@ -42,7 +44,8 @@ internal sealed class DeletedTopics(TierServices services, SegmentRemover remove
         List<RemotePartition> gone = await FindGoneAsync();
         List<RemotePartition> proven = gone.Count == 0 ? [] : await proofs.ProveAsync(gone);
 
-        // Only from the second run on, because another node may be about to write the mark.
+        // Treat a partition as orphaned only if the previous run missed it in the metadata too. Another node may be
+        // about to write the proof of its deletion.
         await KeepAsync([.. gone.Except(proven).Where(_goneMs.ContainsKey)]);
         if (!gone.TrueForAll(_goneMs.ContainsKey))
         {
@@ -64,7 +67,10 @@ internal sealed class DeletedTopics(TierServices services, SegmentRemover remove
 
     private async Task<List<RemotePartition>> FindGoneAsync()
     {
-        // A deleted topic without segments has only its descriptions.
+        // A deleted topic that never uploaded a segment is not in the catalog, but each of its partitions can still
+        // have a LogDescription object in the store. So list those objects again whenever this node has read another
+        // topic deletion. Wait until the node has loaded some metadata, because every partition would look deleted
+        // before that.
         if (proofs.Count is var count && count != _searchedProofs && services.Image().Provenance.EndOffset > 0)
         {
             await foreach (ObjectEntry entry in services.Objects.ListAsync(services.Own.Topics, services.Stopping))
@@ -93,7 +99,8 @@ internal sealed class DeletedTopics(TierServices services, SegmentRemover remove
     {
         foreach (IGrouping<string, RemotePartition> topic in strays.Except(_strays).GroupBy(static one => one.Topic))
         {
-            // If the topic gets this partition again, its new log must not expire the old segments.
+            // A topic that still exists may get this partition again. Write a hold, an object that forbids deleting the
+            // partition's segments, so that the new log does not expire the old ones.
             foreach (RemotePartition lost in topic.Where(one => services.Image().Topics.ById.ContainsKey(one.TopicId)))
             {
                 await services.Own.MarkAsync(services.Own.HoldOf(lost), services.Stopping);

@@ -99,7 +99,9 @@ internal sealed class SocketListener : IAsyncDisposable
     private async Task AcceptAsync(Socket listening)
     {
         await Task.WhenAny(_listener.MayServe, _stopped.Task);
-        await Task.Yield(); // leave the strand that completed the task
+
+        // Move to the thread pool, so that the accept loop does not hold up the code that has completed MayServe.
+        await Task.Yield();
         while (!_isStopped)
         {
             await Task.WhenAny(_services.Quota.WaitForSlotAsync(_listener.Name), _stopped.Task);
@@ -138,7 +140,9 @@ internal sealed class SocketListener : IAsyncDisposable
         }
         catch (ArgumentException) when (socket is null)
         {
-            return; // a socket for both families reports the reset in this way
+            // A socket that listens for both IPv4 and IPv6 throws this exception if the peer has reset the connection
+            // before it was accepted.
+            return;
         }
         catch
         {
@@ -210,8 +214,9 @@ internal sealed class SocketListener : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets the send buffer grow only by bytes that are in flight. A reader that stalls then holds little
-    /// memory, and a near one finds its bytes still in the CPU's caches.</summary>
+    /// <summary>Sets Linux's <c>TCP_NOTSENT_LOWAT</c>, so that the socket accepts only about 128 KiB that it cannot
+    /// send yet. A client that stops reading then holds little kernel memory. For a client with a short round trip, the
+    /// bytes are sent while they are still in the CPU's caches.</summary>
     private static void LimitUnsentBytes(Socket socket)
     {
         const int NotSentLowWatermark = 25;

@@ -3,7 +3,9 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Client.Producer.Transactions;
 
 /// <summary>The state machine of a transactional producer.</summary>
-/// <remarks>Thread-safe. No other lock is taken, and nothing is called back or awaited, under its lock.</remarks>
+/// <remarks>This class is thread-safe. It takes no other lock and awaits nothing under its lock. The only callback
+/// under the lock is the <c>isReceived</c> check given to <c>SerializerFailed</c>, which must not block or take a
+/// lock.</remarks>
 internal sealed class ProducerTransactionState
 {
     private readonly Lock _gate = new();

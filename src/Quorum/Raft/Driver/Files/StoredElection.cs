@@ -1,9 +1,10 @@
 namespace KRaftSharp.Quorum.Raft.Driver.Files;
 
 /// <summary>Writes <c>quorum-state</c> while a replica runs.</summary>
-/// <remarks>After a change of the static voters, the file keeps the former ones until a leader with the new ones has
-/// committed. Otherwise two restarts could make a change that one may not; see <see cref="StaticVoterChange"/>.
-/// </remarks>
+/// <remarks>After an operator changes <c>controller.quorum.voters</c>, the file keeps the former voters until a record
+/// is committed by a leader that has the new voters, or that has not named its voters. A start compares the configured
+/// voters with the stored ones, and refuses an unsafe change (see <see cref="StaticVoterChange"/>). If the new voters
+/// were stored at once, two quick restarts could split an unsafe change into two steps that both pass.</remarks>
 internal sealed class StoredElection(QuorumStateFile file, RaftOptions options)
 {
     private VoterSet? _former = options.FormerVoters;

@@ -37,6 +37,9 @@ internal sealed class OutgoingResponses(Func<PeerEndpoint?> leaderEndpoint)
         };
         VoteResponse message = new()
         {
+            // A voter that may have lost its stored votes or records has "amnesia", and its consent is no ordinary
+            // vote. It says whether it agrees in a tagged field of our own, which Apache Kafka ignores. See
+            // docs/internals/amnesia.md.
             UnknownTags = response.AgreesWithAmnesia is { } agrees ? OwnMessages.Amnesia.ToFields(agrees) : null,
         };
         message.Topics.Add(new() { TopicName = MetadataLog.TopicName, Partitions = [partition] });
@@ -147,7 +150,8 @@ internal sealed class OutgoingResponses(Func<PeerEndpoint?> leaderEndpoint)
         return message;
     }
 
-    // The endpoint matches the response, because both come from the same strand callback.
+    // The current leader's endpoint belongs to the leader that the response names. The replica makes the response and
+    // converts it within one callback, and its callbacks run one at a time, so the leader cannot change in between.
     private PeerEndpoint? EndpointOf(LeaderAndEpoch leader) =>
         leader.LeaderId is { } id && leaderEndpoint() is { } node ? node with { NodeId = id } : null;
 }

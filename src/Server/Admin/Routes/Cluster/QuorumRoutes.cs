@@ -134,14 +134,17 @@ internal sealed class QuorumRoutes(AdminServices services)
         return AdminResponse.NoContent;
     }
 
-    /// <summary>Watches the fetches of the new voters for a dry run, as the leader does before a change.</summary>
+    /// <summary>Checks for a dry run that a majority of the voters after the change is fetching, as the leader does
+    /// before a real change.</summary>
     private async Task CheckMajorityAsync((int Id, string DirectoryId)[] voters)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(VoterMajority.WaitMs), services.Time);
         QuorumData quorum = await QuorumCalls.DescribeAsync(services.Kafka);
         QuorumReplicaData[] replicas = [.. quorum.Voters, .. quorum.Observers];
 
-        // The newest time is the leader's clock. The parked fetch of a dead voter still counts early in the wait.
+        // The fetch times come from the leader's clock, so the newest of them stands for the present. The leader can
+        // hold a fetch for up to a third of the wait, so a voter that has just died can still appear to fetch early in
+        // the wait. Count only the fetches in the last three fifths.
         long? sinceMs = replicas.Max(replica => replica.LastFetchMs) - (VoterMajority.WaitMs * 3 / 5);
         int[] missing =
             [.. voters.Except(KeysOf(replicas.Where(replica => replica.LastFetchMs > sinceMs))).Select(key => key.Id)];

@@ -11,6 +11,9 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     /// <summary>The streak that opens the breaker. Shorter ones are common in a queue with many bad jobs.</summary>
     public const int OpeningStreak = 10;
 
+    // The number of new jobs within which a second success must follow the first one.
+    private const int TriesForSecondSuccess = 4;
+
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
 
     private readonly TimeSpan _maxPause = maxPause > FirstPause ? maxPause : FirstPause;
@@ -19,7 +22,7 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     private TimeSpan? _suspectedAt;
     private TimeSpan _pause;
     private TimeSpan _roundAt;
-    private bool _hasSuccess;
+    private int _triesForSecond;
 
     // The size of the next round. Each success lowers it by one, so a run of bad jobs that is longer than the broker's
     // window needs the small rounds only once.
@@ -45,7 +48,7 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     /// <param name="lastCall">The number of the latest call that has started.</param>
     public void Count(bool isTypicalOfOutage, long lastCall, TimeSpan now)
     {
-        ForgetSuccess();
+        CountFailedTry();
         _lastCallBefore = _streak++ == 0 ? lastCall : _lastCallBefore;
         if (_streak == OpeningStreak || (!SuspectsOutage && (_streak > 1 || isTypicalOfOutage)))
         {
@@ -58,8 +61,8 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
     public void Postpone(TimeSpan now) => _roundAt = now + _pause;
 
     /// <summary>Ends the streak after a success, unless that call can have done its work before the outage.</summary>
-    /// <param name="needsSecond">True if only two new jobs that succeed in a row end it. After the first one, the next
-    /// round begins at once.</param>
+    /// <param name="needsSecond">True if it ends only when another of the next few new jobs succeeds too. After the
+    /// first success, the next round begins at once.</param>
     public bool TryClose(long call, bool needsSecond, TimeSpan now)
     {
         _admitted = Math.Max(0, _admitted - 1);
@@ -68,18 +71,18 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
             return false;
         }
 
-        if (needsSecond && !_hasSuccess)
+        if (needsSecond && _triesForSecond == 0)
         {
-            (_hasSuccess, _roundAt) = (true, now);
+            (_triesForSecond, _roundAt) = (TriesForSecondSuccess, now);
             return false;
         }
 
-        (_streak, _suspectedAt) = (0, null);
+        (_streak, _suspectedAt, _triesForSecond) = (0, null, 0);
         return true;
     }
 
-    /// <summary>Notes that a new job has failed, so that an earlier success is no longer the first of two.</summary>
-    public void ForgetSuccess() => _hasSuccess = false;
+    /// <summary>Notes that a new job has failed while a success waits for a second one.</summary>
+    public void CountFailedTry() => _triesForSecond = Math.Max(0, _triesForSecond - 1);
 
     public void Admit()
     {

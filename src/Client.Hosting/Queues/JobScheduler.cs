@@ -224,7 +224,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         EndCall(job);
         if (job.IsLookAhead)
         {
-            _breaker.ForgetSuccess(); // the job itself still has all its attempts
+            _breaker.CountFailedTry(); // the job itself still has all its attempts
             return;
         }
 

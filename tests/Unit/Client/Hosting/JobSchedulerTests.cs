@@ -392,6 +392,14 @@ public sealed class JobSchedulerTests
     }
 
     [Fact]
+    public void BadJobs_TimeOutInTheWindowAndAtTheEnd_DoNotStopTheQueue()
+    {
+        ModelQueue queue = new(8) { End = 3000, Call = (job, _) => Fails(job is < 2100 or >= 2980, isTimeout: true) };
+
+        Assert.True(queue.Run(15 * Minute, () => queue.Handled.Count == 880));
+    }
+
+    [Fact]
     public void BadJobs_HaveADelayAboveTheLongestPause_AreGivenUp()
     {
         ModelQueue queue = new(8, delays: [TimeSpan.FromMinutes(1)]) { End = 5000 };

@@ -25,13 +25,15 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
 
     public PartitionBuffer Buffer { get; } = new();
 
-    /// <summary>The offset at which the last response could have ended; unknown before the first.</summary>
+    /// <summary>The offset up to which the broker could have returned records in its last response: the high watermark,
+    /// or the last stable offset with <c>read_committed</c>. It is long.MaxValue before the first response.</summary>
     public long ReadableEnd { get; set; } = long.MaxValue;
 
     /// <summary>True if a fetch would probably bring records at once.</summary>
     public bool HasBacklog => FetchOffset < ReadableEnd;
 
-    /// <summary>The first offset of the record or batch that the body of a loop is working on, or null.</summary>
+    /// <summary>The first offset of the record or batch that the application's loop is working on, or null.
+    /// <c>ReadLoop</c> calls these records "in hand", and decides whether they count as processed.</summary>
     public long? InHandFrom { get; set; }
 
     /// <summary>A counter that each seek increments, which makes earlier results and lookups stale.</summary>

@@ -129,7 +129,8 @@ internal sealed class ConsumerGroupClient
         _commits.CommitWhenDue();
     }
 
-    /// <summary>Requests metadata while a topic is missing. In a classic group no broker announces it.</summary>
+    /// <summary>Requests metadata repeatedly while a subscribed topic is missing, because no broker tells the members
+    /// of a classic group that a topic has been created.</summary>
     public void WatchMissingTopics(long nowMs, ref long nextMs)
     {
         if ((_pattern is not null || Subscription.Topics.Count > 0)
@@ -285,7 +286,7 @@ internal sealed class ConsumerGroupClient
         }
         finally
         {
-            // The partitions go also if the commit is cancelled.
+            // The member gives up the partitions even if the commit is cancelled, so the listener must be told.
             if (_listener is not null)
             {
                 await (isLost

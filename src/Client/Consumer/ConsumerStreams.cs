@@ -34,8 +34,8 @@ public static class ConsumerStreams
 
     /// <summary>Streams the result of each non-empty poll. The stream disposes a result when the next is
     /// requested.</summary>
-    /// <remarks>The whole result in hand counts as processed, also after an exception, unless the token is cancelled.
-    /// </remarks>
+    /// <remarks>The whole result that the loop's body has received counts as processed, even if the body throws, unless
+    /// the token is cancelled.</remarks>
     /// <exception cref="KafkaException">See <see cref="KafkaConsumer.PollAsync"/>.</exception>
     /// <exception cref="InvalidOperationException">Nothing is subscribed or assigned, or another stream is open.
     /// </exception>
@@ -45,8 +45,8 @@ public static class ConsumerStreams
 
     /// <summary>Streams single records. Each step counts as a poll. The position follows the last yielded record, so
     /// unread records are neither committed nor lost when the caller stops.</summary>
-    /// <remarks>The record in hand counts as processed, also after an exception, unless the token is cancelled.
-    /// <see cref="ConsumeAsync"/> repeats a record whose work has failed.</remarks>
+    /// <remarks>The record that the loop's body has received counts as processed, even if the body throws, unless the
+    /// token is cancelled. <see cref="ConsumeAsync"/> repeats a record whose work has failed.</remarks>
     /// <exception cref="KafkaException">See <see cref="KafkaConsumer.PollAsync"/>.</exception>
     /// <exception cref="InvalidOperationException">Nothing is subscribed or assigned, or another stream is open.
     /// </exception>

@@ -35,7 +35,8 @@ internal sealed class FetchBudget(ConsumerOptions options)
         _ => false,
     };
 
-    /// <summary>Returns the bytes to request for one partition, if so many partitions have a backlog.</summary>
+    /// <summary>Returns the bytes to request for one partition, given the number of partitions with a
+    /// backlog.</summary>
     public int PartitionBytes(int backlogs, int windowBytes = FetchWindow.MinBytes)
     {
         long least = Math.Max(MinPartitionBytes, (long)MinBatchesPerFetch * _largestBatch);
@@ -45,11 +46,12 @@ internal sealed class FetchBudget(ConsumerOptions options)
         // rounded down to whole batches.
         bytes -= bytes > _largestBatch ? bytes % _largestBatch : 0;
 
-        // With less than fetch.min.bytes, the broker would park each fetch of a backlog.
+        // If the limit were below fetch.min.bytes, the broker would make each fetch wait for more data, even though the
+        // partition has a backlog.
         return Math.Max(bytes, Math.Min(options.FetchMinBytes, options.MaxPartitionFetchBytes));
     }
 
-    /// <summary>Returns the bytes to request from one broker, if so many brokers have a backlog.</summary>
+    /// <summary>Returns the bytes to request from one broker, given the number of brokers with a backlog.</summary>
     public int ResponseBytes(int backlogs)
     {
         long share = ShareOf(Math.Max(backlogs, 2));

@@ -21,8 +21,9 @@ internal sealed class FetchNode
 
     public bool HasBacklog { get; private set; }
 
-    /// <summary>True if a partition is left out only until polls have made room. The broker must then not park the
-    /// request, because the next one would wait behind it.</summary>
+    /// <summary>True if the next request leaves out a partition because its buffer is full. The broker must then
+    /// respond without waiting for records, because that partition's next fetch would wait behind this
+    /// request.</summary>
     public bool HasFullPartition { get; private set; }
 
     public void Plan(AssignedPartitionState state, int leaderEpoch, bool mayRefill)

@@ -8,7 +8,8 @@ namespace KRaftSharp.Client.Consumer;
 /// <summary>The data of one partition in a fetch response. Polls return it in one or more slices.</summary>
 internal sealed class FetchedPart
 {
-    // The batches before this position end at or below this offset, so later slices skip them.
+    // A position in the bytes, and an offset at or below which all earlier batches end. A slice that begins at this
+    // offset or later skips those batches.
     private (int At, long Offset) _start;
     private int _openedAt = -1;
 
@@ -16,7 +17,7 @@ internal sealed class FetchedPart
     {
         State = state;
 
-        // Once, because each slice enumerates the batches again.
+        // Convert batches of the old message formats here, once, because each slice enumerates the batches again.
         Bytes = LegacyBatches.Upgrade(bytes);
         CheckCrcs = checkCrcs;
         FirstOffset = NextOffset = firstOffset;
@@ -52,7 +53,8 @@ internal sealed class FetchedPart
 
     public IReadOnlyList<FetchResponse.AbortedTransaction>? Aborted { get; init; }
 
-    /// <summary>Replaced as a whole, because several threads can enumerate slices.</summary>
+    /// <summary>The place at which the last enumeration stopped within a batch. It is replaced as a whole, because
+    /// several threads can enumerate slices.</summary>
     public BatchBookmark? Bookmark { get; set; }
 
     /// <summary>The buffer that holds the bytes.</summary>

@@ -75,7 +75,7 @@ internal sealed class Fetches(
         return node;
     }
 
-    // The response may have no room for all, so the partition that has waited longest comes first.
+    // The response may have no room for all partitions, so the one that has waited longest for records comes first.
     private Dictionary<TopicPartition, FetchTarget> TargetsOf(FetchNode node, int maxBytes) => node.Wanted
         .OrderBy(static one => one.State.Buffer.LastFill)
         .ToDictionary(
@@ -157,7 +157,8 @@ internal sealed class Fetches(
             }
         }
 
-        // A fetch session omits a partition that is well and has no news.
+        // In a fetch session, the broker omits a partition that has no error and no new data. So stop reporting a wait
+        // for each requested partition that is not in a backoff, even if the response does not name it.
         cluster.Waits.EndWhere(
             partition => wanted.ContainsKey(partition) && assignment.Find(partition)?.RetryAtMs <= nowMs);
         Keep(parts, response);
@@ -253,7 +254,9 @@ internal sealed class Fetches(
         };
         if (fetched.NextOffset == target.Offset)
         {
-            // Only the first batch of a response is sure to be whole (KIP-74).
+            // The bytes hold no whole batch. That is normal at the size limit of a response, but the broker always
+            // sends the first batch of a response whole (KIP-74). So for the first partition with data, it means
+            // corruption.
             if (response.Responses.SelectMany(topic => topic.Partitions).First(one => one.Records?.Length > 0) == part)
             {
                 assignment.Fail(state.Partition, ErrorCode.CorruptMessage, $"no batch can be read at {target.Offset}");

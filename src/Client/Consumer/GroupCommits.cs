@@ -147,7 +147,8 @@ internal sealed class GroupCommits
         }
     }
 
-    /// <summary>Caches committed offsets. Only on the caller's thread, because the cache has no lock.</summary>
+    /// <summary>Caches committed offsets and tells the interceptors. Only the consumer's caller may run it, because the
+    /// cache has no lock.</summary>
     private void Remember(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
     {
         foreach ((TopicPartition partition, OffsetAndMetadata offset) in offsets)

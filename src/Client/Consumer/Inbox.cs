@@ -13,7 +13,8 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
     private ITimer? _timer;
     private volatile bool _isClosed;
 
-    /// <summary>Returns the end of a poll, which has none for <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
+    /// <summary>Returns the time at which a poll ends. With <see cref="Timeout.InfiniteTimeSpan"/>, that time is never
+    /// reached.</summary>
     public static long DeadlineMs(long nowMs, TimeSpan timeout) =>
         nowMs + (long)(timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout).TotalMilliseconds;
 
@@ -33,7 +34,8 @@ internal sealed class Inbox(ClientRuntime runtime) : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns true, once, if a wait would end at once.</summary>
+    /// <summary>Returns true if a response or a wake-up has arrived since the last wait, and clears that
+    /// signal.</summary>
     public bool TakeWakeUp() => _signal.TryReset();
 
     /// <summary>Replaces the time of the next wake-up.</summary>

@@ -26,7 +26,8 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
 {
     private const long MaxStepIntervalMs = 100;
 
-    // With the grace of the last requests, a close stays within the 30 s of Java's consumer.
+    // A close gives its last requests a short extra time after this timeout. Together they stay within the 30 s that
+    // Java's consumer allows.
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(28);
 
     private readonly ConsumerOptions _options;
@@ -206,8 +207,9 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
     public ValueTask<FetchedRecords> PollAsync(TimeSpan timeout, CancellationToken cancellation = default) =>
         TakeAsync(_options.MaxPollRecords, timeout, cancellation);
 
-    /// <summary>Sets the time from which a step of a loop must do the work of a poll. A response or a rebalance makes
-    /// it due earlier. So a fast loop does not even read the clock for each record.</summary>
+    /// <summary>Schedules the next call of <c>StepAsync</c>. A loop over single records does the work of a poll between
+    /// two records only when the inbox has been woken: by this timer, a response or a rebalance. So a fast loop need
+    /// not read the clock for each record.</summary>
     internal void ScheduleStep()
     {
         long intervalMs = Math.Min((long)_options.MaxPollInterval.TotalMilliseconds / 100, MaxStepIntervalMs);

@@ -8,7 +8,8 @@ namespace KRaftSharp.Client.Consumer;
 /// </summary>
 internal sealed class MissingTopics(ClusterClient cluster)
 {
-    // A pattern needs the metadata of all topics, which costs the broker more.
+    // A subscription by pattern backs off for longer, because it needs the metadata of all topics, which costs the
+    // broker more.
     private const int PatternBackoffFactor = 5;
 
     private readonly ILogger _logger = cluster.Options.Loggers.CreateLogger(ClientLogMessages.ConsumerCategory);
@@ -19,7 +20,7 @@ internal sealed class MissingTopics(ClusterClient cluster)
     private long _refreshAtMs;
     private long _tellAtMs;
 
-    /// <summary>A subscribed topic that is not available, with its error; or null. Any thread.</summary>
+    /// <summary>A subscribed topic that is not available, with its error; or null. Any thread can read it.</summary>
     public string? Reason { get; private set; }
 
     /// <summary>Returns true, once, for a topic that was created after the consumer subscribed to it.</summary>
@@ -44,7 +45,8 @@ internal sealed class MissingTopics(ClusterClient cluster)
 
         if (_attempts == 0)
         {
-            // An application often creates its topic just after it has subscribed.
+            // Wait before telling the user, because an application often creates its topic just after it has
+            // subscribed.
             _tellAtMs = nowMs + (long)cluster.Waits.LastingMs;
         }
         else if (nowMs >= _tellAtMs && view.ClusterId is not null

@@ -100,7 +100,7 @@ internal sealed class OffsetLookups(
         return options.OffsetReset switch
         {
             OffsetReset.Earliest => EarliestTimestamp,
-            // A negative time would have a meaning of its own.
+            // Never send a negative timestamp: ListOffsets reads those as special values, such as -1 for the end.
             OffsetReset.ByDuration => Math.Max(0, cluster.Runtime.Time.GetUtcNow().ToUnixTimeMilliseconds()
                 - (long)options.OffsetResetDuration!.Value.TotalMilliseconds),
             _ => state.IsNewerThanSubscription ? EarliestTimestamp : LatestTimestamp,

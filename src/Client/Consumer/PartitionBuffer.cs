@@ -10,7 +10,8 @@ internal sealed class PartitionBuffer
 
     public FetchedPart? First => _parts.Count > 0 ? _parts[0] : null;
 
-    /// <summary>The serial number of the last part among those of all partitions.</summary>
+    /// <summary>The serial number of the last part that was added. All partitions share one counter, so the partition
+    /// with the lowest number has waited longest for records.</summary>
     public long LastFill { get; private set; }
 
     public void Add(FetchedPart part, long serial)

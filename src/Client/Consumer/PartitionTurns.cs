@@ -36,7 +36,8 @@ internal sealed class PartitionTurns(FetchBudget budget)
                 slices.Add(slice);
                 maxRecords -= slice.Count;
 
-                // A turn lasts to the end of a batch, so that only one batch is held uncompressed.
+                // If the slice ends within a batch, the partition keeps its turn for the next poll. So the consumer
+                // holds only one batch uncompressed.
                 served = slice.EndsWithinBatch ? i : i + 1;
             }
         }

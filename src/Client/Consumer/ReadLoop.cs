@@ -46,8 +46,9 @@ internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically)
         }
     }
 
-    /// <summary>Gives back what a cancelled loop has left in hand. The usual listener commits the positions when the
-    /// consumer leaves, and knows nothing of that loop.</summary>
+    /// <summary>Moves the positions back to the records that a cancelled loop has left in hand, before the consumer
+    /// leaves its group. A rebalance listener usually commits the positions then, and would otherwise commit records
+    /// that may be unprocessed. The positions stay if commits are manual and the body ran to its end.</summary>
     public void OnLeaving()
     {
         if (_awaitsPoll)
@@ -56,8 +57,8 @@ internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically)
         }
     }
 
-    /// <summary>Ends the loop. After a cancellation the positions stay, so that an explicit commit includes all.
-    /// </summary>
+    /// <summary>Ends the loop. If a stream was cancelled, the positions stay for now, so that an explicit commit
+    /// includes every record that the application has received.</summary>
     public void Dispose()
     {
         _awaitsPoll = !_hasHandler && _cancellation.IsCancellationRequested;

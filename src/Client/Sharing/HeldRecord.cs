@@ -25,7 +25,8 @@ internal sealed class HeldRecord(SharedPartition partition, ConsumerRecord recor
     /// </summary>
     public int DeliveryCount { get; set; }
 
-    /// <summary>Returns true if the lock has ended, and the broker is sure to deliver the record again. That holds only
-    /// after a first delivery: a member does not know the group's limit, only that it is at least two.</summary>
+    /// <summary>Returns true if the lock has ended, and the broker is sure to deliver the record again. That is certain
+    /// only after the first delivery: a member does not know the group's limit of delivery attempts, only that it is at
+    /// least two.</summary>
     public bool WillComeAgain(long nowMs) => nowMs >= LockedUntilMs && DeliveryCount <= 1;
 }

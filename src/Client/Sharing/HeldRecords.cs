@@ -68,7 +68,8 @@ internal sealed class HeldRecords
             _ready.RemoveFirst();
             HeldRecord held = first.Value;
 
-            // If an expired record may be at its last attempt, a repetition is better than a record that nobody sees.
+            // Skip a record whose lock has expired only if the broker is sure to deliver it again. If this may be its
+            // last attempt, return it anyway: processing it twice is better than never processing it.
             if (held.WillComeAgain(nowMs))
             {
                 _held.Remove((held.Partition.Name, held.Record.Offset));

@@ -107,7 +107,8 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
     /// Its exceptions are logged.</summary>
     public Action<AcknowledgementOutcome>? OnAcknowledged { get; set; }
 
-    /// <summary>The record in hand when a cancelled loop was left. Only a commit accepts it implicitly.</summary>
+    /// <summary>The record that the application was working on when it left a cancelled loop. In implicit mode, a
+    /// commit accepts this record, but the next poll releases it, because its work may be incomplete.</summary>
     internal ConsumerRecord? Interrupted { get; set; }
 
     /// <summary>Creates a share consumer. It connects on first use.</summary>

@@ -8,7 +8,7 @@ namespace KRaftSharp.Client.Sharing;
 
 /// <summary>Fetches records and sends acknowledgements, with one request in flight per broker.</summary>
 /// <remarks>Acknowledgements are not retried. If one is lost, the broker redelivers the record when the lock or session
-/// ends. The consumer's lock guards it.</remarks>
+/// ends. The lock of <c>KafkaShareConsumer</c> guards this object.</remarks>
 internal sealed class ShareExchange
 {
     // Version 2 adds renewals and the strict record limit. Older brokers ignore the limit.
@@ -18,7 +18,8 @@ internal sealed class ShareExchange
     /// <summary>The time for which acknowledgements wait to be batched while the application has work.</summary>
     public const long LingerMs = 50;
 
-    /// <summary>The time after its due response at which a broker counts as silent.</summary>
+    /// <summary>If a response is late by this time, its broker counts as unresponsive, and the consumer asks the other
+    /// brokers for the records that it had requested there.</summary>
     public const long OverdueMs = 1000;
 
     // A lock is renewed after a quarter of its time, which leaves room for a slow response and for further tries.
@@ -87,7 +88,8 @@ internal sealed class ShareExchange
             }
             else if (DueRenewals(node, nowMs, ref nextMs) is { IsEmpty: false } renewals)
             {
-                // They travel alone: a broker that refuses a renewal also refuses the acknowledgements beside it.
+                // Send renewals in a request of their own. A broker that refuses a renewal also refuses the other
+                // acknowledgements that come with it.
                 Acknowledge(node, renewals);
             }
             else if (wanted.TryGetValue(node.Id, out HashSet<SharedPartition>? partitions)

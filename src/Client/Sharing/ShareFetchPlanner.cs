@@ -9,7 +9,8 @@ internal sealed class ShareFetchPlanner(ShareConsumerOptions options, HeldRecord
 {
     private const int TurnMs = 25;
 
-    // An acknowledgement or a renewal cannot overtake a fetch that waits at the same broker.
+    // The longest wait of a fetch while the consumer holds records of that broker. It is short, because an
+    // acknowledgement or a renewal cannot overtake a fetch that waits at the same broker.
     private const int WaitWhileHoldingMs = 50;
 
     private readonly int _maxWaitMs = (int)options.FetchMaxWait.TotalMilliseconds;
@@ -24,7 +25,8 @@ internal sealed class ShareFetchPlanner(ShareConsumerOptions options, HeldRecord
             return new(options.MaxPollRecords, _maxWaitMs, Reserved: 0, ShareAcquireMode.BatchOptimized);
         }
 
-        // A broker that does not respond must not keep the demand from the others.
+        // Leave out the brokers that are overdue or in a backoff, so that the records requested from them can be
+        // requested from the others.
         List<ShareNode> live = leaders.FindAll(one => one.IsBusy ? nowMs < one.OverdueAtMs : nowMs >= one.RetryAtMs);
         int free = demand.Records;
         foreach (ShareNode busy in live.Where(one => one.IsBusy))

@@ -19,7 +19,7 @@ internal sealed class ShareNode(int id)
 
     public bool IsBusy { get; set; }
 
-    /// <summary>The time from which the broker counts as silent, if the request is still in flight.</summary>
+    /// <summary>The time from which the broker counts as unresponsive, if the request is still in flight.</summary>
     public long OverdueAtMs { get; set; }
 
     /// <summary>The <see cref="PlannedFetch.Reserved"/> records of the request in flight.</summary>
@@ -31,7 +31,8 @@ internal sealed class ShareNode(int id)
     /// <summary>The time at which the last fetch was sent.</summary>
     public long FetchedAtMs { get; set; }
 
-    /// <summary>The number of the last fetch among those to all brokers. The lowest has the next turn.</summary>
+    /// <summary>The serial number of the last fetch from this broker. All brokers share one counter, and the broker
+    /// with the lowest number has the next turn.</summary>
     public long Turn { get; set; }
 
     /// <summary>The time of the next search for locks to renew.</summary>

@@ -13,7 +13,8 @@ internal sealed class StreamPace(ShareConsumerOptions options)
     // A loop that finishes this many records within the horizon is fast enough for whole batches.
     private const int FastRecords = 500;
 
-    // The neighbours of a record with this delivery count probably have few attempts left too.
+    // After a record with this delivery count, the loop acquires only one record next. The records next to it probably
+    // have few attempts left too.
     private const int RiskyDeliveries = 3;
 
     private int _limit = 1;

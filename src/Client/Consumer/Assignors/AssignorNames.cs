@@ -27,7 +27,8 @@ internal sealed class AssignorNames : TypeConverter
         };
     }
 
-    /// <summary>Drops the defaults to which the binder has appended the configured names.</summary>
+    /// <summary>Replaces configured names with their assignors. The configuration binder appends the names to the
+    /// default list, so the defaults are dropped if the list has any such name.</summary>
     public static IReadOnlyList<IPartitionAssignor> Resolve(IReadOnlyList<IPartitionAssignor> assignors) =>
         assignors.OfType<BoundName>().Any()
             ? [.. assignors.OfType<BoundName>().Select(bound => Find(bound.Name))]
@@ -36,7 +37,8 @@ internal sealed class AssignorNames : TypeConverter
     public override bool CanConvertFrom(ITypeDescriptorContext? context, Type sourceType) =>
         sourceType == typeof(string);
 
-    // The binder hides an error in a list's item, so the name is looked up later.
+    // The binder hides an exception from the conversion of a list's item. So only keep the name here, and let Resolve
+    // look it up and report an unknown one.
     public override object ConvertFrom(ITypeDescriptorContext? context, CultureInfo? culture, object value) =>
         new BoundName((string)value);
 

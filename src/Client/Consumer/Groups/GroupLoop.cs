@@ -121,7 +121,7 @@ internal sealed class GroupLoop
         }
         catch (Exception error)
         {
-            _failure = error; // also after a close, when no poll asks for it
+            _failure = error; // only a poll throws it, so it is ignored after a close
             _wakeApplication();
         }
         finally

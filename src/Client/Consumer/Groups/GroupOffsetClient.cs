@@ -19,8 +19,8 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
     /// <summary>A coordinator link whose requests do not wait behind a join.</summary>
     public CoordinatorLink Link => _link;
 
-    /// <summary>Commits offsets and retries retriable errors. It drops those of a topic that was created again.
-    /// </summary>
+    /// <summary>Commits offsets and retries retriable errors. It leaves out the offsets of a topic that was deleted and
+    /// created again, because they belong to the old topic.</summary>
     /// <exception cref="KafkaException">The commit was rejected or timed out.</exception>
     public async Task CommitAsync(
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, TopicIdentities ids, ConsumerGroupMetadata by,

@@ -11,8 +11,8 @@ internal interface IMembership
     /// <summary>The identity for offset commits.</summary>
     ConsumerGroupMetadata Metadata { get; }
 
-    /// <summary>Returns the error that ended the membership, or null. A transient one is returned once, and the next
-    /// poll joins again.</summary>
+    /// <summary>Returns the error that ended the membership, or null. A transient error is returned only once, and the
+    /// next poll joins the group again.</summary>
     KafkaException? TakeFailure();
 
     /// <summary>Replaces the subscription. With an empty one, the member does not join.</summary>

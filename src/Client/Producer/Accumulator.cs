@@ -36,7 +36,8 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
 
     public bool IsClosed => Volatile.Read(ref _isClosed);
 
-    /// <summary>True within a delivery callback, for whose return the sender waits.</summary>
+    /// <summary>True if the current thread is running a delivery callback. The sender waits for that callback to
+    /// return, so the callback must not wait for the sender.</summary>
     public bool IsInCallback => _reportingThreadId == Environment.CurrentManagedThreadId;
 
     public PartitionQueue QueueOf(TopicPartition partition)
@@ -148,7 +149,8 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
         return flush.End;
     }
 
-    /// <summary>Rejects further records: one that races with the close would stay in its batch forever.</summary>
+    /// <summary>Rejects further records. A record that was appended during the close would otherwise stay in its batch
+    /// forever.</summary>
     public void Close() => Interlocked.Exchange(ref _isClosed, true);
 
     /// <summary>Replaces a rejected batch with smaller ones, and keeps the next batches of its partition that small.
@@ -264,7 +266,8 @@ internal sealed class Accumulator(ProducerOptions options, ClientRuntime runtime
         return batch;
     }
 
-    // Inlined into the try blocks of its callers, the encoder keeps its values on the stack, which each send clears.
+    // If the JIT inlined this method into the try blocks of its callers, the record encoder would keep its local
+    // variables on the stack, and each send would have to clear them.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private AppendedRecord Add(ProducerBatch batch, in ProducerRecord record, in AppendRequest request)
     {

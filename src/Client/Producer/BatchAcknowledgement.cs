@@ -63,7 +63,8 @@ internal sealed class BatchAcknowledgement(
     void IValueTaskSource<RecordMetadata>.OnCompleted(
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
     {
-        // AsTask captures no context. Each object that it saves shortens the garbage collections while sends wait.
+        // ValueTask.AsTask passes no flags, so it needs no Waiter to capture a context. Each object that is saved here
+        // shortens the garbage collections while many sends are pending.
         (Action<object?> Callback, object? State) waiter = (continuation, state);
         if (flags != ValueTaskSourceOnCompletedFlags.None)
         {

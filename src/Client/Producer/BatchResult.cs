@@ -8,8 +8,8 @@ namespace KRaftSharp.Client.Producer;
 /// <param name="LogAppendTimeMs">-1 unless the topic uses LogAppendTime.</param>
 internal readonly record struct BatchResult(ErrorCode Error, string? Message, long BaseOffset, long LogAppendTimeMs)
 {
-    /// <summary>The index of a record in its batch, less its distance from <see cref="BaseOffset"/>. Above 0 only in a
-    /// split batch.</summary>
+    /// <summary>The index, in the caller's original batch, that corresponds to <see cref="BaseOffset"/>. A record's
+    /// offset is that offset plus its index minus this value. It is above 0 only in a split batch.</summary>
     public int FirstIndex { get; init; }
 
     /// <summary>The result of each record, if the batch was split. It overrides the other properties.</summary>

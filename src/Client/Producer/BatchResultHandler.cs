@@ -78,8 +78,9 @@ internal sealed class BatchResultHandler(
     /// <summary>Fails the queued batches that have expired or can no longer be sent.</summary>
     public void ExpireWaiting(PartitionQueue queue, long nowMs)
     {
-        // The error is read for each batch, whose transaction cannot end before it. One that was read earlier could
-        // be from between two transactions, and would fail the first records of the next.
+        // Read SendError anew for each batch, because a transaction cannot end while one of its batches is queued. A
+        // value that was read earlier could be from between two transactions, and would fail the first records of the
+        // next transaction.
         while (queue.TakeIf(
             (identity, nowMs),
             static (batch, at) => batch.DeadlineMs <= at.nowMs || at.identity.SendError is not null) is { } expired)
@@ -227,9 +228,10 @@ internal sealed class BatchResultHandler(
     private static bool IsTooLarge(ErrorCode error) =>
         error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;
 
-    // The whole batch may have been written before the limit was lowered. A new epoch would write it twice.
-    // Or a broker that had forgotten this producer has taken the batch behind an invalid one, whose rest is now too
-    // late.
+    // Fails the parts of a split batch after a sequence error, instead of sending them under a new epoch. There are two
+    // cases. First, an earlier attempt may have written the whole batch before the topic's size limit was lowered, so a
+    // new epoch would write its records twice. Second, the batch had an invalid record, and a broker that had forgotten
+    // this producer has accepted the next batch. The remaining records would then be written out of order.
     private void FailParts(ProducerBatch first, ErrorCode error)
     {
         for (ProducerBatch? part = first; part is not null;)
@@ -264,7 +266,9 @@ internal sealed class BatchResultHandler(
             batch.Queue.LastError = ErrorCode.None;
         }
 
-        // Not set when the records are dropped: a sequence error of the rest must not lead to a new epoch.
+        // Dropped records leave a gap in the sequences. Mark the gap only now that a part has ended, and not when the
+        // records are dropped. Otherwise a sequence error of the remaining records would start a new epoch instead of
+        // failing them (see FailParts).
         batch.Queue.MayHaveGap |= batch is { IsStamped: true, Split.HasDroppedRecords: true };
         Count(batch, batch.Count, result.Error);
         accumulator.Finish(batch, result);

@@ -19,7 +19,8 @@ internal sealed class IdentitySource(
     // Brokers remember the last five batches of a producer and partition.
     private const long MaxUnacknowledged = 5;
 
-    // Far below any usual producer.id.expiration.ms, and long enough that one more round trip costs nothing.
+    // After a pause of this length, the first batch is sent alone (see MaySendNext). The value is far below any usual
+    // producer.id.expiration.ms, and long enough that one more round trip does not matter.
     private const long LongPauseMs = 60_000;
 
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.ProducerCategory);
@@ -35,8 +36,9 @@ internal sealed class IdentitySource(
     /// <summary>The error with which queued batches must fail, or null.</summary>
     public KafkaException? SendError => transaction is null ? _scanError : transaction.SendError;
 
-    /// <summary>Begins a scan of the queues. A refused producer id fails the batches of one scan, and later ones ask
-    /// again, because a missing right can be granted.</summary>
+    /// <summary>Begins one of the sender's scans of the queues. If the broker has refused a producer id, the batches
+    /// that this scan finds fail. Later batches request an id again, because the missing permission may have been
+    /// granted by then.</summary>
     public void BeginScan() => (_scanError, _newError) = (_newError, null);
 
     /// <summary>True when the producer id and the ordering rules allow sending the queue's oldest batch.</summary>
@@ -83,7 +85,8 @@ internal sealed class IdentitySource(
     {
         if (!IsIdempotent)
         {
-            // A part may be split again, and without sequences the next batch would overtake it.
+            // Wait while a part of a split batch is in flight. The part may be split and sent again, and without
+            // sequences the next batch would overtake it.
             return !queue.Unacknowledged.Exists(static batch => batch is { Split: not null, IsInFlight: true });
         }
 
@@ -130,7 +133,8 @@ internal sealed class IdentitySource(
         }
     }
 
-    // Only the coordinator assigns ids and epochs here, so lost sequences fail the transaction.
+    // A transactional producer gets its id and epoch only from the coordinator. It cannot start a new epoch by itself,
+    // so lost sequences fail the transaction.
     private bool MaySendInTransaction(PartitionQueue queue, ProducerTransactionState open)
     {
         if (!open.MaySend(queue.Partition))

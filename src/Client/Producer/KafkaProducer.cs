@@ -118,7 +118,8 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
 
         if (_accumulator.Schedule.Rounds.IsSerial)
         {
-            // The task below resumes on the thread pool, which would spin between the sends.
+            // The caller awaits each record before it sends the next. The task that is created below would resume it on
+            // the thread pool, whose threads would then spin between the sends.
             return Unobserved.Wrap(record.Topic, StartSend(record, cancellation).AsTask());
         }
 
@@ -349,7 +350,7 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
             await AbortForCloseAsync(abandon).NoContext();
         }
 
-        // No batch may linger while a send to another topic waits for metadata.
+        // Begin a flush that never ends, so that no batch lingers while a send to another topic waits for metadata.
         _ = _accumulator.BeginFlush();
         await Unserialized.FlushAsync().NoContext();
         await _pending.FlushAsync(CancellationToken.None).NoContext();
@@ -357,7 +358,7 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
         await _loop.NoContext();
     }
 
-    // Consumers would otherwise wait for the transaction timeout.
+    // Aborts the open transaction. Consumers with read_committed would otherwise wait for the transaction timeout.
     private async ValueTask AbortForCloseAsync(CancellationToken abandon)
     {
         ILogger logger = _options.Loggers.CreateLogger(ClientLogMessages.ProducerCategory);
@@ -465,7 +466,8 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
 
     private void ThrowIfClosed()
     {
-        // Sends from before the close arrive here when their serializer is ready.
+        // A send that began before the close may still wait for its serializer, and arrives here later. So keep
+        // accepting records until no such send is left.
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _closing) is not null && Unserialized.IsEmpty, this);
         if (_loop.IsFaulted)
         {

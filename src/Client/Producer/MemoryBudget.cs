@@ -10,15 +10,17 @@ namespace KRaftSharp.Client.Producer;
 /// </remarks>
 internal sealed class MemoryBudget : IDisposable
 {
-    // Divisors of the limit: the refill after a wait, and the usage that counts as empty.
+    // Fractions of the limit. After a wait, sends may reserve half of the limit on top of what is in use; that sum is
+    // the ceiling. The ceiling returns to the full limit when at most a sixteenth is in use.
     private const int RefillDivisor = 2;
     private const int NearlyEmptyDivisor = 16;
 
-    // Divisor of the ceiling: the low-water mark, which leaves the sender enough work while waiters resume.
+    // Waiters resume when the usage has fallen to a quarter of the ceiling. This low-water mark leaves the sender
+    // enough work while they resume.
     private const int ResumeBelowDivisor = 4;
 
-    // The longest wait for the low-water mark, because a partition without a leader can hold memory for long. Checked
-    // at each release. The timer is only a fallback, because it wakes two threads.
+    // The longest wait for the low-water mark, because a partition without a leader can hold memory for a long time.
+    // Each release checks this limit. The timer is only a fallback, because it wakes two threads.
     private const long MaxWaitMs = 50;
     private static readonly TimeSpan FallbackDelay = TimeSpan.FromMilliseconds(5 * MaxWaitMs);
 

@@ -66,7 +66,8 @@ internal readonly struct PendingSend
         return !Task.IsCompleted && !Cancellation.IsCancellationRequested;
     }
 
-    /// <summary>Completes a post. The task of a send is completed by its batch.</summary>
+    /// <summary>Completes the task of a post, which waits only until its record is in a batch. The task of a send waits
+    /// for the acknowledgement, so its batch completes it.</summary>
     public void OnAppended()
     {
         if (!_wantsAcknowledgement)

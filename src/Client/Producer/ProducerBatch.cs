@@ -32,7 +32,8 @@ internal sealed class ProducerBatch(
     /// <summary>For a part: the index of each of its records in the original batch.</summary>
     public List<int>? Indexes { get; init; }
 
-    /// <summary>Parts share an order and sort by this.</summary>
+    /// <summary>The index of the first record in the original batch. The parts of a split batch have the same
+    /// <c>Order</c>, so the queue sorts them by this index.</summary>
     public int FirstIndex => Indexes?[0] ?? 0;
 
     /// <summary>The attempts that ended in a split. They do not count against <c>retries</c>.</summary>

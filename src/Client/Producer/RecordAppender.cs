@@ -45,7 +45,7 @@ internal sealed class RecordAppender(
         TopicRoute? route;
         while ((route = FindRoute(lane.Topic, send.Partition)) is null)
         {
-            // A broker with older metadata has responded in the meantime.
+            // The partition was known a moment ago, but a broker with older metadata has responded in the meantime.
             if (await RequestMetadataAsync(lane, send, send.Partition).NoContext() is { } unknown)
             {
                 return unknown;
@@ -164,7 +164,8 @@ internal sealed class RecordAppender(
         return size <= options.MaxRequestSize ? size : throw TooLarge(size);
     }
 
-    // Not in SizeOf, where every send would clear stack space for the message.
+    // This is a separate method because, within SizeOf, every send would clear the stack space for building the
+    // message.
     private KafkaException TooLarge(int size) =>
         new(ErrorCode.MessageTooLarge, $"the record takes {size} bytes, max.request.size is {options.MaxRequestSize}");
 }

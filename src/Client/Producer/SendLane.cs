@@ -5,7 +5,8 @@ namespace KRaftSharp.Client.Producer;
 /// <remarks>The lock of <see cref="PendingSends"/> guards the queues. A send stays queued while it is served.</remarks>
 internal sealed class SendLane(string topic, int? partition, CancellationTokenSource abandoned)
 {
-    // Large enough for the large object heap, where the garbage collector does not copy them.
+    // The size up to which the chunks for copies of records grow. Chunks of this size are on the large object heap,
+    // where the garbage collector does not copy them.
     private const int MaxChunkBytes = 256 * 1024;
     private const int SendsPerSegment = 1024;
 

@@ -3,7 +3,8 @@ using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Client.Producer;
 
-/// <summary>Keeps the <see cref="QueueState"/> of each queue, and decides when the sender scans.</summary>
+/// <summary>Keeps the <see cref="QueueState"/> of each queue, and decides when the sender scans the queues for batches
+/// to send.</summary>
 /// <remarks>Any thread reports changes. Only the sender scans.</remarks>
 internal sealed class SendSchedule(ClientRuntime runtime, MemoryBudget memory) : IDisposable
 {

@@ -224,7 +224,8 @@ internal sealed class Sender
                 request, versions, _options.RequestTimeout, _options.Acks != Acks.None, endsInline: true));
     }
 
-    // Not awaited directly: the loop counts the requests in flight and does not stop before the last completes.
+    // The loop does not await this task. It counts the requests in flight instead, and does not stop before the last
+    // one has completed.
     private async Task DeliverAsync(ProduceFlight flight, Task<BrokerResponse> pending)
     {
         BrokerResponse response = await pending.NoContext();

@@ -112,7 +112,8 @@ public sealed class TopicProducer<TKey, TValue>(
         }
     }
 
-    // A send may take the direct path only when no earlier one waits.
+    // Lets later sends use the serializers directly, unless another send is already waiting for its turn. They would
+    // overtake that send.
     private void EndTurns(Task own, Writer writer)
     {
         lock (_lock)

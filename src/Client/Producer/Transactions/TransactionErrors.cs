@@ -24,7 +24,8 @@ internal static class TransactionErrors
     public static bool NeedsNewIdentity(ErrorCode error) => error is ErrorCode.InvalidProducerIdMapping
         or ErrorCode.UnknownProducerId or ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidProducerEpoch;
 
-    /// <summary>Adds the cause that a broker does not name: it reports an expired transaction by these codes.</summary>
+    /// <summary>Adds a likely cause to the message. A broker reports an expired transaction with one of these error
+    /// codes, but does not mention the expiry.</summary>
     public static string? Explain(ErrorCode error, string? message)
     {
         const string Cause = "The coordinator may have aborted the transaction after transaction.timeout.ms";

@@ -13,7 +13,8 @@ public sealed record AdminOptions : ClientOptions
     /// <summary>True when the bootstrap addresses are those of controllers (KIP-919).</summary>
     internal bool UsesControllers { get; init; }
 
-    /// <summary>Set by the tool, whose user wants the cause of an outage at once and not a long wait.</summary>
+    /// <summary>Set by the CLI, whose user wants to see the cause of an outage at once instead of waiting for the
+    /// timeout.</summary>
     internal OutageOptions? Outages { get; init; }
 
     /// <summary>Creates options from Kafka's admin client properties, like

@@ -17,7 +17,8 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
 
     private const int LongCallMs = 5000;
 
-    /// <summary>Other clients can share a quota, and use it up each time before this one is back.</summary>
+    /// <summary>The most consecutive waits for the mutation quota that extend the deadline without any item succeeding.
+    /// A limit is needed because other clients can share the quota, and use it up before each retry.</summary>
     private const int MaxQuotaWaitsInVain = 10;
 
     private volatile LastChange? _lastChange;
@@ -74,7 +75,8 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
     {
         long startMs = cluster.Runtime.NowMs;
 
-        // A command of the tool makes several calls, but waits for its timeout only once.
+        // A CLI command makes several calls, but should wait for the timeout only once. So after one of its calls has
+        // timed out, the later ones get a deadline that has already passed.
         long deadlineMs = startMs
             + (_hasTimedOut && outages is not null ? 0 : (long)cluster.Options.ApiTimeout.TotalMilliseconds);
         Dictionary<TKey, Outcome<TValue>> results = [];
@@ -178,7 +180,8 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         where TKey : notnull
         where TResponse : class, IApiMessage
     {
-        // A broker that a node without a majority cannot reach is probably dead, but nothing fences it.
+        // While the quorum has no majority, no controller can fence a dead broker, so it stays in the metadata. If the
+        // outage report lists this broker as lost, do not wait for it until the deadline.
         bool isLost = outages?.Current is { IsMajorityLost: true } outage && address is { } known
             && outage.LostBrokers.Contains(known);
         try
@@ -201,13 +204,14 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         if (address is null && outages?.Current is { IsMajorityLost: true }
             && ApiTable.Get(request.Key)!.IsForwardable)
         {
-            // The broker would keep the request, and might apply it after its sender has given up.
+            // Do not send a request for the controller while the quorum has no majority. The broker would keep the
+            // request, and might apply it after its sender has given up.
             return [.. ItemCall<TKey, TValue, TResponse>.All(
                 keys, ErrorCode.NotController, "the request needs the active controller and was not sent")];
         }
 
-        // Never disposed, so that its buffer does not return to the pool: tagged fields and other bytes of a result
-        // lie in it.
+        // The response is never disposed, so its buffer does not return to the pool. The results can refer to bytes in
+        // that buffer, such as tagged fields.
         BrokerResponse response = address is { } known
             ? await cluster.ChannelTo(known).SendAsync(request, call.Versions, cluster.Options.RequestTimeout)
                 .NoContext()
@@ -257,7 +261,8 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         return results;
     }
 
-    /// <summary>Finds NOT_CONTROLLER in the responses that callers take as a whole.</summary>
+    /// <summary>Returns true for NOT_CONTROLLER in a response that its caller reads as one result. The retry logic
+    /// would not see the error inside such a result.</summary>
     private static bool IsFromOtherThanController(IApiMessage response) => response switch
     {
         AlterPartitionReassignmentsResponse moves => moves.ErrorCode == ErrorCode.NotController,
@@ -266,8 +271,8 @@ internal sealed class AdminCalls(ClusterClient cluster, bool usesControllers, Ou
         _ => false,
     };
 
-    /// <summary>Lets the retry go to the controller. With ZooKeeper, that is a broker, and the others do not forward.
-    /// </summary>
+    /// <summary>Makes the retry go to the broker that the metadata names as the controller. In a cluster with ZooKeeper
+    /// the controller is a broker, and the other brokers do not forward requests to it.</summary>
     private async Task PreferControllerAsync()
     {
         using BrokerResponse response = await cluster.SendToAnyAsync(

@@ -9,7 +9,8 @@ internal sealed class CoordinatorRoute(ClusterClient cluster, CoordinatorKind ki
 {
     private readonly Dictionary<string, BrokerAddress> _known = new(StringComparer.Ordinal);
 
-    /// <summary>Spares the lookup of a key, until that broker refuses it.</summary>
+    /// <summary>Takes the given broker as the coordinator of a key, which saves the lookup. If that broker rejects the
+    /// key with a retriable error, the retry looks it up.</summary>
     public void Assume(string key, int brokerId)
     {
         if (cluster.View.Brokers.TryGetValue(brokerId, out BrokerNode? broker))

@@ -12,9 +12,10 @@ internal static class Coordinators
     public const string GroupsTopic = "__consumer_offsets";
     public const string TransactionsTopic = "__transaction_state";
 
-    /// <summary>Returns an error if a partition of the topic has no leader. It succeeds for a user who may not describe
-    /// the topic, and so cannot know.</summary>
-    /// <remarks>It asks for all topics, because a broker would log the name of a forbidden one as a denial.</remarks>
+    /// <summary>Returns an error if a partition of the topic has no leader. The check succeeds for a user who may not
+    /// describe the topic, because the response then omits it.</summary>
+    /// <remarks>It asks for all topics. If it named the topic and the user may not describe it, the broker would log a
+    /// denied access.</remarks>
     public static Task<Outcome> CheckAsync(AdminCalls calls, string topic, CancellationToken cancellation) =>
         calls.AnyAsync<MetadataResponse, Outcome>(
             new MetadataRequest { Topics = null, AllowAutoTopicCreation = false },

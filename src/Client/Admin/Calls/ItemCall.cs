@@ -6,7 +6,7 @@ namespace KRaftSharp.Client.Admin.Calls;
 /// <summary>The definition of an admin call with several items.</summary>
 /// <param name="Route">Groups the items by broker.</param>
 /// <param name="BuildRequest">Builds the request for the items of one broker.</param>
-/// <param name="Read">Extracts the result of each item. Runs before the response buffer is released.</param>
+/// <param name="Read">Extracts the result of each item from the response.</param>
 internal sealed record ItemCall<TKey, TValue, TResponse>(
     IRoute<TKey> Route,
     Func<IReadOnlyList<TKey>, IApiMessage> BuildRequest,

@@ -38,7 +38,8 @@ internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
         }
     }
 
-    /// <summary>Ends an outage: the request has waited through an election, and a controller has served it.</summary>
+    /// <summary>Forgets the outage, because a controller has just served a request, for example after an election that
+    /// the request has waited through.</summary>
     public void OnControllerResponse() => options.Observe(_current = null);
 
     private async Task CheckAsync()
@@ -54,8 +55,9 @@ internal sealed class OutageCheck(ClusterClient cluster, OutageOptions options)
         options.Observe(finding.Outage);
     }
 
-    /// <summary>Returns the first finding without an outage, since a broker may only be cut off from the others. An
-    /// outage counts if no such finding follows soon.</summary>
+    /// <summary>Asks several brokers at once. The first response without an outage wins, because a broker that reports
+    /// an outage may only be cut off from the others. An outage is returned only if no such response follows
+    /// soon.</summary>
     private async Task<Finding> AskAllAsync(Task<Finding> first)
     {
         IReadOnlyList<BrokerAddress> servers = cluster.Options.ParseBootstrap();

@@ -107,8 +107,8 @@ public sealed class ClusterAdmin
     internal Task<byte[]?> DescribeHealthAsync(CancellationToken cancellation) =>
         AskAsync(OwnMessages.Health, [], cancellation);
 
-    /// <summary>Tells all brokers that a node waits for its stop. Returns true if one of them has heard the same of
-    /// all running nodes.</summary>
+    /// <summary>Tells all brokers that a node is waiting until it is safe to stop. Returns true if one broker has
+    /// received this notice for every running node, which means that the whole cluster is shutting down.</summary>
     internal async Task<bool> AnnounceStopAsync(int nodeId, CancellationToken cancellation)
     {
         OwnMessage<byte[], byte[]> notice = OwnMessages.StopNotice;
@@ -122,7 +122,8 @@ public sealed class ClusterAdmin
             Outcome.Of(response.ErrorCode, response.ErrorMessage, notice.Response.Read(response.UnknownTags) is [1]);
     }
 
-    /// <summary>Sends a message that DescribeCluster carries. Returns null if no broker knows it.</summary>
+    /// <summary>Sends one of KRaftSharp's own messages in a tagged field of DescribeCluster, and returns the response
+    /// to it. Returns null if no broker supports the message.</summary>
     internal async Task<byte[]?> AskAsync(
         OwnMessage<byte[], byte[]> message, byte[] question, CancellationToken cancellation)
     {
@@ -133,7 +134,7 @@ public sealed class ClusterAdmin
             return json;
         }
 
-        // In a mixed cluster, another broker may know the field.
+        // This broker has ignored the tagged field. If the brokers run different releases, another one may support it.
         foreach (int id in await _calls.BrokerIdsAsync(cancellation).NoContext())
         {
             byte[]? other =

@@ -176,7 +176,9 @@ public sealed class LogAdmin
                         response.ErrorCode, null, OwnMessages.Tiers.Response.Read(response.UnknownTags) ?? []))]),
             cancellation);
 
-    /// <summary>Returns the id of a broker's process, or null if it keeps no token in a remote store.</summary>
+    /// <summary>Returns a broker's incarnation, the random id with which its process has registered, for the owner
+    /// token in the remote store (see docs/internals/tiering.md). Returns null if the broker keeps no such
+    /// token.</summary>
     internal Task<string?> TierIncarnationAsync(int broker, CancellationToken cancellation) =>
         _calls.BrokerAsync<DescribeLogDirsResponse, string?>(
             broker, OwnRequests.TierIncarnation(),
@@ -184,14 +186,16 @@ public sealed class LogAdmin
                 response.ErrorCode, null, OwnMessages.TierIncarnation.Response.Read(response.UnknownTags)),
             cancellation);
 
-    /// <summary>Lets a broker check a further part of its logs. Returns null if it does not know how.</summary>
+    /// <summary>Makes a broker check the next part of its logs for corruption. Returns null if the broker does not
+    /// support this request.</summary>
     internal Task<VerifyResultData?> VerifyAsync(int broker, VerifyData step, CancellationToken cancellation) =>
         _calls.BrokerAsync<DescribeLogDirsResponse, VerifyResultData?>(
             broker, OwnRequests.Verify(step),
             response => Outcome.Of(response.ErrorCode, null, OwnMessages.Verify.Response.Read(response.UnknownTags)),
             cancellation);
 
-    /// <summary>Lists or gives up a broker's damaged records. Returns null if it does not know how.</summary>
+    /// <summary>Lists a broker's corrupt records, or makes it give them up as lost. Returns null if the broker does not
+    /// support this request.</summary>
     internal Task<AcceptLossResultData?> AcceptLossAsync(
         int broker, AcceptLossData request, CancellationToken cancellation) =>
         _calls.BrokerAsync<DescribeLogDirsResponse, AcceptLossResultData?>(

@@ -100,7 +100,8 @@ public sealed class PartitionAdmin
                 new Outcome(partition.ErrorCode, partition.ErrorMessage))).ToDictionary();
     }
 
-    /// <summary>Describes the partitions without a leader; null if the active controller cannot.</summary>
+    /// <summary>Describes the partitions without a leader. Returns null if the active controller does not support this
+    /// request.</summary>
     internal Task<OfflinePartitionsData?> DescribeOfflineAsync(CancellationToken cancellation) =>
         _calls.AnyAsync<ListPartitionReassignmentsResponse, OfflinePartitionsData?>(
             OwnRequests.OfflinePartitions(_calls.TimeoutMs, int.MaxValue),

@@ -11,7 +11,7 @@ public sealed class UserAdmin
 
     internal UserAdmin(AdminCalls calls) => _calls = calls;
 
-    /// <summary>For the requests with which the tool removes a user.</summary>
+    /// <summary>Lets the CLI send requests for which the admin client has no method.</summary>
     internal AdminCalls Calls => _calls;
 
     /// <summary>Returns the credentials of the given users; by default of all users.</summary>

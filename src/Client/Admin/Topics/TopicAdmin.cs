@@ -85,7 +85,8 @@ public sealed class TopicAdmin
         IEnumerable<string> names, CancellationToken cancellation = default) =>
         DescribePagesAsync(names, pageSize: null, cancellation);
 
-    /// <summary>Returns one response, so that the topics surely belong to its cluster id.</summary>
+    /// <summary>Returns a single Metadata response, so that its topics and its cluster id are sure to come from the
+    /// same cluster.</summary>
     /// <param name="names">Null for all topics.</param>
     /// <param name="withRights">True to ask for the allowed operations on each topic (KIP-430).</param>
     internal Task<MetadataResponse> MetadataAsync(

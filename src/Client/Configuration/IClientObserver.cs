@@ -5,7 +5,8 @@ namespace KRaftSharp.Client;
 
 /// <summary>Watches all clients of one task, such as a command of the CLI. It can keep them from connecting to a second
 /// cluster by mistake, and it learns why they wait, so that it can tell the user.</summary>
-/// <remarks>Called on any thread. A client with an observer asks each new connection for its cluster.</remarks>
+/// <remarks>Called on any thread. A client with an observer sends a Metadata request on each new connection, so that
+/// <c>Admit</c> can see which cluster it has reached.</remarks>
 internal interface IClientObserver
 {
     void OnConnecting(BrokerAddress address);

@@ -10,8 +10,8 @@ internal static partial class IamLogin
 {
     public const string Mechanism = "AWS_MSK_IAM";
 
-    /// <summary>Makes the source of signed tokens for a region, or for that of the environment. The program that has
-    /// the AWS SDK sets it at its start.</summary>
+    /// <summary>Creates the source of signed tokens for an AWS region; for null, the region comes from the environment.
+    /// The client library has no AWS SDK, so the program that has it sets this property at its start.</summary>
     public static Func<string?, Func<CancellationToken, Task<string>>>? Signer { get; set; }
 
     public static bool IsHandler(string? name) =>

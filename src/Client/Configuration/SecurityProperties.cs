@@ -113,7 +113,8 @@ internal static class SecurityProperties
         return protocols;
     }
 
-    /// <summary>Returns null without a known IANA name, as for librdkafka's OpenSSL cipher strings.</summary>
+    /// <summary>Returns null if the setting has no known IANA name, as with librdkafka's OpenSSL cipher strings. Also
+    /// returns null on systems other than Linux and macOS.</summary>
     private static CipherSuitesPolicy? ReadCipherSuites(PropertyReader reader)
     {
         List<TlsCipherSuite> suites = [];

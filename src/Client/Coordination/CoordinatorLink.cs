@@ -17,13 +17,13 @@ internal sealed class CoordinatorLink(
     /// <summary>The result of the last attempt of <see cref="CallAsync"/>.</summary>
     public ErrorCode LastError { get; private set; }
 
-    /// <summary>Returns the wait for a farewell. It is short, because brokers also notice a member that is gone.
-    /// </summary>
+    /// <summary>Returns the timeout for the last requests of a member that leaves. It is short, because the brokers
+    /// also notice by themselves that a member is gone.</summary>
     public static TimeSpan LeaveTimeout(ClientOptions options) =>
         options.RequestTimeout < MaxLeaveTime ? options.RequestTimeout : MaxLeaveTime;
 
-    /// <summary>Limits all further calls together. The time counts from the first, so that an application that
-    /// finishes its work first can still commit it.</summary>
+    /// <summary>Sets one timeout for all further calls together, when the consumer closes. The time counts from the
+    /// first of those calls, so that an application that finishes its work first can still commit it.</summary>
     public void CloseWithin(TimeSpan timeout) => _closeDeadlineMs = timeout == Timeout.InfiniteTimeSpan
         ? null
         : new Lazy<long>(() => cluster.Runtime.NowMs + (long)timeout.TotalMilliseconds);
@@ -65,7 +65,8 @@ internal sealed class CoordinatorLink(
         }
     }
 
-    /// <summary>Sends the farewell of a member, and waits briefly for the response, which does not matter.</summary>
+    /// <summary>Sends the request with which a member leaves its group. Waits briefly for the response, and ignores its
+    /// result.</summary>
     public async Task NotifyAsync(IApiMessage request, VersionRange versions, CancellationToken cancellation)
     {
         TimeSpan timeout = LeaveTimeout(cluster.Options);

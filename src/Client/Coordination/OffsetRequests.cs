@@ -74,7 +74,8 @@ internal static class OffsetRequests
                 })],
         };
 
-    /// <summary>Builds a commit that a KRaftSharp broker does not count as consumption.</summary>
+    /// <summary>Builds a commit that is marked as a reset of the offsets, so that a KRaftSharp broker does not take it
+    /// for the progress of a consumer.</summary>
     public static OffsetCommitRequest Reset(
         string group, IEnumerable<KeyValuePair<TopicPartition, OffsetAndMetadata>> offsets)
     {

@@ -42,7 +42,8 @@ public static class KafkaTracing
         new MessagingTelemetry(options.TelemetryId, options.ParseBootstrap()[0], group)
             .Tags(MessagingTelemetry.Process, topic);
 
-    /// <summary>A span has one parent, so that of several records has only links to their sends.</summary>
+    /// <summary>Starts one <c>process</c> span for a batch of records. A span can have only one parent, so the span of
+    /// several records has no send as its parent, and only links to their sends.</summary>
     internal static Activity? StartBatchSpan(
         MessagingTelemetry telemetry, TopicPartition partition, IReadOnlyList<(string? Parent, string? State)> traces)
     {

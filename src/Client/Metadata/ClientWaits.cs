@@ -7,9 +7,8 @@ namespace KRaftSharp.Client.Metadata;
 
 /// <summary>Tracks what a client keeps retrying, such as a partition without a leader, so that the user can see why
 /// nothing arrives. Thread-safe.</summary>
-/// <remarks>A short wait belongs to every change of a leader. So a wait is logged, and shown as the client's
-/// <c>WaitReason</c>, only after it has lasted for three times the longest retry backoff, by default three seconds.
-/// </remarks>
+/// <remarks>Every leader change causes a short wait. So a wait is logged, and shown as the client's <c>WaitReason</c>,
+/// only after it has lasted for three times the longest retry backoff, by default three seconds.</remarks>
 internal sealed class ClientWaits(ClientOptions options, ClientRuntime runtime)
 {
     private const int LastingBackoffs = 3;

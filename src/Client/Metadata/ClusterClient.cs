@@ -62,7 +62,8 @@ internal sealed class ClusterClient : IAsyncDisposable
     /// <summary>True when metadata requests may create topics (<c>allow.auto.create.topics</c>).</summary>
     public bool AllowAutoTopicCreation { get; init; }
 
-    /// <summary>The first choice for requests to any broker, while the metadata may list dead ones.</summary>
+    /// <summary>The broker that requests for any broker try first. The admin client sets it to a broker that has just
+    /// responded, because the metadata may list dead ones, or to the next bootstrap server.</summary>
     public BrokerAddress? Favourite { get; set; }
 
     /// <summary>Returns the channel to a broker; null if the broker is unknown.</summary>
@@ -103,8 +104,8 @@ internal sealed class ClusterClient : IAsyncDisposable
     public void Leave(List<BrokerAddress> fenced) =>
         BusyChannels().FindAll(channel => fenced.Contains(channel.Address)).ForEach(channel => channel.Abort());
 
-    /// <summary>Turns to the next bootstrap server, and to the next address of this one, which could not help.
-    /// </summary>
+    /// <summary>Makes the next request go to the next bootstrap server, because this one could not serve the last. If
+    /// this server is tried again, the client connects to the next address of its host name.</summary>
     public void PassOver(BrokerAddress server)
     {
         Favourite = _bootstrap.Distinct().SkipWhile(other => other != server).Skip(1).FirstOrDefault(_bootstrap[0]);
@@ -218,7 +219,8 @@ internal sealed class ClusterClient : IAsyncDisposable
                 return _running = RefreshOnceAsync();
             }
 
-            // A refresh that ends at this very moment leaves its successor in _queued.
+            // Share the refresh that is queued behind the running one. _queued can also hold a completed task, if the
+            // running refresh ended just as that task was being queued. Queue a new refresh then.
             return _queued is { IsCompleted: false } ? _queued : _queued = RefreshAfterAsync(_running);
         }
     }
@@ -306,7 +308,8 @@ internal sealed class ClusterClient : IAsyncDisposable
     {
         if (!Bootstrap.IsComplete)
         {
-            // A limit that suits a running client can be too short for its first connection and login.
+            // Extend the deadline until the cluster has responded once. A timeout that suits a running client can be
+            // too short for its first connection and login.
             deadlineMs = Math.Max(deadlineMs, _runtime.NowMs + (long)RefreshTimeout.TotalMilliseconds);
         }
 
@@ -358,7 +361,8 @@ internal sealed class ClusterClient : IAsyncDisposable
                 ? null
                 : [.. _topics.Select(topic => new MetadataRequest.MetadataRequestTopic { Name = topic })];
 
-            // Without a topic to wait for, the request could only bring back a deleted one.
+            // Allow automatic creation only while the client waits for an unknown topic. Otherwise a routine refresh
+            // could only recreate a topic that was deleted.
             creates = AllowAutoTopicCreation && !_topics.All(IsKnown);
         }
 
@@ -386,7 +390,8 @@ internal sealed class ClusterClient : IAsyncDisposable
             knownId = _view.ClusterId;
             if (AllowAutoTopicCreation)
             {
-                // The next record for a deleted topic tracks it again.
+                // Stop tracking topics that were deleted, so that the next refresh does not create them again. The next
+                // record for such a topic tracks it again.
                 _topics.ExceptWith(result.Topics.Where(topic => topic.ErrorCode == ErrorCode.UnknownTopicOrPartition)
                     .Select(topic => topic.Name ?? "").Where(IsKnown));
             }
@@ -435,7 +440,8 @@ internal sealed class ClusterClient : IAsyncDisposable
         ordered.AddRange(known);
         ordered.AddRange(_bootstrap);
 
-        // An admin client may never refresh its view. It must still outlive its only bootstrap server.
+        // Finally try the brokers that earlier responses have listed. An admin client may never refresh its view, but
+        // must keep working if its only bootstrap server stops.
         ordered.AddRange(_describedBrokers);
 
         // A request would wait behind an overdue one, until the request timeout if the broker is silent. A caller that

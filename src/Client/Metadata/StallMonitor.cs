@@ -22,7 +22,8 @@ internal sealed class StallMonitor(ClusterClient cluster) : IDisposable
 
     private readonly Lock _gate = new();
 
-    // Only advertised addresses: that of a bootstrap server or a controller is never in the list of brokers.
+    // The addresses that have ever been advertised as brokers. Only these are watched: the address of a bootstrap
+    // server or a controller may never be in the list of brokers, and would look like a fenced broker.
     private readonly HashSet<BrokerAddress> _brokers = [];
     private ITimer? _timer;
     private volatile bool _isUsed;
@@ -102,7 +103,8 @@ internal sealed class StallMonitor(ClusterClient cluster) : IDisposable
         }
     }
 
-    // With acks=all every leader waits for the silent follower, so a stalled broker may be the one to ask.
+    // Asks a broker whether the stalled brokers are still in the cluster. A stalled broker is also asked if there is no
+    // better one: with acks=all, healthy leaders stall too while they wait for an unresponsive follower.
     private async Task ProbeAsync(List<BrokerAddress> stalled)
     {
         try
@@ -121,7 +123,7 @@ internal sealed class StallMonitor(ClusterClient cluster) : IDisposable
             if (response.Message is MetadataResponse { ErrorCode: ErrorCode.None, Brokers: [_, ..] brokers }
                 && stalled.Except(brokers.Select(broker => new BrokerAddress(broker.Host, broker.Port))).Any())
             {
-                // The retries must find the new leaders.
+                // Refresh the metadata before aborting the requests, so that their retries find the new leaders.
                 await cluster.RefreshOnceAsync(witness).NoContext();
                 cluster.Leave([.. stalled.Except(cluster.View.Brokers.Values.Select(broker => broker.Address))]);
             }

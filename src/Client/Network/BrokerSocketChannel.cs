@@ -9,7 +9,8 @@ namespace KRaftSharp.Client.Network;
 /// <remarks>One lock guards the queues and the state; nothing is awaited or called back under it.</remarks>
 internal sealed class BrokerSocketChannel : IAbortableChannel
 {
-    // The rest of a SASL session's lifetime is left for the requests in flight.
+    // The fraction of a SASL session's lifetime after which new requests wait for a new connection. The remaining time
+    // lets the requests in flight complete.
     private const double RenewedAfter = 0.85;
 
     private readonly ClientOptions _options;
@@ -53,8 +54,9 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
     /// <summary>The addresses that have responded to this client on any channel.</summary>
     public ConcurrentDictionary<BrokerAddress, bool> Responders { get; init; } = new();
 
-    /// <summary>Called when a connection is lost that has carried requests without a response. No request fails then,
-    /// but with <c>acks=0</c> a broker has no other way to say that it is not the leader.</summary>
+    /// <summary>Called when a connection is lost that has carried requests which expect no response (<c>acks=0</c>). No
+    /// request fails then, but closing the connection is a broker's only way to tell such a producer that it is not the
+    /// leader.</summary>
     public Action? OnUnconfirmedLoss { get; set; }
 
     public int InFlight => Read(static calls => calls.Count);
@@ -228,7 +230,8 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
         call.End(new BrokerResponse(ResponseStatus.Ok, body, call.Version, null, frame) { HasNextResponse = hasNext });
         if (!hasNextFrame)
         {
-            // Requests that the responses caused leave in one write, which wakes the broker once.
+            // The handlers of the responses may have queued new requests. Send them in one write after the last
+            // buffered response, so that the broker is woken only once.
             ChannelConnection? writeOn;
             lock (_gate)
             {

@@ -17,7 +17,9 @@ internal sealed class CallQueue(long maxDelayMs)
     /// <summary>No request is written before this time, also on a new connection.</summary>
     public long ThrottledUntilMs { get; private set; }
 
-    /// <summary>Returns the wait of the oldest request, without throttle times and the time it may be parked.</summary>
+    /// <summary>Returns how long the oldest request has waited, since it was queued or since the last response. The
+    /// broker's throttle time does not count, nor does the time for which a broker may hold such a request, such as a
+    /// fetch that waits for records.</summary>
     public long OverdueMs(long nowMs) => Sent.TryPeek(out PendingCall? call) || Unsent.TryPeek(out call)
         ? nowMs - Math.Max(call.DeadlineMs - call.TimeoutMs, Math.Max(ThrottledUntilMs, RespondedAtMs))
             - IAbortableChannel.ParkedMs(call.Request)
@@ -30,8 +32,9 @@ internal sealed class CallQueue(long maxDelayMs)
         Unsent.Enqueue(call);
     }
 
-    /// <summary>Gives the unsent requests their whole timeout on a new connection. With only the rest of it, a request
-    /// would close a connection whose setup was slow, again and again.</summary>
+    /// <summary>Gives the unsent requests their whole timeout again when a connection is ready. After a slow setup, the
+    /// remaining time could be too short for a response. The timeout would then close the connection, and the same
+    /// would happen to the next one.</summary>
     public void RestartTimeouts(long nowMs)
     {
         foreach (PendingCall call in Unsent)

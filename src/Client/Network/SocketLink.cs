@@ -157,7 +157,8 @@ internal sealed class SocketLink : IDisposable
         }
     }
 
-    // Not Socket.ConnectAsync: the runtime's socket thread would wake for every response from then on.
+    // Connects synchronously on a dedicated thread. After Socket.ConnectAsync, the runtime's socket thread would wake
+    // for every response on this socket.
     private static async ValueTask ConnectOnThreadAsync(
         Socket socket, IPEndPoint target, string name, CancellationToken cancellation)
     {

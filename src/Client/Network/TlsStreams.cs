@@ -64,7 +64,8 @@ internal static class TlsStreams
 
         if (options.Choice is { Pinned: null } keys)
         {
-            // .NET also asks before the broker has spoken.
+            // .NET also calls this callback before the broker has sent its certificate and the authorities that it
+            // accepts. Choose no certificate in that call.
             result.LocalCertificateSelectionCallback = (_, _, _, broker, authorities) =>
                 broker is null && authorities.Length == 0 ? null! : Choose(keys, authorities)!;
         }

@@ -17,8 +17,9 @@ internal sealed class AsyncSignal(ClientRuntime runtime) : IValueTaskSource
     [field: ThreadStatic]
     public static bool IsOnCallersThread { get; private set; }
 
-    /// <summary>Runs the waiter within this call of the application, unless its awaits would capture a context.
-    /// </summary>
+    /// <summary>Sets the signal, and runs the waiter on the calling thread of the application. If that thread has a
+    /// synchronization context or a task scheduler that the waiter's awaits would capture, the waiter is scheduled as
+    /// usual.</summary>
     public void SetOnCallersThread()
     {
         IsOnCallersThread = !runtime.RunsContinuationsInline && SynchronizationContext.Current is null

@@ -2,8 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace KRaftSharp.Client;
 
-/// <summary>Configures every await of the client. A caller may block the only thread of its context, as in a desktop
-/// program, so the client does not return there. Only a simulation keeps it on its thread.</summary>
+/// <summary>Configures every await of the client not to resume on the caller's synchronization context. A caller may
+/// block the only thread of that context, as in a desktop program, which would cause a deadlock. Only in a simulation
+/// do awaits resume on the context, so that the client stays on the simulation's thread.</summary>
 internal static class Awaits
 {
     private static bool IsSimulated => SynchronizationContext.Current is ISimulatedContext;

@@ -12,8 +12,8 @@ internal sealed class ClientKeys(IReadOnlyList<TlsIdentity> ranked)
 
     public IReadOnlyList<TlsIdentity> Ranked => ranked;
 
-    /// <summary>The key for all further connections, once a broker has asked for one with intermediates. .NET sends
-    /// those only for a key that is set before the handshake.</summary>
+    /// <summary>The key for all further connections, set when a broker has asked for a key that has intermediate
+    /// certificates. .NET sends the intermediates only for a key that is chosen before the handshake.</summary>
     public TlsIdentity? Pinned => _pinned;
 
     /// <summary>Returns the certificate for a broker that names these authorities. Returns null if the key is now

@@ -15,7 +15,8 @@ internal sealed class ClientRequests(KafkaTestCluster cluster)
 {
     private readonly FirstResponses _first = new();
 
-    /// <summary>Takes a request of the application, and the rest of its way.</summary>
+    /// <summary>A step in the handling of a request of the application. It calls <c>next</c> to pass the request
+    /// on.</summary>
     public delegate ValueTask<IApiMessage?> Stage(ClientRequest request, Func<ValueTask<IApiMessage?>> next);
 
     public StartingConsumers Starts { get; } = new();

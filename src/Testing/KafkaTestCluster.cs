@@ -109,8 +109,8 @@ public sealed class KafkaTestCluster : IAsyncDisposable
 
     internal OwnClients Own { get; }
 
-    /// <summary>The client id of this class's calls for topics and records, which only a rule for an API hits.
-    /// </summary>
+    /// <summary>The client id of <c>CreateTopicAsync</c>, <c>ProduceAsync</c> and <c>ReadAllAsync</c>. Only the faults
+    /// that select an API, such as <c>Faults.Fail</c>, apply to its requests.</summary>
     internal string PlainClientId => $"{Own.ClientId}-plain";
 
     internal Deadline Deadline { get; }
@@ -216,8 +216,8 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     /// <exception cref="TimeoutException">The sweep lets the work fail.</exception>
     public Task StepAsync(string name) => OnStep?.Invoke(name) ?? Task.CompletedTask;
 
-    /// <summary>Like <see cref="AddTopicAsync"/>, but the rules for an API, such as <c>Faults.Fail</c>, hit it.
-    /// </summary>
+    /// <summary>Like <see cref="AddTopicAsync"/>, but the faults that select an API, such as <c>Faults.Fail</c>, apply
+    /// to its request.</summary>
     public async Task CreateTopicAsync(
         string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)
     {
@@ -225,15 +225,15 @@ public sealed class KafkaTestCluster : IAsyncDisposable
         await CreateTopicAsync(admin, name, partitions, configs);
     }
 
-    /// <summary>Sends a record with a UTF-8 key and value, and waits for its acknowledgement. The rules for an API hit
-    /// it.</summary>
+    /// <summary>Sends a record with a UTF-8 key and value, and waits for its acknowledgement. The faults that select an
+    /// API, such as <c>Faults.Fail</c>, apply to its requests.</summary>
     public Task<RecordMetadata> ProduceAsync(string topic, string? key, string? value) => Deadline.RunAsync(
         () => $"the acknowledgement of a record for {topic}",
         async limit => await _plainProducer.Value.SendAsync(
             new NewTestRecord { Key = key, Value = value }.For(topic, Clock.GetUtcNow()), limit));
 
-    /// <summary>Returns all current records of a topic, sorted by partition and offset. The rules for an API hit its
-    /// fetches.</summary>
+    /// <summary>Returns all current records of a topic, sorted by partition and offset. The faults that select an API,
+    /// such as <c>Faults.Fail</c>, apply to its fetches.</summary>
     /// <param name="isolation">The consumer options, for example to set the isolation level.</param>
     public Task<IReadOnlyList<TestRecord>> ReadAllAsync(string topic, ConsumerOptions? isolation = null) =>
         Deadline.RunAsync(() => $"the records of {topic}", async limit =>

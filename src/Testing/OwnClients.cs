@@ -74,7 +74,8 @@ internal sealed class OwnClients
             RetryBackoffMax = TimeSpan.FromMilliseconds(200),
         };
 
-        // Their waits during a failover are no news for the test's output.
+        // These clients must not write to standard error. Their waits during a failover would only clutter the test's
+        // output.
         return create(own, SocketRuntime.Create(own) with { WriteError = null });
     }
 }

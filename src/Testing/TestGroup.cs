@@ -13,11 +13,13 @@ using GroupCoordinator = KRaftSharp.Broker.Groups.GroupCoordinator;
 
 namespace KRaftSharp.Testing;
 
-/// <summary>A consumer group of a test cluster, with either protocol. Its calls meet no fault, and end after
-/// <see cref="TestClusterOptions.WaitTimeout"/>. It converts to its id.</summary>
+/// <summary>A consumer group of a test cluster, with either protocol. Its requests skip the request faults that a test
+/// injects, and its calls time out after <see cref="TestClusterOptions.WaitTimeout"/>. It converts implicitly to its
+/// id.</summary>
 public sealed class TestGroup
 {
-    // A member that pauses its partitions, or seeks to offsets of its own, never asks where to start.
+    // The longest wait for the members to look up their start offsets. A member that pauses its partitions, or seeks to
+    // offsets of its own, never looks them up.
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(5);
 
     private readonly KafkaTestCluster _cluster;
@@ -184,7 +186,8 @@ public sealed class TestGroup
                 && await change(coordinator, Id),
             limit);
 
-    // The report on the cluster follows. It has each group that exists, with the topics that the group reads.
+    // Describes a wait that has timed out. The report on the cluster follows this text, and shows the existing groups
+    // with the topics that they read. So add details only if the wait names topics, or the group does not exist.
     private static string Explain(GroupWait wait) => string.Join(
         Environment.NewLine, [$"{wait}", .. wait is { Topics.Count: > 0 } or { Last.Group: null } ? wait.Lines() : []]);
 

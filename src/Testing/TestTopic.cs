@@ -7,8 +7,8 @@ using KRaftSharp.Testing.Records;
 
 namespace KRaftSharp.Testing;
 
-/// <summary>A topic of a test cluster. Its calls meet no fault, and end after
-/// <see cref="TestClusterOptions.WaitTimeout"/>. It converts to its name.</summary>
+/// <summary>A topic of a test cluster. Its requests skip the request faults that a test injects, and its calls time out
+/// after <see cref="TestClusterOptions.WaitTimeout"/>. It converts implicitly to its name.</summary>
 public sealed class TestTopic
 {
     private readonly KafkaTestCluster _cluster;
@@ -90,7 +90,7 @@ public sealed class TestTopic
         return new(_cluster, new TopicPartition(Name, partition));
     }
 
-    // A client would wait for the partition to be added.
+    // Throws at once for a partition that does not exist. A client would instead wait for the partition to be added.
     private void RequirePartition(int? partition)
     {
         int? count = _cluster.Nodes.Max(

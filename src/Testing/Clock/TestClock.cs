@@ -8,8 +8,9 @@ namespace KRaftSharp.Testing;
 /// cluster creates. Only their socket request timeouts use the system clock. Thread-safe.</remarks>
 public sealed class TestClock : TimeProvider, IDisposable
 {
-    // Real pauses between steps let requests complete. The one for a late heartbeat keeps a client alive that runs on
-    // the system's clock: two thirds of a session of 45 s take longer than its heartbeat interval of 3 s.
+    // Advancing the clock pauses in real time between its steps, so that requests can complete. While a heartbeat is
+    // late, each step pauses for up to LatePauseMs more. That keeps alive a client that runs on the system clock: the
+    // last two thirds of a 45 s session then take more real time than the client's heartbeat interval of 3 s.
     private const int StepsPerPause = 5;
     private const int LatePauseMs = 7;
     private const int FinalPauseMs = 4;

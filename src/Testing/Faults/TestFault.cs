@@ -4,7 +4,8 @@ using KRaftSharp.Testing.Waiting;
 namespace KRaftSharp.Testing;
 
 /// <summary>An injected fault. Dispose it to heal it. Thread-safe.</summary>
-/// <remarks>A fault that never hit has tested nothing. So its disposal throws, or else that of the cluster.</remarks>
+/// <remarks>A fault that never hit a request has tested nothing, so disposing it throws. If the test does not dispose
+/// it, disposing the cluster throws.</remarks>
 public sealed class TestFault : IDisposable
 {
     private readonly MemoryFault _fault;

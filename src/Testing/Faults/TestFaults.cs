@@ -16,8 +16,8 @@ public sealed class TestFaults
     private readonly Deadline _deadline;
     private readonly string _plainClientId;
 
-    /// <param name="plainClientId">The client id of the cluster's <c>ProduceAsync</c> and <c>ReadAllAsync</c>, which
-    /// only the rules for an API hit.</param>
+    /// <param name="plainClientId">The client id of the cluster's <c>ProduceAsync</c> and <c>ReadAllAsync</c>. Only the
+    /// faults that select an API, such as <c>Fail</c>, apply to its requests.</param>
     internal TestFaults(Deadline deadline, string plainClientId) =>
         (_deadline, _plainClientId) = (deadline, plainClientId);
 
@@ -113,7 +113,8 @@ public sealed class TestFaults
         return [.. _aimed.Select(static fault => fault.End()).OfType<Exception>()];
     }
 
-    /// <summary>Adds a rule that a test does not hold, and whose hits nobody checks.</summary>
+    /// <summary>Adds a fault that need not hit any request. Unlike with a <c>TestFault</c>, disposing it never
+    /// throws.</summary>
     internal IDisposable Add(FaultRule rule) => new Handle(List, List.Add(rule));
 
     private TestFault Inject(FaultSpec spec)

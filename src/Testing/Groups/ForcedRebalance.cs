@@ -8,7 +8,8 @@ using GroupDescription = KRaftSharp.Client.Admin.GroupDescription;
 
 namespace KRaftSharp.Testing.Groups;
 
-/// <summary>Begins a rebalance in the coordinator, because no request of Kafka's can ask for one.</summary>
+/// <summary>Starts a rebalance by calling the group coordinator directly, because the Kafka protocol has no request for
+/// that.</summary>
 internal static class ForcedRebalance
 {
     private static readonly RebalanceCause Cause = new(GroupCauses.Requested, "the test asked for it");

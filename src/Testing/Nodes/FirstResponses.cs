@@ -7,9 +7,10 @@ using KRaftSharp.Protocol.Responses;
 
 namespace KRaftSharp.Testing.Nodes;
 
-/// <summary>Keeps the first requests for a coordinator waiting until it is there. Thread-safe.</summary>
-/// <remarks>A new cluster needs a few milliseconds to create one. A client that is told so waits for up to a second.
-/// </remarks>
+/// <summary>Retries the first requests for a coordinator inside the node, until the coordinator is ready.
+/// Thread-safe.</summary>
+/// <remarks>A new cluster needs a few milliseconds to create a coordinator. A client that gets an error in that time
+/// backs off for up to a second, which would slow down the test.</remarks>
 internal sealed class FirstResponses
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);

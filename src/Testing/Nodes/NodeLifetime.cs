@@ -96,7 +96,8 @@ internal sealed class NodeLifetime
             sockets = [.. _sockets];
         }
 
-        // While its connection is open, the controller waits for the end of the node's session.
+        // Close the node's outgoing connections, as the end of a process does. While its connection to the controller
+        // is open, the controller waits for the node's session to expire.
         Array.ForEach(sockets, static socket => socket.Dispose());
     }
 }

@@ -69,13 +69,15 @@ internal static class NodeSetup
             // A test may advance the clock while a node waits for its quorum.
             ["initial.broker.registration.timeout.ms"] = "2147483647",
 
-            // Virtual time can pass faster than pulses cross the sockets.
+            // Turn off the quick detection of unresponsive nodes. A test can advance the clock faster than their
+            // heartbeats cross the sockets, so live nodes would look unresponsive.
             ["kraftsharp.silence.timeout.ms"] = "0",
 
             // The application usually has the system's clock, and the cluster's can be far behind it.
             ["log.message.timestamp.after.max.ms"] = $"{long.MaxValue}",
 
-            // All nodes have one clock, and a shift of it must take effect at once.
+            // Turn off the check for clock skew. All nodes share one clock, and a test's shift of it must take effect
+            // at once.
             ["kraftsharp.clock.max.skew.ms"] = "0",
         };
         if (options.SchemaRegistry)

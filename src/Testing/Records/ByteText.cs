@@ -4,7 +4,8 @@ using System.Text.Unicode;
 
 namespace KRaftSharp.Testing.Records;
 
-/// <summary>Shows bytes as text. A replacement character for invalid UTF-8 would make different bytes equal.</summary>
+/// <summary>Shows bytes as UTF-8 text, with <c>\xFF</c> escapes for invalid bytes. The usual replacement character
+/// would make different bytes look equal.</summary>
 internal static class ByteText
 {
     public static string Of(ReadOnlySpan<byte> bytes)

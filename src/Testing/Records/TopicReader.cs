@@ -23,7 +23,8 @@ internal sealed class TopicReader(KafkaAdmin admin, string topic, bool onlyCommi
         Dictionary<TopicPartition, long> ends = await ListAsync(OffsetSpec.Latest, isStable: false);
         if (onlyCommitted && (await ListAsync(OffsetSpec.Latest, isStable: true)).Any(one => one.Value < ends[one.Key]))
         {
-            // A commit returns before its markers are written.
+            // A transaction is still open in a partition. A commit returns before its markers are written, so wait for
+            // the transactions that are already committing or aborting.
             await Wait.PollAsync(
                 async () => (await admin.Transactions.ListAsync(Ending, cancellation)).Count == 0, cancellation);
             ends = await ListAsync(OffsetSpec.Latest, isStable: true);

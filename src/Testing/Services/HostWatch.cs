@@ -5,9 +5,9 @@ using Microsoft.Extensions.Hosting;
 namespace KRaftSharp.Testing.Services;
 
 /// <summary>Notices that a .NET host stops for the exception of a background service. Thread-safe.</summary>
-/// <remarks>That would end a process. But a test that starts the host and waits for its token, as with
-/// <c>WebApplicationFactory</c>, does not return. Hosts announce themselves by the event which that factory uses too.
-/// </remarks>
+/// <remarks>Such an exception would end a real process. But a test's service that starts the host and then waits for
+/// its own token, as with <c>WebApplicationFactory</c>, would never return. This class finds the hosts by their
+/// diagnostic event <c>HostBuilt</c>, as that factory does.</remarks>
 internal sealed class HostWatch : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
 {
     private static readonly AsyncLocal<Action<Exception>?> Failed = new();

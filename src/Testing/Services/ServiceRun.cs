@@ -1,9 +1,11 @@
 namespace KRaftSharp.Testing.Services;
 
-/// <summary>One life of the application's services, like that of a process. Thread-safe.</summary>
+/// <summary>One run of the application's services, from their start to their stop or crash, like the lifetime of a
+/// process. Thread-safe.</summary>
 internal sealed class ServiceRun : IDisposable
 {
-    // A host that stops may still commit, which can be the very bug.
+    // The time between the failure of a host and the simulated crash. A host may still commit offsets while it stops,
+    // and that commit can be the bug that the test should find.
     private static readonly TimeSpan HostStopTime = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stopping = new();
@@ -16,7 +18,8 @@ internal sealed class ServiceRun : IDisposable
 
     public bool HasCrashed => Volatile.Read(ref _crash) is not null;
 
-    /// <summary>True once a sweep has given it a reason to end, which then counts as a crash.</summary>
+    /// <summary>True once a sweep has injected a fault that may end even a correct service. Such an end counts as a
+    /// crash, and not as a failure of the service.</summary>
     public bool MayEnd { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Runs a service on a thread of its own, which it may block.</summary>

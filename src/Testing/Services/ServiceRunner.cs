@@ -89,8 +89,9 @@ internal sealed class ServiceRunner(Func<Task> expireMembers)
         return !run.HasCrashed || await WaitAsync(request, run) ? response : request.Close();
     }
 
-    // When the test is over, crashed code gets its responses, so that it can end. Once it has ended, a connection that
-    // is still open belongs to another client, which reconnects.
+    // Holds a request of a crashed service, and returns true if it may go on. That happens only when the test is over,
+    // so that the crashed code can end. If that code ends first, the request is dropped: a connection that is still
+    // open then belongs to another client, which reconnects.
     private async Task<bool> WaitAsync(ClientRequest request, ServiceRun run) =>
         await request.WaitWhileAsync(() => !_isStopped && !run.Ended.IsCompleted, TimeProvider.System) && _isStopped;
 

@@ -62,8 +62,8 @@ internal sealed record SweepCase(Mishap Mishap, StepKind Kind, long Record)
     /// it again.</summary>
     public bool MayEndService => Mishap is Mishap.Fail or Mishap.Rebalance or Mishap.Fence;
 
-    /// <summary>True if it is left out when there are too many cases. So a fault that is added to the table never
-    /// makes an existing test too large.</summary>
+    /// <summary>True if the case is left out when a sweep has too many. New faults are optional, so that adding one to
+    /// the table never pushes an existing test over its limit of cases.</summary>
     public bool IsOptional => Mishap > Mishap.CrashAfter;
 
     /// <summary>A name such as <c>lose-ack-of-write-2</c>.</summary>

@@ -6,10 +6,10 @@ using KRaftSharp.Testing.Groups;
 
 namespace KRaftSharp.Testing.Sweeps;
 
-/// <summary>Rebalances all groups while their members hold the work of a step.</summary>
-/// <remarks>A member learns of a rebalance from a heartbeat, and a scenario can be over before the next one. So the
-/// step waits for the heartbeats. It cannot wait for the end, because a member must poll to give up its partitions.
-/// </remarks>
+/// <summary>Rebalances all groups while a step of a <c>FaultSweep</c>, such as a write, is held back.</summary>
+/// <remarks>A member learns of a rebalance from a heartbeat, and a scenario can be over before the next heartbeat. So
+/// the step is held until the members have sent their heartbeats. It cannot be held until the rebalance ends, because a
+/// member must poll to give up its partitions.</remarks>
 internal sealed class SweepRebalance(KafkaTestCluster cluster, StepKind kind)
 {
     // A classic member's default interval is 3 s.
@@ -67,7 +67,8 @@ internal sealed class SweepRebalance(KafkaTestCluster cluster, StepKind kind)
                 ? cluster.Group(one.Id).ExpireAsync(clientId: null, limit)
                 : cluster.Group(one.Id).AtCoordinatorAsync(ForcedRebalance.RevokeAsync, limit)));
 
-            // A client drops the records that come after the news.
+            // Release a held fetch response before the heartbeat responses. A client that already knows of the
+            // rebalance would drop the records.
             await (kind == StepKind.Read ? ReleaseAsync() : Task.CompletedTask);
         }
         finally

@@ -57,8 +57,9 @@ internal sealed class SweepRefusal(Mishap mishap, Func<bool> hasMovedOn)
         }
     }
 
-    // As in Kafka, a partition takes any sequence from a producer that it does not know. So the very first batch of an
-    // idempotent producer could be overtaken, and the sweep would blame the service for that.
+    // As in Kafka, a partition accepts any sequence from a producer that it does not know. So after the very first
+    // batch of an idempotent producer is refused, its next batch could overtake it, and the sweep would blame the
+    // service. Refuse that producer's later batches too, until it has sent the first one again.
     private bool RefusesInSequence(ClientRequest write, bool isFirstWrite)
     {
         var isFirstBatch = IdempotentBatchesOf(write).ToLookup(one => one.IsFirst, one => one.Sender);

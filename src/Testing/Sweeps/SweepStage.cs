@@ -153,7 +153,8 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
         Volatile.Write(ref _refusal, refusal);
         IApiMessage? response = await (isRefused ? Refusals.RefuseAsync(request, refusal.Rule) : next());
 
-        // Only a write that is sent before the error arrives can overtake this one.
+        // Delay the error, so that the application has time to send its next write. Only a write that is sent before
+        // the error arrives can overtake this one.
         await Task.Delay(chosen.Mishap == Mishap.Refuse ? TimeSpan.Zero : ClientReaction);
         return response;
     }
@@ -189,7 +190,8 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
     {
         IApiMessage? response = await handling;
 
-        // A write with acks=0 has no response. An error, such as that of a new leader, is followed by another try.
+        // If the request has failed, for example at a leader change, the client will retry it. So save the fault for
+        // the retry. A write with acks=0 has no response, and counts as stored.
         if (response is not null && !FaultInterceptor.IsSuccess(response))
         {
             lock (_gate)
@@ -243,7 +245,7 @@ internal sealed class SweepStage(KafkaTestCluster cluster, SweepCase? chosen, Ti
         await Quietly(cluster.Services.CrashAsync());
     }
 
-    // The scenario can end meanwhile, and take the cluster with it.
+    // Ignores the task's exception, because the scenario can end meanwhile, which disposes the cluster.
     private static ConfiguredTaskAwaitable Quietly(Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

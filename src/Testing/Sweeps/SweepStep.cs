@@ -20,8 +20,9 @@ internal enum StepKind
 }
 
 /// <summary>A request with which the application writes, commits offsets, or commits a transaction.</summary>
-/// <remarks>Batches differ from run to run. So a step has no number of its own, but those of the records that it
-/// carries, counted through all steps of its kind.</remarks>
+/// <remarks>Batches differ from run to run, so counting requests would not find the same step again. A step is
+/// identified by the numbers of the records that it carries (<c>First</c> to <c>Last</c>), counted through all steps of
+/// its kind.</remarks>
 /// <param name="Name">Words such as "the write to results-0".</param>
 /// <param name="IsOfMember">True if a group's member is at work, which can lose its partitions.</param>
 internal sealed record SweepStep(StepKind Kind, long First, long Last, string Name, bool IsOfMember);
@@ -56,7 +57,8 @@ internal sealed class StepCounter
             return null;
         }
 
-        // A reader that begins after a write can be the test, which checks that write.
+        // A first delivery that follows a write is no step, because the reader may be the test itself, checking that
+        // write.
         _hasRead = true;
         return _counts.ContainsKey(StepKind.Write) ? null : Next(StepKind.Read, 1, "the first delivery of records");
     }

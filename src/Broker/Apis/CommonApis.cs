@@ -23,8 +23,9 @@ internal static class CommonApis
         int nodeId = node.Config.NodeId;
         ApiVersionsHandler versions = new(table, node.Image, () => node.Quorum.KRaftVersion, node.ClusterId, nodeId);
 
-        // With an older metadata.version, a broker asks for the controller's versions before each Envelope. These
-        // requests must not keep the envelopes from overlapping.
+        // With an older metadata.version, a broker sends ApiVersions to the controller before each Envelope. So on a
+        // controller's listener ApiVersions may overlap with other requests, or it would force the envelopes of a
+        // connection to run one at a time.
         return table
             .Add(ApiKey.ApiVersions, versions, mayOverlap: kind == ListenerKind.Controller)
             .Add(ApiKey.DescribeConfigs, new DescribeConfigsHandler(

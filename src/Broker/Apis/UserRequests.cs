@@ -61,7 +61,7 @@ internal sealed class UserRequests(NodeApiServices node, ControllerChannel contr
         }
         catch (IOException)
         {
-            // The forwarder's signal for a version that the controller does not serve.
+            // The forwarder throws this exception if the controller does not support the request's version.
             return new RpcResult(RpcStatus.UnsupportedVersion, null, 0, null);
         }
     }
@@ -84,7 +84,8 @@ internal sealed class UserRequests(NodeApiServices node, ControllerChannel contr
         {
             if (context.TopicFilter is not null)
             {
-                // Only a handler on this node could apply the filter.
+                // The rule has left the check of some topics to the handler, through this filter. A handler on another
+                // broker cannot apply the filter, so the request is rejected.
                 return ErrorResponses.Create(request, ErrorCode.InvalidRequest, version: context.Version);
             }
 

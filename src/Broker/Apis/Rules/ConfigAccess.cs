@@ -39,8 +39,8 @@ internal static class ConfigAccess
             bool isLogger = resource.Type == ConfigResourceType.BrokerLogger;
             AclOperation operation = isController && isLogger ? AclOperation.ClusterAction : AclOperation.AlterConfigs;
 
-            // The errors follow Kafka's. A denied item that is also malformed gets the error for its form. A broker's
-            // denial for a broker or a logger has no message.
+            // The errors follow Kafka's. An item that is both denied and malformed gets the error for being malformed.
+            // If a broker denies the change of a broker's configs or of a logger, the error has no message.
             return Check(access, operation, resource) switch
             {
                 null => CheckBalancer(access, alteration),

@@ -43,7 +43,8 @@ internal static class MetadataAccess
             {
                 if (request.Topics.Count == 0)
                 {
-                    // In version 0 the handler reads an empty list as all topics.
+                    // All requested topics were denied, so the handler got an empty list. In version 0 that means all
+                    // topics, which must not reach the caller.
                     response.Topics.Clear();
                 }
 
@@ -62,7 +63,8 @@ internal static class MetadataAccess
             return access.Reject(new Denial(ErrorCode.InvalidRequest));
         }
 
-        // The handler gets the allowed topics by name. Filtering a page afterwards would show a name in its cursor.
+        // The handler gets only the names of the allowed topics, even if the caller asked for all. If its response were
+        // filtered afterwards, the cursor for the next page could reveal the name of a denied topic.
         List<string> names = [.. (wantsAll ? access.Topics.ByName.Keys : request.Topics.Select(topic => topic.Name))
             .Distinct().Where(name => string.CompareOrdinal(name, first) >= 0)];
         var denied = RequestAccess.TakeDenied(names, name => access.Topic(AclOperation.Describe, name));

@@ -58,7 +58,7 @@ internal static class OffsetAccess
             {
                 TopicName = topic.TopicName,
 
-                // Kafka reveals the id of a denied topic in this response.
+                // Kafka reveals the id of a denied topic in this response, so this does too.
                 TopicId = access.Topics.TryGet(topic.TopicName, out TopicImage? known) ? known.Id : Uuid.Zero,
                 Partitions = topic.Partitions.ConvertAll(static partition =>
                     new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition

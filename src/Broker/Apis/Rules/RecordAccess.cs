@@ -14,8 +14,9 @@ internal static class RecordAccess
 
     public static ValueTask<IApiMessage?> Produce(RequestAccess access, ProduceRequest request)
     {
-        // The batches decide whether the request is transactional (CVE-2018-17196). The check stops at a corrupt batch,
-        // so such a request must end here.
+        // The flags of the batches, and not the request's transactional id, decide whether the request is transactional
+        // (CVE-2018-17196). That check stops at a corrupt batch and says nothing about the later ones, so a request
+        // with a corrupt batch is rejected here.
         (ErrorCode error, string? message) = ProduceChecks.CheckRequest(request, out bool isTransactional);
         Denial? denial = error switch
         {
@@ -36,8 +37,8 @@ internal static class RecordAccess
             return access.Cluster(AclOperation.ClusterAction) is null ? access.Pass() : DenyAll(access, request);
         }
 
-        // A repair fetches as the debugging consumer. With ClusterAction, the permission of a follower, it needs no
-        // READ on the topic.
+        // A broker that repairs its log fetches with the replica id of Kafka's debugging consumer. If the sender of
+        // such a fetch has ClusterAction, as a follower does, it needs no READ on the topic.
         if (request.ReplicaState.ReplicaId != FetchParameters.DebuggingConsumer
             || access.Silent.Cluster(AclOperation.ClusterAction) is not null)
         {
@@ -47,7 +48,8 @@ internal static class RecordAccess
         return access.Pass();
     }
 
-    /// <summary>The rule for a fetch whose handler is on another node, where it cannot check a session.</summary>
+    /// <summary>The rule for a fetch that this node sends to another broker for a user (see <c>UserRequests</c>). This
+    /// node cannot see the topics of a fetch session on that broker, so a fetch with a session is rejected.</summary>
     public static ValueTask<IApiMessage?> RemoteFetch(RequestAccess access, FetchRequest request)
     {
         if (IsFromReplica(request) || request is not { SessionId: 0, SessionEpoch: -1 })
@@ -84,8 +86,8 @@ internal static class RecordAccess
             groupId is null ? new Denial(ErrorCode.InvalidRequest) : access.Group(AclOperation.Read, groupId));
     }
 
-    /// <summary>Serves the fetch as that of a consumer who may read nothing. It gets a session, as in Kafka, but none
-    /// of the privileges of a follower.</summary>
+    /// <summary>Handles a follower's fetch from a sender without ClusterAction. It is served as the fetch of a consumer
+    /// who may read nothing. So it gets a session, as in Kafka, but none of the privileges of a follower.</summary>
     private static ValueTask<IApiMessage?> DenyAll(RequestAccess access, FetchRequest request)
     {
         request.ReplicaId = request.ReplicaState.ReplicaId = -1;

@@ -65,8 +65,8 @@ internal readonly struct RequestAccess(
     public Denial? Topic(AclOperation operation, string name, int partitions = 1) =>
         permissions.Allows(operation, AclResourceType.Topic, name, partitions) ? null : Denial.Topic;
 
-    /// <summary>Checks a topic by name or by id, depending on the version. An unknown id never reaches the handler,
-    /// which might know it a moment later.</summary>
+    /// <summary>Checks a topic by name or by id, depending on the version. An unknown id is rejected here. If it were
+    /// passed on, the handler might know the topic a moment later, and serve it without a check.</summary>
     public Denial? Topic(AclOperation operation, string name, Uuid id, short firstVersionWithId, int partitions = 1) =>
         Version < firstVersionWithId ? Topic(operation, name, partitions) : TopicById(operation, id, partitions);
 
@@ -145,7 +145,8 @@ internal readonly struct RequestAccess(
         Action<TResponse>? edit)
         where TResponse : IApiMessage
     {
-        // An item's error has the same shape as the rejection of a request that consists of this item.
+        // To build the errors, fill the request's list with only the denied items, and take the results from an error
+        // response to that request. Afterwards the list gets the allowed items back.
         TItem[] allowed = [.. items];
         List<TResult> errors = [];
         foreach (IGrouping<Denial, TItem> same in denied.GroupBy(static one => one.Denial, static one => one.Item))

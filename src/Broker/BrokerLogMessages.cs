@@ -10,9 +10,10 @@ namespace KRaftSharp.Broker;
 /// reused.</summary>
 internal static partial class BrokerLogMessages
 {
-    /// <summary>True for the events that a restart repeats for each partition: the report of a recovered log, and the
-    /// changes of role and ISR. Damage has warnings of its own, and the metadata log has those changes. True also
-    /// for the decisions of the authorizer and for failed HTTP logins, which clients can repeat at will.</summary>
+    /// <summary>True for the log messages that can come in floods. A restart repeats some for each partition: the
+    /// report of a recovered log, and the changes of role and ISR. Little is lost without those, because damage has
+    /// warnings of its own, and the metadata log records the changes. The others are the decisions of the authorizer
+    /// and failed HTTP logins, which clients can repeat at will.</summary>
     public static bool IsRoutine(EventId id) => id.Id is 4047 or (>= 4300 and <= 4303) or 4089 or 4700;
 
     [LoggerMessage(4000, LogLevel.Information, "{Listener}: listening on {Address}:{Port}")]

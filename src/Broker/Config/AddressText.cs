@@ -61,7 +61,7 @@ internal static class AddressText
     private static int? ParseInt(string text) =>
         JavaNumbers.TryParseInteger(text, out long value) && value == (int)value ? (int)value : null;
 
-    // Kafka takes each of the two brackets alone, but never more than one.
+    // Removes at most one opening and one closing bracket. As in Kafka, either may appear without the other.
     private static string WithoutBrackets(string host) =>
         host[(host.StartsWith('[') ? 1 : 0)..(host.EndsWith(']') ? ^1 : ^0)];
 

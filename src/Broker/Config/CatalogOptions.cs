@@ -31,7 +31,7 @@ internal sealed class CatalogOptions
 
     public long RetentionMs { get; }
 
-    /// <summary>The time in which a record must be written and read back.</summary>
+    /// <summary>The time within which a record must be written to the topic and read back from it.</summary>
     public long WaitMs { get; }
 
     /// <summary>The first pause between two attempts to create the topic.</summary>
@@ -46,7 +46,8 @@ internal sealed class CatalogOptions
         return new CatalogOptions(config);
     }
 
-    /// <summary>Returns the reason why a key with the prefix has no effect, or null for any other key.</summary>
+    /// <summary>Returns the reason why a key with the prefix of the catalog's configs has no effect, or null for any
+    /// other key.</summary>
     public static string? ReasonFor(NodeConfig config, string key)
     {
         string prefix = TieringKeys.CatalogPrefix(config.Properties);
@@ -60,8 +61,9 @@ internal sealed class CatalogOptions
     /// <summary>Returns a key as it is written in the node's configuration.</summary>
     public string KeyOf(string name) => _prefix + name;
 
-    /// <summary>Returns the configured number of replicas, or Kafka's three. A smaller cluster that has lowered
-    /// offsets.topic.replication.factor needs no second key.</summary>
+    /// <summary>Returns the replication factor of the topic: the configured one, or else Kafka's default of three. A
+    /// cluster with fewer brokers that has lowered offsets.topic.replication.factor gets a lower factor here too, so
+    /// that it need not set a second key.</summary>
     public int ReplicationFactorFor(int brokers) =>
         _factor ?? Math.Min(KafkaFactor, Math.Max(brokers, _config.GetInt("offsets.topic.replication.factor")));
 

@@ -47,7 +47,8 @@ internal static class ConfigWarnings
             yield return silence;
         }
 
-        // Not an error, because the port may be forwarded.
+        // This is a warning and no error, because the port in controller.quorum.voters may be forwarded to the
+        // listener.
         foreach (int port in config.Voters.Where(voter => voter.NodeId == config.NodeId).Select(voter => voter.Port))
         {
             if (!config.Listeners.Any(listener => listener.Port == port && config.IsControllerListener(listener.Name)))

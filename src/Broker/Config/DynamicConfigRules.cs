@@ -70,7 +70,8 @@ internal static class DynamicConfigRules
         }
     }
 
-    /// <summary>Adds as many values as possible to valid ones. Returns the others, each with its error.</summary>
+    /// <summary>Adds the values one by one to a valid set, for as long as the set stays valid. Returns the values that
+    /// could not be added, each with its error.</summary>
     /// <param name="errorOf">Checks a set of values. Returns the first error, or null.</param>
     public static Dictionary<string, string> FindInvalid(
         ImmutableSortedDictionary<string, string> valid, IEnumerable<KeyValuePair<string, string>> values,
@@ -92,7 +93,8 @@ internal static class DynamicConfigRules
         return open.ToDictionary(entry => entry.Key, entry => errorOf(valid.SetItems([entry]))!);
     }
 
-    // Kafka does not check a dynamic list of providers.
+    // Parses the running config with the dynamic values on top. A dynamic config.providers is left out, because Kafka
+    // does not check it.
     private static NodeConfig Apply(NodeConfig running, IReadOnlyDictionary<string, string> values) =>
         NodeConfig.Parse(running.Properties.Where(entry => !values.ContainsKey(entry.Key))
             .Concat(values.Where(entry => entry.Key != ConfigVariables.ProvidersKey)));

@@ -9,7 +9,8 @@ namespace KRaftSharp.Broker.Config;
 /// <remarks>A value such as ${file:/etc/secrets:password} stands in the metadata as it was written, and each node reads
 /// the file itself. A client that may alter configs chooses these files and variables, so no response may contain their
 /// text.</remarks>
-/// <param name="newSources">Null where providers have nothing to read.</param>
+/// <param name="newSources">Creates the access to the files and variables that the providers read. If it is null,
+/// variables stay unresolved.</param>
 internal sealed class DynamicVariables(NodeConfig config, Func<IConfigSources>? newSources)
 {
     public static string[] KeysIn(IReadOnlyDictionary<string, string> written) =>
@@ -87,7 +88,8 @@ internal sealed class DynamicVariables(NodeConfig config, Func<IConfigSources>? 
                 + "Check these values on the node: messages do not show them.";
     }
 
-    // The text values of a topic's defaults come from fixed sets.
+    // True if a key can hold any text, so that its resolved value could reveal the contents of a file. That excludes
+    // the defaults for topic configs, whose text values come from fixed sets.
     private static bool IsFreeText(string name) =>
         BrokerConfigs.FindDynamic(name)?.Type is null or ConfigType.String or ConfigType.List or ConfigType.Class
         && !TopicConfigs.All.All.Any(key => key.Synonyms.Any(synonym => synonym.Name == name));

@@ -4,7 +4,8 @@ namespace KRaftSharp.Broker.Config;
 /// <remarks>A test compares this list with the keys that the code reads.</remarks>
 internal static class IgnoredKeys
 {
-    /// <summary>The keys that have an effect after listener.name.NAME.</summary>
+    /// <summary>The keys, other than those of TLS and SASL, that have an effect with the prefix
+    /// listener.name.NAME.</summary>
     public static readonly string[] ReadPerListener = ["max.connections", "max.connection.creation.rate"];
 
     /// <summary>Keys by reason. A key that ends in * is a prefix.</summary>

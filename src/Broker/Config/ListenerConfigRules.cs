@@ -44,7 +44,8 @@ internal static class ListenerConfigRules
         }
     }
 
-    // The runtime also takes octal, hexadecimal and short forms, and an empty zone. Kafka does not.
+    // Accepts only the usual spelling of an address, as Kafka does. The parser of .NET would also accept octal,
+    // hexadecimal and short forms of IPv4, and an IPv6 address with an empty zone.
     private static bool IsIPv4(string host) =>
         !host.Contains(':') && IPAddress.TryParse(host, out IPAddress? address) && address.ToString() == host;
 

@@ -135,7 +135,8 @@ public sealed class NodeConfig
             }
         }
 
-        // The prefixes of plugins can be set after their keys.
+        // The keys of tiered storage's plugins are found in a second pass. Their prefixes are settings too, and may
+        // come later in the file than those keys.
         List<string> unknown = [];
         foreach ((string key, string value) in others)
         {
@@ -246,7 +247,8 @@ public sealed class NodeConfig
         return advertised.ConvertAll(one => one.Host.Length == 0 ? one with { Host = hostName.Value } : one);
     }
 
-    // The address at which the other voters already reach this controller.
+    // Returns this node's address in controller.quorum.voters, or null. A controller that listens on all addresses
+    // advertises that one, because the other voters already reach it there.
     private ListenerAddress? VoterAddress(ListenerAddress listener) => Voters
         .Where(voter => voter.NodeId == NodeId && listener.Name == ControllerListenerNames[0])
         .Select(voter => listener with { Host = voter.Host, Port = voter.Port })

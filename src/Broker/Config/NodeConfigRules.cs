@@ -11,11 +11,12 @@ internal static class NodeConfigRules
 
     private const long MinDedupeBytes = 1024 * 1024;
 
-    // A literal ${...} would put data into a wrong folder, or be a secret that is easy to guess.
+    // The keys that must not contain an unresolved variable. Taken literally, ${...} would put data into a wrong
+    // directory, or be a secret that is easy to guess.
     private static readonly string[] NeverLiteral =
         ["log.dirs", "log.dir", "metadata.log.dir", OwnConfigs.AdminTokens, "delegation.token.secret.key"];
 
-    // Keys for one value: the first that is set overrides the others.
+    // Each of these two lists has alternative keys for one value. The first key that is set overrides the others.
     private static readonly string[] Retention = ["log.retention.ms", "log.retention.minutes", "log.retention.hours"];
     private static readonly string[] FlushInterval = ["log.flush.interval.ms", "log.flush.scheduler.interval.ms"];
 

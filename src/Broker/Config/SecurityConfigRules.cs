@@ -77,12 +77,13 @@ internal static class SecurityConfigRules
         (BrokerConfigs.All.TryGet(key, out _) || key == OwnConfigs.EncodeClientSecret)
         && (key.Split('.')[0] is "ssl" or "sasl" || key == "connections.max.reauth.ms");
 
-    /// <summary>True for a key of TLS or SASL, with any prefix, that does not describe a store.</summary>
+    /// <summary>True for a key of TLS or SASL, with any prefix, that is read only at the start. Those are all except
+    /// the keys of the key store and the trust store.</summary>
     public static bool IsStatic(string name) => WithoutPrefixes(name) is var key && IsSecurityKey(key)
         && key.Split('.')[1] is not ("key" or "keystore" or "truststore");
 
-    /// <summary>Returns the TLS and SASL keys that were not read and that no other warning names. Class names are
-    /// checked instead.</summary>
+    /// <summary>Returns the TLS and SASL keys that are set but were never read, unless another warning already names
+    /// them. Keys that name a class are left out, because <c>Check</c> validates those.</summary>
     public static IEnumerable<string> Unread(NodeConfig config, Func<string, bool> wasRead) =>
         from name in config.Properties.Keys
         where IsSecurityKey(WithoutPrefixes(name)) && !wasRead(name) && name.Split('.')[^1] != "class"

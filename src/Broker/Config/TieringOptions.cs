@@ -40,7 +40,8 @@ internal sealed record TieringOptions
     public static bool IsEnabled(NodeConfig config) => config.IsBroker && config.GetBool(TieringKeys.Enable);
 
     /// <summary>Returns a function for the current options. It is cheap, and any thread can call it.</summary>
-    /// <param name="maxCopies">The copies that fit into the memory.</param>
+    /// <param name="maxCopies">The number of simultaneous copies for which the node has memory. It limits
+    /// <c>MaxCopies</c>.</param>
     public static Func<TieringOptions> Track(NodeConfig config, Func<ConfigsImage> image, int maxCopies = int.MaxValue)
     {
         Tuple<ConfigsImage, TieringOptions>? cache = null;

@@ -11,7 +11,8 @@ internal static class UnsupportedFeatures
     private const string PrincipalBuilder = "principal.builder.class";
     private const string ClientAuth = "ssl.client.auth";
 
-    // Every value but the default and the standard authorizer is refused.
+    // The node refuses to start if one of these keys differs from its default. The only exception is Kafka's standard
+    // authorizer, which is built in.
     private static readonly (string Key, string Reason)[] Keys =
     [
         (AuthorizerOptions.ClassKey, $"Java plugins cannot be loaded; ACLs need {AuthorizerOptions.StandardClass}"),

@@ -19,7 +19,8 @@ internal static class ZooKeeperRules
     /// <exception cref="NodeConfigException">The node uses ZooKeeper.</exception>
     public static void Check(IEnumerable<KeyValuePair<string, string>> properties)
     {
-        // A migrated broker ignores both keys.
+        // A broker that has been migrated to KRaft may still have the migration key and zookeeper.connect in its file.
+        // Both are ignored there, so they must not refuse its start.
         string roles = ValueOf("process.roles");
         if (roles != "broker" && ValueOf(MigrationKey).Equals("true", StringComparison.OrdinalIgnoreCase))
         {

@@ -69,7 +69,8 @@ public sealed class ControllerChannel : IDisposable
             _channel = null;
         }
 
-        // A new leader rejects requests until its first record commits, which takes a few milliseconds.
+        // Start again with the shortest backoff. A new controller rejects requests until its first record is committed,
+        // but that takes only a few milliseconds.
         (_backoffMs, _timerIsSet) = (0, false);
         RetryWaiting();
     });

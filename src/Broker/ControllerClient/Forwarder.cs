@@ -78,7 +78,8 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
     /// </summary>
     private async ValueTask<(ErrorCode Error, short Version)> ChooseVersionAsync(ApiKey key, short wanted)
     {
-        // An older controller cannot run with the latest metadata.version.
+        // If the cluster has the latest metadata.version, the controller cannot be of an older release, so there is no
+        // need to ask for its versions.
         FeaturesImage features = loader.Current.Features;
         if (!features.HasMetadataVersion || features.MetadataVersion >= MetadataVersion.LatestProduction)
         {
@@ -111,7 +112,8 @@ public sealed class Forwarder(ControllerChannel channel, MetadataLoader loader, 
 
     private static IApiMessage? ForClient(IApiMessage? response, short version)
     {
-        // Version 2 has no result for each feature, so an older controller's refusal would look like a success.
+        // From version 2, a client reads only the top-level error. An older controller reports a refusal in the result
+        // of each feature, so copy it to the top, or it would look like a success.
         if (response is UpdateFeaturesResponse update && version >= 2
             && update.Results.Find(static result => result.ErrorCode != ErrorCode.None) is { } failed)
         {

@@ -54,7 +54,7 @@ internal sealed class TopicCreator(
     /// <summary>Passes a client's request to the controller.</summary>
     public async ValueTask<IApiMessage?> ForwardAsync(RequestContext context, CreateTopicsRequest request)
     {
-        // The controller rejects a name that is repeated.
+        // The controller rejects a topic whose name is repeated, so the repetitions need no defaults.
         foreach (CreateTopicsRequest.CreatableTopic topic in request.Topics.DistinctBy(topic => topic.Name))
         {
             await defaults.CompleteAsync(topic);

@@ -36,7 +36,7 @@ internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
             return true;
         }
 
-        // Half of the limit leaves room for a codec that expands its input.
+        // The batch may fill only half of the log's limit, because compression can make some input larger.
         _room = Math.Min(maxBytes / 2, MaxKeptBytes);
         _nowMs = nowMs;
         for (; next < decision.Records.Count; next++)
@@ -103,7 +103,8 @@ internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
     {
         try
         {
-            // A null array would convert to an empty value instead of a tombstone.
+            // The default must be typed as a nullable value. A null array would convert to an empty value, and the
+            // record would be no tombstone.
             ReadOnlyMemory<byte>? value = record.Value is { } body
                 ? CoordinatorRecordCodec.EncodeValue(body, record.Version).AsMemory()
                 : default(ReadOnlyMemory<byte>?);
@@ -111,7 +112,8 @@ internal sealed class BatchWriter(CompressionCodec compression) : IDisposable
         }
         catch (UnsupportedFieldException)
         {
-            // A client can cause this: a member id is its client id, which may have the full length, and a suffix.
+            // A string in the record is too long to encode. A client can cause this: a member id is the client id plus
+            // a suffix, and the client id alone may already have the maximum length.
             return null;
         }
     }

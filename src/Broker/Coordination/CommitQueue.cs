@@ -56,7 +56,8 @@ internal sealed class CommitQueue : IDisposable
         _waiting.Clear();
     }
 
-    // A timer for a decision that is committed by now stays set, which is cheaper than a change for each commit.
+    // Sets the timer for the oldest waiting decision, unless it is set already. The timer stays set when that decision
+    // is committed, and then fires in vain. That is cheaper than changing it for each commit.
     private void Arm()
     {
         if (!_isTimerSet && _waiting.TryPeek(out Entry first))

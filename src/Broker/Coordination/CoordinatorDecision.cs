@@ -14,7 +14,7 @@ internal sealed record CoordinatorDecision(IReadOnlyList<CoordinatorRecord> Reco
     /// <summary>A decision without records or callbacks.</summary>
     public static CoordinatorDecision Nothing { get; } = new([]);
 
-    /// <summary>True if the records may fill several batches. After a failure, only the first ones may be
+    /// <summary>True if the records may be split over several batches. If a later batch fails, the earlier ones stay
     /// written.</summary>
     public bool IsDivisible { get; init; }
 
@@ -41,7 +41,8 @@ internal sealed record CoordinatorDecision(IReadOnlyList<CoordinatorRecord> Reco
 
     public bool HasWrites => Records.Count > 0 || End is not null;
 
-    /// <summary>Creates the decision of a cleanup, whose size follows the state and not a request.</summary>
+    /// <summary>Creates a decision whose records may be split over several batches. Cleanups use it, because the number
+    /// of their records grows with the state, and no request size limits it.</summary>
     public static CoordinatorDecision InBatches(IEnumerable<CoordinatorRecord> records) =>
         new([.. records]) { IsDivisible = true };
 }

@@ -62,7 +62,8 @@ internal sealed class CoordinatorShard<TState>
 
     public int Index => Partition.TopicPartition.Partition;
 
-    /// <summary>Grows when the leader is elected again. Any thread.</summary>
+    /// <summary>The partition's leader epoch. It grows if this node is elected again without losing the leadership in
+    /// between, because the shard is then kept. Any thread.</summary>
     public int LeaderEpoch
     {
         get => Volatile.Read(ref _leaderEpoch);
@@ -105,7 +106,8 @@ internal sealed class CoordinatorShard<TState>
             this, new Operation(deferred, operation, isIndependent));
     }
 
-    /// <summary>Any thread.</summary>
+    /// <summary>Tells the shard that the high watermark has moved, so that it completes the decisions that are
+    /// committed now. Any thread.</summary>
     public void OnHighWatermark() => _strand.Post(ReleaseCommits);
 
     /// <summary>Closes the shard and fails all pending responses with <paramref name="error"/>. Any thread.</summary>

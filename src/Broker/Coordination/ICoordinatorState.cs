@@ -4,9 +4,9 @@ namespace KRaftSharp.Broker.Coordination;
 
 /// <summary>The state that a <see cref="CoordinatorShard{TState}"/> keeps for one partition of a coordinator's topic,
 /// such as the groups of that partition.</summary>
-/// <remarks>All methods run on the shard's strand. The part of the state that is stored in the log changes only by
-/// replay, so the same code builds it during a load and after each append. Timers and parked requests exist only in
-/// memory.</remarks>
+/// <remarks>All methods run on the shard's strand. The part of the state that is stored in the log normally changes
+/// only by replay, so the same code builds it during a load and after each append. The exception is a decision whose
+/// <c>IsReplayed</c> is false, as for classic groups. Timers and parked requests exist only in memory.</remarks>
 internal interface ICoordinatorState
 {
     /// <summary>Applies a record, during loading and after each append.</summary>

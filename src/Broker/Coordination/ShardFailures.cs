@@ -4,7 +4,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Coordination;
 
-/// <summary>Reports those failures of a shard as health conditions that no client would see: a failed load, or a failed
+/// <summary>Reports the failures of a shard that no client would see as health conditions: a failed load, or a failed
 /// write of a timer or a cleanup. The conditions end when the shard closes.</summary>
 internal sealed class ShardFailures(ConditionBoard conditions, Partition partition, Func<bool> isClosed)
 {

@@ -4,7 +4,8 @@ namespace KRaftSharp.Broker.Coordination;
 
 /// <summary>Tracks the pending responses of a shard, and chooses the thread that delivers them. Strand-owned.</summary>
 /// <remarks>The thread that delivers a response also encodes and sends it, which costs more than the operation did.
-/// When one round of replication commits the offsets of 60 members, the shard would stand still for 60 sends.</remarks>
+/// When one round of replication commits the offsets of 60 members, the shard would stand still for 60 sends. So
+/// responses that complete together are delivered on other threads.</remarks>
 internal sealed class ShardResponses
 {
     private const int ResponsesPerThread = 16;
@@ -35,7 +36,8 @@ internal sealed class ShardResponses
     /// <summary>Collects the responses that complete until <see cref="EndRound"/>.</summary>
     public void BeginRound() => _isCollecting = _elsewhere is not null;
 
-    /// <summary>Delivers the collected responses. A single one is not worth the wake-up of a thread.</summary>
+    /// <summary>Delivers the collected responses on other threads. A single response is delivered on this thread,
+    /// because it is not worth waking another.</summary>
     public void EndRound()
     {
         _isCollecting = false;

@@ -29,7 +29,8 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
     private readonly long _startMs = time.WallClockMs();
     private long _lastId;
 
-    /// <summary>Returns a log for a part that runs without a node.</summary>
+    /// <summary>Returns an event log that belongs to no node and writes nothing to the server log, for a component that
+    /// runs without a node.</summary>
     public static EventLog Detached(TimeProvider time) => new(-1, time, NullLogger.Instance);
 
     public static string? Cut(string? text, int length = MaxNameLength) =>
@@ -53,7 +54,8 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
     };
 
     /// <summary>Adds an event that clients cannot repeat at will.</summary>
-    /// <param name="isApart">True for a change that applications make too.</param>
+    /// <param name="isApart">True to keep the event in a separate history, for a change that applications also make
+    /// regularly. Their many events then cannot push out the rare ones.</param>
     public void Add(NodeEvent one, bool isApart = false) => Tell(Stamp(one), isLogged: true, isApart);
 
     /// <summary>Adds an event that can repeat. In each period, the first events with one key are added, and the rest

@@ -40,10 +40,12 @@ public sealed record NodeEvent(string Kind, string Subject, string What)
 
     public long? DurationMs { get; init; }
 
-    /// <summary>The client id of the member that has held up a rebalance the most.</summary>
+    /// <summary>The member that has held up a rebalance the most: its instance id, or else its client id, or else its
+    /// member id.</summary>
     public string? WaitedFor { get; init; }
 
-    /// <summary>The number of like events for which this one stands.</summary>
+    /// <summary>The number of similar events for which this one stands. It is above 1 if a rate limit has only counted
+    /// the others.</summary>
     public int Count { get; init; } = 1;
 
     /// <summary>True if it shows configs or quotas, which need DESCRIBE_CONFIGS.</summary>
@@ -92,7 +94,8 @@ public static class EventKinds
     public const string Rebalance = "rebalance";
     public const string Transaction = "transaction";
 
-    /// <summary>The count of a change that an application keeps repeating.</summary>
+    /// <summary>The kind of an event that stands for many repeats of one change, such as an application's regular
+    /// deletion of records.</summary>
     public const string Routine = "routine";
 
     public static IReadOnlyList<string> All { get; } = [Change, Refusal, Group, Rebalance, Transaction, Routine];

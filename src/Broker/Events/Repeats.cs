@@ -13,7 +13,8 @@ internal sealed class EventPace(int perPeriod, int maxKeys)
 
     public long PeriodMs { get; init; } = 60_000;
 
-    /// <summary>False if the log output has another line for it already.</summary>
+    /// <summary>False if these events are kept only in the history, because the server log already has another line for
+    /// each of them.</summary>
     public bool IsLogged { get; init; } = true;
 
     /// <summary>True for a change that applications make on a timer, such as the deletion of records by Kafka Streams.
@@ -30,7 +31,7 @@ internal sealed class Repeats
 {
     private readonly OrderedDictionary<EventPace, Dictionary<string, Run>> _runs = [];
 
-    /// <summary>Returns the event to tell now, or null if it is only counted.</summary>
+    /// <summary>Returns the event to add to the event log now, or null if it is only counted.</summary>
     public NodeEvent? Admit(NodeEvent one, EventPace pace, string key, long nowMs)
     {
         if (!_runs.TryGetValue(pace, out Dictionary<string, Run>? runs))
@@ -50,8 +51,8 @@ internal sealed class Repeats
 
         if (run.Told < pace.PerPeriod)
         {
-            // The last event before the counting says so. The count comes only at the end of the period, and until then
-            // the history must not look complete.
+            // For a routine change, the last event that is added in full says that further ones are only counted. The
+            // count comes only at the end of the period, and until then the history must not look complete.
             return ++run.Told == pace.PerPeriod && pace.MayBeRoutine
                 ? one with { What = $"{one.What} (more like it are only counted, as routine)" }
                 : one;
@@ -78,7 +79,8 @@ internal sealed class Repeats
                 string kind = pace.MayBeRoutine ? EventKinds.Routine : last.Kind;
                 due.Add((last with { Kind = kind, Count = run.Untold }, pace.IsLogged));
 
-                // The count takes the place of the first event of the next period.
+                // The event with the count uses up one place of the next period. For a routine change it uses up all
+                // places, so that its events stay only counted.
                 run.Told = pace.MayBeRoutine ? pace.PerPeriod : 1;
                 (run.SinceMs, run.Last, run.Untold) = (nowMs, null, 0);
             }

@@ -82,7 +82,8 @@ public sealed class NodeStorage : IDisposable
     /// <summary>Returns the folder name of any partition on this node, or null.</summary>
     public string? FindPartition() => _layout.LogDirectories.SelectMany(static each => each.Logs).FirstOrDefault();
 
-    /// <summary>Lets the node start without a directory that held data. Returns false if it is not missing.</summary>
+    /// <summary>Removes a directory that held data from the manifests, so that the node can start without it. Returns
+    /// false if no missing directory has this path.</summary>
     public bool Forget(string path)
     {
         List<Uuid> ids = [.. _layout.Absent.Where(entry => entry.Value == LogPaths.Normalize(path))

@@ -20,7 +20,8 @@ public sealed record StorageFormat(string ClusterId, IReadOnlyList<VersionedReco
     /// <summary>The requested kraft.version, or null to derive it.</summary>
     public short? KRaftVersion { get; init; }
 
-    /// <summary>True if no operator asked for it: a directory that holds partitions is not formatted.</summary>
+    /// <summary>True if the node formats its directories by itself, without an operator's command. It then refuses to
+    /// format a directory that holds partitions.</summary>
     public bool IsAutomatic { get; init; }
 
     private bool HasFlag => IsStandalone || HasNoInitialControllers || InitialControllers is not null;

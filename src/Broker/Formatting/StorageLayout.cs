@@ -37,7 +37,7 @@ internal sealed class StorageLayout
     /// <summary>The directories that held data in the last run.</summary>
     public Dictionary<Uuid, string> Known { get; } = [];
 
-    /// <summary>The entries of <see cref="Known"/> that no configured directory has the id of.</summary>
+    /// <summary>The entries of <see cref="Known"/> whose id is not that of any configured directory.</summary>
     public IEnumerable<KeyValuePair<Uuid, string>> Absent =>
         Known.Where(entry => !Directories.Exists(each => each.Id == entry.Key));
 
@@ -154,7 +154,9 @@ internal sealed class StorageLayout
     {
         foreach ((Uuid id, string path) in Absent)
         {
-            // A configured path with an unknown id is a disk that has failed or was replaced.
+            // A missing directory does not refuse the start in two cases. If its path is still configured but has no
+            // known id, the disk has failed or was replaced. If its path is no longer configured, the directory must
+            // still be there and hold no data.
             bool isExplained = At(path) is { } configured
                 ? !Known.ContainsKey(configured.Id)
                 : new StorageDirectory(_storage, path) is var old && old.Id == id && !HoldsData(old);

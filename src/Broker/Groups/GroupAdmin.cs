@@ -72,7 +72,8 @@ internal sealed class GroupAdmin(GroupCoordinator coordinator)
             ? new ListGroupsResponse { Groups = groups }
             : new ListGroupsResponse { ErrorCode = ErrorCode.CoordinatorLoadInProgress };
 
-    /// <summary>Deletes a group's external state before the group is deleted. An error cancels the deletion.</summary>
+    /// <summary>Deletes the state that a group keeps outside its shard, such as a share group's state in the share
+    /// coordinator. It runs before the group is deleted, and an error cancels the deletion.</summary>
     public Func<string, Task<ErrorCode>> ClearAsync { get; init; } = _ => Task.FromResult(ErrorCode.None);
 
     public async Task<ErrorCode> DeleteAsync(string groupId)

@@ -224,8 +224,9 @@ internal sealed class GroupShard : ICoordinatorState
             Shares.Resume(group);
         }
 
-        // Delete offsets of topics that were deleted while there was no coordinator. This is safe: the image that made
-        // this node leader is newer than any topic that an earlier leader accepted commits for.
+        // Delete the offsets of topics that were deleted while this partition had no coordinator. A topic that is
+        // missing from the metadata cannot be one that this node has yet to learn of: the metadata that made this node
+        // the leader is newer than any topic that an earlier leader accepted commits for.
         _timers.Set("deleted topics", 0, () => CoordinatorDecision.InBatches(
             Offsets.TombstonesWithout(id => _services.Image().Topics.ById.ContainsKey(id))));
         ScheduleExpiry();
@@ -273,8 +274,9 @@ internal sealed class GroupShard : ICoordinatorState
     {
         Expiry.Wake(key.Group);
 
-        // Tell a consumer's commit from an operator's reset, for OffsetProgress. Only members can commit for a group
-        // that has members, and a leader epoch comes from a fetched record.
+        // OffsetProgress must tell a consumer's commit from an operator's reset. The commit is a consumer's if it has a
+        // leader epoch, which comes from a fetched record, or if it is part of a transaction, or if the group has
+        // members, because only members can commit for such a group.
         bool isOfConsumer = value?.LeaderEpoch >= 0 || producer is not null || Find(key.Group) is { IsEmpty: false };
         CommittedOffset? committed = value is null
             ? null
@@ -318,7 +320,8 @@ internal sealed class GroupShard : ICoordinatorState
                 return;
             }
 
-            // Any group of another type with this id was empty: its tombstone came earlier or was not needed.
+            // This may replace a group of another type with the same id. Such a group was empty, or the coordinator
+            // would not have written this record.
             _groups[groupId] = group = create(groupId);
         }
 

@@ -64,8 +64,9 @@ internal static class OffsetExpiry
         return records;
     }
 
-    /// <summary>Returns a time before which the offset of an empty group cannot expire. It stays valid if members join
-    /// the group later, although the retention then counts from the commit.</summary>
+    /// <summary>Returns a time before which the offset of an empty group cannot expire. The time is counted from the
+    /// commit at the latest. So it stays valid if members join later who do not subscribe to the topic, in which case
+    /// the retention counts from the commit.</summary>
     private static long EarliestExpiry(Group group, TopicPartition partition, CommittedOffset offset, long retentionMs)
     {
         long from = group.RetentionBase(partition.Topic, offset.TimestampMs) ?? offset.TimestampMs;

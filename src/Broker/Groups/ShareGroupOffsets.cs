@@ -41,7 +41,8 @@ internal sealed class ShareGroupOffsets(
         if (requested.Where(topic => groups.Topics.TryGet(topic.Topic, out _)).Any(topic =>
             groupId.Length == 0 || topic.Partitions.Count == 0 || topic.Partitions.Any(static index => index < 0)))
         {
-            // Kafka's persister rejects these arguments. It sees only existing topics.
+            // Kafka fails such a request with UNKNOWN_SERVER_ERROR, because its client of the share coordinator rejects
+            // these arguments. That applies only to topics that exist.
             response.ErrorCode = ErrorCode.UnknownServerError;
             response.ErrorMessage = ErrorCodes.KafkaMessage(ErrorCode.UnknownServerError);
             return response;
@@ -211,7 +212,7 @@ internal sealed class ShareGroupOffsets(
         ShareStateResult response = await state.SummarizeAsync(new SharePartitionKey(groupId, topic.Id, index));
         if (response.Error != ErrorCode.None)
         {
-            // A state that cannot be read must not look like one that does not exist.
+            // Report the error, because a state that cannot be read must not look like a partition without an offset.
             return response.Error == ErrorCode.UnknownTopicOrPartition ? Unknown(index) : Failed(response.Error);
         }
 

@@ -356,7 +356,8 @@ internal sealed class ClassicGroup(string id, long nowMs) : Group(id)
     public override bool IsSubscribedTo(string topic) =>
         _subscribedTopics?.Contains(topic) ?? ProtocolType == ConsumerType;
 
-    /// <summary>True if a partition of a subscribed topic has no owner. False if that cannot be read.</summary>
+    /// <summary>True if a partition of a subscribed topic has no owner. False if the subscriptions or an assignment
+    /// cannot be parsed.</summary>
     public bool HasUnassigned(TopicsImage topics)
     {
         HashSet<(string Topic, int Partition)> assigned = [];

@@ -53,7 +53,8 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
             return ErrorCode.CoordinatorNotAvailable;
         }
 
-        // A static member need not share an assignor with the process that it replaces.
+        // A static member that returns as the group's only member may bring any assignor. The only protocols that it
+        // could conflict with are those of its former process, which it replaces.
         bool isAlone = formerId is not null && group.Count == 1 && joining.Protocols.Count > 0
             && joining.Request.ProtocolType == group.ProtocolType;
         return isAlone || group.Supports(joining.Request.ProtocolType, joining.Protocols)
@@ -142,7 +143,8 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
     private RebalanceCause SubscriptionChange(ClassicGroup group, ClassicMember member) =>
         rebalances.Events.CauseOf(group, member.Facts, GroupCauses.Subscription, "changed its subscription");
 
-    // The metadata also holds the owned partitions, which the cooperative assignors change in each rebalance.
+    // Compares only the subscribed topics, and not the whole metadata. The metadata also holds the owned partitions,
+    // which the cooperative assignors change in each rebalance.
     private static bool ChangesTopics(JoinContext joining, ClassicMember member)
     {
         return joining.Group.ProtocolType == ClassicGroup.ConsumerType
@@ -192,7 +194,8 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         }
         else
         {
-            // An old client cannot skip the assignment. Report the former leader so that it does not assign again.
+            // An old client cannot be told to skip the assignment. So the response names the former leader's id, and a
+            // returning leader does not see itself as the leader and does not assign again.
             response.Members = [];
             response.Leader = formerLeader ?? "";
         }
@@ -228,7 +231,8 @@ internal sealed class ClassicJoins(GroupServices services, ClassicRebalances reb
         ClassicGroup Group, JoinGroupRequest Request, GroupClient Client, IReadOnlyList<ClassicProtocol> Protocols,
         DeferredResponse<JoinGroupResponse> Response)
     {
-        /// <summary>Version 0 has only the session timeout.</summary>
+        /// <summary>The member's rebalance timeout. JoinGroup v0 has none, so the session timeout takes its
+        /// place.</summary>
         public int RebalanceTimeoutMs =>
             Client.Version == 0 ? Request.SessionTimeoutMs : Request.RebalanceTimeoutMs;
     }

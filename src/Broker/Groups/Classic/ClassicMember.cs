@@ -24,7 +24,7 @@ internal sealed class ClassicMember(string id, string? instanceId, string client
 
     public string ProtocolType { get; init; } = "";
 
-    /// <summary>In the order of preference.</summary>
+    /// <summary>The protocols that the member supports, in its order of preference.</summary>
     public IReadOnlyList<ClassicProtocol> Protocols { get; set; } = [];
 
     public ReadOnlyMemory<byte> Assignment { get; set; }

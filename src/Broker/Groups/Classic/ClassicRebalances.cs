@@ -55,7 +55,8 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
     /// <summary>Restarts the member's session timer.</summary>
     public void RenewSession(ClassicGroup group, ClassicMember member)
     {
-        // The first renewal sets a new timer: an older one may belong to a group that this one has replaced.
+        // The first renewal always sets a new timer. A timer that already has this key may belong to an earlier group
+        // object with the same id, and would expire the member in that object.
         if (member.SessionKey is null || !timers.TryPostpone(member.SessionKey, member.SessionTimeoutMs))
         {
             member.SessionKey = SessionKey(group.Id, member.Id);
@@ -192,8 +193,8 @@ internal sealed class ClassicRebalances(GroupServices services, ShardTimers time
         if (group.Count > services.Options.MaxSize || group is { Count: > 0, LeaderId: null })
         {
             // The group is larger than a lowered group.max.size allows, or was converted from a consumer group and has
-            // no leader. Both need a rebalance. In the first case, that lets the members commit before some are
-            // removed.
+            // no leader. Both need a rebalance. For a group that is too large, the rebalance lets the members commit
+            // their offsets before some of them are removed.
             timers.Set(RetryKey(group.Id), 0, () => group.State == ClassicState.Stable
                 ? Prepare(group, RebalanceCause.Coordinator)
                 : CoordinatorDecision.Nothing);

@@ -63,7 +63,8 @@ internal sealed class ClassicRequests(ClassicRebalances rebalances)
             });
         }
 
-        // A member that leaves before its join is complete has no event, and so gives no cause.
+        // The list of removals is empty if only pending members have left, which got an id but never joined with it.
+        // Such a member has no event, and so gives no cause for the rebalance.
         return response.Members.Exists(static member => member.ErrorCode == ErrorCode.None)
             ? rebalances.AfterRemoval(group, removals.FirstOrDefault(RebalanceCause.Coordinator))
             : CoordinatorDecision.Nothing;

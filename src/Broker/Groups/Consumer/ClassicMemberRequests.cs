@@ -137,7 +137,7 @@ internal sealed class ClassicMemberRequests(
         List<ConsumerMember> leaving = [];
         foreach (LeaveGroupRequest.MemberIdentity identity in request.Members)
         {
-            // Tools remove static members without knowing their ids.
+            // An admin tool removes a static member by its instance id alone, and leaves the member id empty.
             string memberId = identity.MemberId.Length == 0 && identity.GroupInstanceId is not null
                 ? group.StaticMemberId(identity.GroupInstanceId) ?? ""
                 : identity.MemberId;

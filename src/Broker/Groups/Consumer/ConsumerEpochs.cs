@@ -34,7 +34,8 @@ internal sealed class ConsumerEpochs(GroupServices services, Func<string, Consum
             draft.Add(ConsumerRecords.PartitionMetadataTombstone(group));
         }
 
-        // A change takes effect only when it is written. Until then, each heartbeat must check again.
+        // Remember the topics as checked only if the check has produced no records. The write of such records can fail,
+        // and the next heartbeat must then check again.
         if (draft.Records.Count == written && find(group.Id) is { } persisted)
         {
             persisted.CheckedTopics = image.Topics;
@@ -93,8 +94,8 @@ internal sealed class ConsumerEpochs(GroupServices services, Func<string, Consum
 
     /// <summary>Resolves a member's regular expression to the topics that it may describe. Returns true if they have
     /// changed.</summary>
-    /// <remarks>Only the first subscriber counts. Otherwise members with different ACLs would rebalance forever.
-    /// </remarks>
+    /// <remarks>Only the heartbeats of the first member with that expression resolve it again. Otherwise members with
+    /// different ACLs would each find other topics, and the group would rebalance forever.</remarks>
     public bool ResolveAs(ConsumerDraft draft, ConsumerMember member, TopicFilter mayDescribe)
     {
         (ConsumerGroup group, string regex) = (draft.Group, member.Regex);
@@ -130,8 +131,9 @@ internal sealed class ConsumerEpochs(GroupServices services, Func<string, Consum
         return false;
     }
 
-    /// <summary>Updates the topics that each subscribed regular expression matches. With an authorizer that needs a
-    /// principal, so it is left to <see cref="ResolveAs"/>.</summary>
+    /// <summary>Updates the topics that each subscribed regular expression matches, and drops the expressions that no
+    /// member uses. With an authorizer, the matching depends on a member's permissions, so it is left to
+    /// <see cref="ResolveAs"/>.</summary>
     private void Resolve(ConsumerDraft draft, MetadataImage image)
     {
         ConsumerGroup group = draft.Group;

@@ -66,7 +66,8 @@ internal sealed class ConsumerHeartbeats(
             return Reject(deferred, rejection);
         }
 
-        // A join names the whole subscription, so a static member inherits no pattern from its former process.
+        // A joining member sends its whole subscription. So clear the stored one, or a static member would inherit the
+        // topics or the regular expression of its former process.
         known = request.MemberEpoch == 0 ? known! with { Topics = known.Topics.Clear(), Regex = "" } : known!;
         ConsumerMember updated = Update(known, request, client);
         if (CheckRegex(draft.Group, before, updated) is { } invalid)

@@ -83,7 +83,8 @@ internal sealed record ConsumerMember(string Id)
                 partition => partition, partition => AssignmentEpochOf(partition) ?? epoch),
         };
 
-    /// <summary>Marks a static member as temporarily left. Its replacement may commit with any epoch.</summary>
+    /// <summary>Marks a static member as temporarily left. The assignment epochs become 0, so that the process that
+    /// replaces it may commit these partitions with any epoch.</summary>
     public ConsumerMember AsTemporarilyLeft() => this with
     {
         Epoch = LeftEpoch,

@@ -211,7 +211,8 @@ internal static class ConsumerRecords
                     partition => member.AssignmentEpochOf(partition) ?? member.Epoch)],
             })];
 
-    /// <summary>Records from Kafka before 4.3 have no assignment epochs, so the member epoch is used.</summary>
+    /// <summary>Reads the partitions of a record, and adds their assignment epochs to <c>epochs</c>. Records from Kafka
+    /// before 4.3 have no assignment epochs, so the member epoch is used for them.</summary>
     private static ImmutableSortedSet<TopicIdPartition> Partitions(
         List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions>? topics, int memberEpoch,
         ImmutableSortedDictionary<TopicIdPartition, int>.Builder epochs)

@@ -66,7 +66,8 @@ internal static class Reconciliation
             : Step(member, kept, member.PendingRevocation, member.Epoch, member.State);
     }
 
-    /// <summary>Every step updates the previous epoch, even if the epoch does not change.</summary>
+    /// <summary>Returns the member after one step. Every step updates the previous epoch, even if the epoch does not
+    /// change.</summary>
     private static ConsumerMember Step(
         ConsumerMember member, ImmutableSortedSet<TopicIdPartition> assigned,
         ImmutableSortedSet<TopicIdPartition> revoked, int epoch, MemberState state) =>

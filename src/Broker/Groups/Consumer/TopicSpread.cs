@@ -50,7 +50,8 @@ internal static class TopicSpread
                 continue;
             }
 
-            // A rank only grows, so an outdated entry can wait until it comes first.
+            // A move can make the ranks of other entries outdated. A rank only grows, so such an entry never comes
+            // first too late. When it does come first, it is queued again with its current rank.
             if (rank == Rank(giver, topic))
             {
                 giver.Change(topic, -1);
@@ -63,7 +64,8 @@ internal static class TopicSpread
         int Rank(Holder giver, Uuid topic) => (ofTakers.GetValueOrDefault(topic) / takers.Length) - giver.Counts[topic];
     }
 
-    /// <summary>Gives the open partitions of a topic to the takers that have the fewest of it.</summary>
+    /// <summary>Gives the partitions of a topic that have no owner to the takers that have the fewest partitions of
+    /// that topic.</summary>
     private static void Deal(Uuid topic, ReadOnlySpan<TopicIdPartition> open, Holder[] takers)
     {
         int[] shares = new int[takers.Length];
@@ -79,7 +81,8 @@ internal static class TopicSpread
             }
         }
 
-        // Consecutive ranges give Kafka's result for a single topic.
+        // Each taker gets a consecutive range of the partitions. For a single topic, that gives the same assignment as
+        // Kafka's.
         for (int i = 0; i < takers.Length; i++)
         {
             takers[i].Partitions.AddRange(open[..shares[i]]);
@@ -96,7 +99,7 @@ internal static class TopicSpread
     {
         public List<TopicIdPartition> Partitions { get; private set; } = held;
 
-        /// <summary>The number of partitions that it is to have of each topic.</summary>
+        /// <summary>The number of partitions of each topic that the member will have after the planned moves.</summary>
         public Dictionary<Uuid, int> Counts { get; } = CountByTopic(held);
 
         /// <summary>The number of partitions that the member lacks of its quota. Negative if it has too many.</summary>
@@ -108,7 +111,7 @@ internal static class TopicSpread
             Room -= by;
         }
 
-        /// <summary>Removes and returns the partitions beyond the counts.</summary>
+        /// <summary>Removes and returns the partitions that exceed the planned <c>Counts</c> of their topics.</summary>
         public IEnumerable<TopicIdPartition> Release()
         {
             ILookup<Uuid, TopicIdPartition> topics = Partitions.ToLookup(static partition => partition.TopicId);

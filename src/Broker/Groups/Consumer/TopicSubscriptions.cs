@@ -31,7 +31,8 @@ internal static class TopicSubscriptions
     {
         if (Re2Syntax.Translate(regex, out _) is not { } translated)
         {
-            // A heartbeat with such a pattern is rejected, so Apache Kafka or another release has stored this one.
+            // This node rejects a heartbeat with a pattern that it cannot translate. So Apache Kafka or another release
+            // has stored this pattern, and here it matches no topic.
             return ImmutableSortedSet<string>.Empty;
         }
 

@@ -6,9 +6,9 @@ namespace KRaftSharp.Broker.Groups.Core;
 internal readonly record struct CommitOrigin(
     string MemberId, string? InstanceId, int Epoch, bool IsTransactional, short Version, bool IsReset = false)
 {
-    /// <summary>True if a mirror has read the offsets in another cluster.</summary>
+    /// <summary>True if a mirror sends the commit, to copy offsets that it has read in its source cluster.</summary>
     public bool IsCopy { get; init; }
 
-    /// <summary>If set, the coordinator adds the offsets that the commit replaces.</summary>
+    /// <summary>If set, the coordinator fills this dictionary with the offsets that the commit replaces.</summary>
     public Dictionary<(string Topic, int Partition), long>? OldOffsets { get; init; }
 }

@@ -32,8 +32,8 @@ internal sealed class GroupEvents(GroupServices services, ShardTimers timers)
     private Operation _now;
 
     /// <summary>The first change of a member in this operation. Consumer, share and streams groups change by replaying
-    /// records, and the record of a new epoch has no cause. So the replay of the member's record notes it here.
-    /// </summary>
+    /// records, and the record of a new epoch does not say what caused it. So the replay of the member's record, which
+    /// comes first, notes the cause here.</summary>
     public RebalanceCause? NotedCause => _now.Cause;
 
     /// <summary>Forgets what was noted for the previous operation of the shard.</summary>
@@ -54,7 +54,8 @@ internal sealed class GroupEvents(GroupServices services, ShardTimers timers)
     /// <summary>Notes that the operation removes members which are too slow for a rebalance.</summary>
     public void ExpectLate(bool isLate = true) => _now.IsLate = isLate;
 
-    /// <summary>Notes that the operation changes the group's protocol, which moves its classic members.</summary>
+    /// <summary>Notes that the operation converts the group to the other protocol. Its classic members are then removed
+    /// and added again in the records, which must not be reported as leaves and joins.</summary>
     public void ExpectConversion() => _now.IsConversion = true;
 
     public RebalanceCause Joined(Group group, MemberFacts member)
@@ -105,8 +106,8 @@ internal sealed class GroupEvents(GroupServices services, ShardTimers timers)
     /// <summary>Begins the rebalance of a consumer, share or streams group at the record of its new epoch.</summary>
     public void BeginEpoch(Group group)
     {
-        // The conversion from a classic group writes the current epoch once more, before the record of the member that
-        // causes it. That is no rebalance.
+        // The conversion from a classic group writes the current epoch once more, before the record of the member whose
+        // join causes the conversion. That epoch record begins no rebalance.
         if (_now is not { IsConversion: true, Cause: null })
         {
             Begin(group, NotedCause ?? new(GroupCauses.Topics, $"the partitions to assign have changed{Quoted()}"));
@@ -180,7 +181,8 @@ internal sealed class GroupEvents(GroupServices services, ShardTimers timers)
 
     private static string TimerOf(string groupId) => $"slow rebalance {groupId}";
 
-    // Kafka counts the ends of classic rebalances, and each new epoch of the other groups.
+    // Counts rebalances as Kafka's metrics do: for a classic group when a rebalance ends with members, and for the
+    // other types at each new epoch.
     private void Count(Group group, bool isEnd)
     {
         if (group.Type == "classic" ? isEnd && !group.IsEmpty : !isEnd)

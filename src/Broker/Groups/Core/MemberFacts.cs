@@ -6,9 +6,10 @@ internal sealed record MemberFacts(string Id, string ClientId, string Host, stri
 {
     public bool IsClassic { get; init; }
 
-    /// <summary>True while it waits for partitions that another member still holds.</summary>
+    /// <summary>True while the member waits for partitions or tasks that another member still holds.</summary>
     public bool IsWaiting { get; init; }
 
-    /// <summary>The name by which people know it. A member id is random.</summary>
+    /// <summary>The name that events show for the member. The member id is the last choice, because it is random and
+    /// tells an operator nothing.</summary>
     public string Name => InstanceId ?? (ClientId.Length > 0 ? ClientId : Id);
 }

@@ -16,7 +16,8 @@ internal sealed record CommittedOffset(
     /// decision depends on it.</summary>
     public OffsetProgress Progress { get; set; } = new(0, TimestampMs);
 
-    /// <summary>True if a mirror has committed it, and not a client of this cluster.</summary>
+    /// <summary>True if a mirror has copied the offset from its source cluster, and false if a client of this cluster
+    /// has committed it.</summary>
     public bool IsCopy { get; init; }
 
     public OffsetActivity Activity => new(TimestampMs, Progress.MovedMs, Progress.Consumed);

@@ -12,6 +12,7 @@ internal sealed record OffsetQuery(
     string GroupId, string? MemberId, int MemberEpoch,
     IReadOnlyList<(TopicPartition Partition, Uuid TopicId)>? Partitions, bool RequireStable)
 {
-    /// <summary>True if "all partitions" means only the offsets that a mirror may still change.</summary>
+    /// <summary>True if a query for all partitions selects only the topics whose offsets were all copied by a mirror.
+    /// Those are the offsets that the mirror may still change.</summary>
     public bool CopiesOnly { get; init; }
 }

@@ -59,7 +59,8 @@ internal sealed class OffsetStore
         }
     }
 
-    /// <summary>Forgets the consumption that loading has replayed, which would appear as a burst.</summary>
+    /// <summary>Resets the counts of consumed records after a load. The replay has counted all old commits, which would
+    /// look like a sudden burst of consumption.</summary>
     public void RestartProgress()
     {
         foreach (CommittedOffset offset in _groups.Values.SelectMany(offsets => offsets.Values))

@@ -52,7 +52,7 @@ internal sealed class ShareGroup(string id) : AssignedGroup(id)
     public override MemberFacts? FactsOf(string memberId) =>
         _members.GetValueOrDefault(memberId) is { } member ? new(memberId, member.ClientId, member.ClientHost) : null;
 
-    /// <summary>All collections are immutable, so the copy shares them.</summary>
+    /// <summary>Returns an independent copy. All collections are immutable, so the copy can share them.</summary>
     public ShareGroup Copy() => (ShareGroup)MemberwiseClone();
 
     public void Put(ShareMember member) => _members = _members.SetItem(member.Id, member);

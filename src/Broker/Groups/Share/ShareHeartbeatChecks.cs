@@ -9,7 +9,8 @@ internal static class ShareHeartbeatChecks
 {
     private const int MaxMemberIdLength = 36;
 
-    /// <summary>Clients generate their member ids as UUIDs.</summary>
+    /// <summary>True if the id is neither empty nor longer than a UUID, which is what clients generate as their member
+    /// id.</summary>
     public static bool IsMemberId(string? memberId) => memberId is { Length: > 0 and <= MaxMemberIdLength };
 
     public static GroupError? Check(ShareGroupHeartbeatRequest request)

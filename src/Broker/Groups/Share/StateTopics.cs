@@ -16,7 +16,7 @@ internal sealed record StateTopics
     public ImmutableSortedDictionary<Uuid, StateTopic> Initializing { get; init; } =
         ImmutableSortedDictionary<Uuid, StateTopic>.Empty;
 
-    /// <summary>Only these are assigned to members.</summary>
+    /// <summary>Partitions whose state exists. Only these are assigned to members.</summary>
     public ImmutableSortedDictionary<Uuid, StateTopic> Initialized { get; init; } =
         ImmutableSortedDictionary<Uuid, StateTopic>.Empty;
 

@@ -116,7 +116,8 @@ internal sealed class StickyTaskAssignor
 
     private void AssignActive()
     {
-        // Initial assignments follow partition order, so retain tasks in that order.
+        // A first assignment deals the tasks out in the order of their partitions. So let the members keep their tasks
+        // in that order too.
         List<TaskId> open = [.. Tasks(_ => true).OrderBy(task => task.Partition).ThenBy(task => task)];
         open.RemoveAll(task => TryActive(task, _previousActive.GetValueOrDefault(task)));
         open.RemoveAll(task => TryActive(task, WithMinLoad(task, mustBeFree: false)));
@@ -186,7 +187,8 @@ internal sealed class StickyTaskAssignor
         return true;
     }
 
-    /// <summary>False when every process has the task already.</summary>
+    /// <summary>Gives a standby of the task to the least loaded process that does not have the task. Returns false if
+    /// every process has it already.</summary>
     private bool PlaceStandby(BinaryHeap<ProcessLoad> byLoad, TaskId task)
     {
         Stack<ProcessLoad> passed = [];

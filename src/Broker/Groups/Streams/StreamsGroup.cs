@@ -67,7 +67,8 @@ internal sealed class StreamsGroup(string id) : Group(id)
     /// <summary>The epoch of the topology whose topics all exist, or -1.</summary>
     public int ValidatedTopologyEpoch { get; private set; } = -1;
 
-    /// <summary>The epoch of the topology whose description a Kafka plugin has stored, or -1.</summary>
+    /// <summary>The epoch of the topology whose description a plugin of Apache Kafka has stored, or -1. This broker
+    /// stores no descriptions, and only keeps the value in the group's records.</summary>
     public int StoredDescriptionEpoch { get; private set; } = -1;
 
     public int FailedDescriptionEpoch { get; private set; } = -1;

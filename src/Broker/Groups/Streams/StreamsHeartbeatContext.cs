@@ -6,7 +6,7 @@ namespace KRaftSharp.Broker.Groups.Streams;
 /// <summary>The working state of one heartbeat in <see cref="StreamsHeartbeats"/>.</summary>
 /// <param name="before">The member before the heartbeat.</param>
 /// <param name="member">The member with the heartbeat's metadata applied and its tasks unchanged.</param>
-/// <param name="replaced">The static member that it replaces, or null.</param>
+/// <param name="replaced">The former static member whose place the sender takes, or null.</param>
 internal sealed class StreamsHeartbeatContext(
     StreamsGroup group, StreamsGroupHeartbeatRequest request, StreamsMember before, StreamsMember member,
     StreamsMember? replaced)

@@ -132,7 +132,8 @@ internal sealed class StreamsHeartbeats(
         }
     }
 
-    /// <summary>Marks the tasks as sent only on commit, because a replication timeout drops the response.</summary>
+    /// <summary>Notes that the member has been sent its tasks, but only once the decision is committed. If the
+    /// replication times out, the member gets an error in place of the response with the tasks.</summary>
     private CoordinatorDecision MarkSentOnCommit(
         CoordinatorDecision decision, string groupId, string memberId, long connection)
     {

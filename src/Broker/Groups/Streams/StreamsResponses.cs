@@ -5,8 +5,8 @@ using KRaftSharp.Quorum.Metadata;
 namespace KRaftSharp.Broker.Groups.Streams;
 
 /// <summary>Builds StreamsGroupHeartbeat responses.</summary>
-/// <param name="isKnown">True if the group already existed. A new group loses its soft state, because it is rebuilt
-/// from its records.</param>
+/// <param name="isKnown">True if the group existed before this heartbeat. The shard builds a new group again from its
+/// records, so the endpoint epoch in this object's in-memory state is lost, and is not sent.</param>
 internal sealed class StreamsResponses(
     StreamsGroup group, bool isKnown, StreamsGroupOptions options, TopicsImage topics)
 {

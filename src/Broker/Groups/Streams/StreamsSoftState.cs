@@ -14,7 +14,7 @@ internal sealed class StreamsSoftState
     /// <summary>The topics that the metadata hash was last compared with; null after loading.</summary>
     public TopicsImage? CheckedTopics { get; set; }
 
-    /// <summary>The topic hash at the last check.</summary>
+    /// <summary>The hash of the topology's topics in <c>CheckedTopics</c>.</summary>
     public long CheckedHash { get; set; }
 
     /// <summary>Grows when an endpoint or its tasks change.</summary>

@@ -8,7 +8,7 @@ namespace KRaftSharp.Broker.Groups.Streams;
 internal static class StreamsTargets
 {
     /// <param name="updated">The member that a heartbeat changes; null for none.</param>
-    /// <param name="replaced">The static member that it replaces, or null.</param>
+    /// <param name="replaced">The former static member whose place the updated member takes, or null.</param>
     /// <param name="records">Receives the records of the changes.</param>
     /// <returns>The new target of the updated member.</returns>
     public static TaskAssignment Compute(

@@ -45,8 +45,8 @@ internal sealed class StreamsTopology
 
     public static StreamsTopology From(StreamsGroupTopologyValue record) => new(record);
 
-    /// <summary>True if all topic indexes of the copartition groups are in range. Checked only for a group's first
-    /// topology, because a different one is rejected or ignored earlier.</summary>
+    /// <summary>True if all topic indexes of the copartition groups are in range. It is checked only for a group's
+    /// first topology, because a later topology that differs is rejected or ignored anyway.</summary>
     public bool HasValidCopartitions => Subtopologies.All(subtopology => subtopology.CopartitionGroups.All(
         group => AreIn(group.SourceTopics, subtopology.SourceTopics.Count)
             && AreIn(group.RepartitionSourceTopics, subtopology.RepartitionSourceTopics.Count)));

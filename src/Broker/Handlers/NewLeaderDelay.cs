@@ -17,7 +17,8 @@ internal sealed class NewLeaderDelay(
 {
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(3);
 
-    // Most clients that list all topics do not want the new one, so a slow disk must not hold them.
+    // The limit for a request that lists all topics. Most such clients do not need the new topic, so a slow disk must
+    // not delay them for long.
     private static readonly TimeSpan MaxListingDelay = TimeSpan.FromMilliseconds(50);
 
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
@@ -32,7 +33,8 @@ internal sealed class NewLeaderDelay(
             }
             catch (TimeoutException)
             {
-                // Thousands of new logs take longer. The client then retries, as it does with Kafka.
+                // Send the response anyway, as when thousands of new logs take longer than the limit. A client that
+                // then reaches the leader too early gets an error and retries, as it does with Kafka.
             }
         }
 

@@ -113,7 +113,8 @@ internal sealed class ConfigChecks(
             return null;
         }
 
-        // The providers come first, because a variable passes as plain text while its provider is missing.
+        // The search accepts the stored values one by one, and takes the keys of config providers first. A value with a
+        // variable would pass as plain text if it were checked without its provider.
         var invalid = DynamicConfigRules.FindInvalid(
             stored.Clear(), stored.OrderByDescending(entry => ConfigVariables.IsProviderKey(entry.Key)),
             values => ErrorOf(values, []));
@@ -131,7 +132,8 @@ internal sealed class ConfigChecks(
     {
         switch (change.Operation)
         {
-            // Kafka stores the two keys of its authorizer without effect.
+            // KRaftSharp's own keys cannot be changed dynamically. The two keys of the authorizer are an exception,
+            // because Kafka accepts and stores them, although without effect.
             case ConfigOperation.Set when OwnConfigs.All.TryGet(change.Name, out _)
                 && change.Name is not (OwnConfigs.SuperUsers or OwnConfigs.AllowWithoutAcl):
                 return ConfigError.InvalidRequest(

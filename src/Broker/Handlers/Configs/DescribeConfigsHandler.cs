@@ -22,7 +22,8 @@ internal sealed class DescribeConfigsHandler(
         MetadataImage current = image();
         DescribeConfigsResponse response = new();
 
-        // Resources with equal configs share their entries. Copies would pause the node in garbage collections.
+        // All topics without configs of their own share one list of entries, and so do repeated resources. With many
+        // topics, a copy for each would cause long pauses for garbage collection.
         Dictionary<(sbyte, string?), List<DescribeConfigsResponse.DescribeConfigsResourceResult>> shared = [];
         foreach (DescribeConfigsRequest.DescribeConfigsResource resource in request.Resources)
         {

@@ -6,7 +6,9 @@ using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Broker.Handlers.Controller;
 
-/// <summary>Keeps brokers out of the voters. To Raft they look like any observer, but they can never vote.</summary>
+/// <summary>AddRaftVoter: rejects a node that is only a broker, and passes other requests to the quorum. The quorum
+/// cannot check this itself, because a broker looks like any other observer there, although it can never
+/// vote.</summary>
 internal sealed class AddVoterHandler(IQuorum quorum, Func<MetadataImage> image) : IRequestHandler
 {
     private readonly QuorumHandler _raft = new(quorum);

@@ -45,7 +45,8 @@ internal sealed class EnvelopeHandler(HandlerTable table, QuorumController contr
             return new EnvelopeResponse { ErrorCode = ErrorCode.InvalidRequest };
         }
 
-        // A request that the broker could decode and the controller cannot comes from a newer version.
+        // The broker has decoded this request before it forwarded it. If the controller cannot, the broker runs a newer
+        // release, so the error is UNSUPPORTED_VERSION.
         context.Charge(reader.DecodedBytes);
         short version = header.RequestApiVersion;
         if (body is null || table.Find(header.RequestApiKey) is not { } entry
@@ -84,7 +85,8 @@ internal sealed class EnvelopeHandler(HandlerTable table, QuorumController contr
         }
         catch (UnsupportedFieldException error)
         {
-            // Closing the connection would make the broker retry repeatedly and delay other forwarded requests.
+            // The response has a field that the request's version cannot encode. Respond with an error, because closing
+            // the connection would make the broker retry again and again, and delay its other forwarded requests.
             BrokerLogMessages.HandlerFailed(logger, entry.Key, version, error);
             return new EnvelopeResponse { ErrorCode = ErrorCode.UnknownServerError };
         }

@@ -25,7 +25,8 @@ internal sealed class TopicAutoCreator(TopicCreator creator, NodeConfig config)
         }
     }
 
-    // As in Kafka, the controller's value applies unless this broker has its own.
+    // Returns the value of the setting if this broker's configuration has one. Otherwise the request leaves it open,
+    // and the controller's value applies, as in Kafka. The cluster's own topics never use these settings.
     private int Chosen(string topic, string key) =>
         config.IsSet(key) && !TopicDefaults.OwnTopics.Contains(topic) ? config.GetInt(key) : TopicDefaults.Unset;
 }

@@ -12,7 +12,8 @@ internal sealed class AlterReplicaLogDirsHandler(LogManager logs, ReplicaManager
 {
     private const int MaxFileNameLength = 255;
 
-    // The directory of a future replica is named topic-0.0123456789abcdef0123456789abcdef-future.
+    // The length of the suffix in the name of a future replica's directory, which has the form
+    // topic-0.0123456789abcdef0123456789abcdef-future.
     private const int FutureSuffixLength = 40;
 
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)

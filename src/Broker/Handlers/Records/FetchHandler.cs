@@ -83,7 +83,7 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
         return response;
     }
 
-    // A method of its own, so that fetches without a quota do not allocate its closure.
+    // This is a separate method so that a fetch without a quota does not allocate the lambda's closure.
     private static Func<long, int> AdmissionOf(ClientQuotas quotas, RequestContext context) =>
         bytes => quotas.AdmitFetch(context, bytes);
 

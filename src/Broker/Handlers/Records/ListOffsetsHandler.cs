@@ -58,7 +58,8 @@ public sealed class ListOffsetsHandler(ReplicaManager replicas) : IRequestHandle
         return response;
     }
 
-    /// <param name="lookups">Receives the task that completes the result, if it is one of a lookup by time.</param>
+    /// <param name="lookups">Receives a task for each lookup by timestamp. That task fills in the returned result
+    /// later.</param>
     private ListOffsetsResponse.ListOffsetsPartitionResponse Respond(
         RequestContext context, ListOffsetsRequest list, string topic,
         ListOffsetsRequest.ListOffsetsPartition requested, List<Task> lookups)

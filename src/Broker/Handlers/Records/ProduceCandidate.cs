@@ -22,7 +22,8 @@ internal sealed class ProduceCandidate(
 
     public bool IsTransactional => isTransactional;
 
-    /// <summary>True if the batch has not passed schema validation at once.</summary>
+    /// <summary>True if the quick schema check did not accept the batch, so it still needs the full
+    /// validation.</summary>
     public bool NeedsValidation { get; init; }
 
     public BatchRefusal? Refusal { get; set; }

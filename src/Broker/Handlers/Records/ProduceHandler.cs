@@ -24,7 +24,8 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
     // Kafka allows this client id to write to internal topics.
     private const string AdminClientId = "__admin_client";
 
-    /// <summary>Set before the node serves. Without it, no topic validates schemas.</summary>
+    /// <summary>The schema validation, which is set before the node serves requests. If it is null, no topic validates
+    /// schemas.</summary>
     public IRecordValidation? Validation { get; set; }
 
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
@@ -38,7 +39,9 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
 
         var operation = new PendingProduce(replicas, context, produce.Acks, produce.TimeoutMs);
 
-        // Null while no batch has to wait. A batch must not overtake one of its connection that does.
+        // The batches that must wait before their append, or null while there are none. If an earlier request of this
+        // connection still has waiting batches, all batches of this request wait too, so that they cannot overtake
+        // those.
         List<ProduceCandidate>? candidates =
             isTransactional || !context.Connection.ProducesQueued.IsCompleted ? [] : null;
         List<ProduceResponse.TopicProduceResponse> results = operation.Response.Responses;
@@ -154,7 +157,8 @@ internal sealed class ProduceHandler(ReplicaManager replicas, TransactionalProdu
             if (error == ErrorCode.None
                 && replicas.Image.Mirrors.CheckWritable(partition?.TopicId ?? image!.Id, name.Topic) is { } closed)
             {
-                // The partition would refuse too, but only after the batch has added it to a transaction.
+                // A mirror or a restore has closed the topic to producers. The append would reject the batch too, but
+                // by then the verification could have added the partition to the producer's transaction.
                 (response.ErrorCode, response.ErrorMessage) = (ErrorCode.PolicyViolation, closed);
             }
             else if (partition is not null)

@@ -85,8 +85,9 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
             }
         }
 
-        // A client adds all of its partitions or none. A broker passes each error on to a producer, which would not
-        // retry OPERATION_NOT_ATTEMPTED, so there a partition that is unknown here must not fail the others.
+        // For a client, either all partitions are added or none. A broker that asks for a producer passes each error on
+        // to that producer, which would not retry OPERATION_NOT_ATTEMPTED. So in a broker's request, a partition that
+        // is unknown here must not fail the others.
         if (valid.Count == partitions.Count || (IsFromBroker(version) && valid.Count > 0))
         {
             await SendAsync(version, requested, verifiesOnly, valid, errors);

@@ -70,8 +70,9 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
         return response;
     }
 
-    /// <summary>Returns the matches; null if that is too expensive. The engine builds states as it reads, and a short
-    /// pattern can need gigabytes of them for long ids.</summary>
+    /// <summary>Returns the transactions whose ids match the pattern, or null if the matching takes too much memory or
+    /// time. The regex engine builds states as it reads, and even a short pattern can need gigabytes of them for long
+    /// ids.</summary>
     private static List<TransactionMetadata>? Select(List<TransactionMetadata> all, Regex? pattern)
     {
         if (pattern is null)

@@ -106,8 +106,9 @@ internal sealed class TxnOffsetCommitHandler(
             commit.GroupId, origin, commits, -1,
             new CommitTransaction(new ProducerStamp(commit.ProducerId, commit.ProducerEpoch), verification));
 
-        // Only the log that has given the token knows it. If that log was moved to another disk or repaired while the
-        // transaction coordinator was asked, the transaction is intact, and the producer must try again.
+        // A verification token is known only to the open log that gave it out. If that log was moved to another disk or
+        // repaired while the transaction coordinator was asked, the append fails although the transaction is intact.
+        // NOT_COORDINATOR then makes the producer try again.
         bool isReopened = failed == ErrorCode.InvalidTxnState && groups.Runtime.ReplicaOf(shard) != replica;
         return (isReopened ? ErrorCode.NotCoordinator : AppendErrors.ForClients(failed), byPartition);
     }

@@ -14,13 +14,15 @@ namespace KRaftSharp.Broker.Integrity;
 internal sealed class BackgroundScan(ScanServices services, ScanLedger ledger, long intervalMs, long bytesPerSecond)
     : IDisposable
 {
-    // The first scan waits for this time, because a broker that has just started needs its disks to catch up.
+    // The first scan waits for at least this time, or for the interval if that is shorter. A broker that has just
+    // started needs its disks to catch up with the leaders.
     private const long MinPauseMs = 60_000;
     private const long SaveIntervalMs = 10_000;
 
     private readonly SlicePacer _pacer = new(services.Time) { MaxBytesPerSecond = bytesPerSecond };
 
-    /// <summary>Completes after <see cref="Dispose"/>, when the place is saved.</summary>
+    /// <summary>Runs the scans. Completes after <see cref="Dispose"/>, once the position of an unfinished scan is
+    /// saved.</summary>
     public async Task RunAsync()
     {
         while (!_pacer.IsStopped)
@@ -38,7 +40,8 @@ internal sealed class BackgroundScan(ScanServices services, ScanLedger ledger, l
 
     private long DueInMs()
     {
-        // A start in the future comes from a wrong clock, and must not put off all scans.
+        // A scan is due at once if the last one is unfinished, or if there was none. It is also due if the last one's
+        // start lies in the future, because a time from a wrong clock must not put off all scans.
         ScanCheckpoint last = ledger.Checkpoint;
         long ageMs = services.Time.WallClockMs() - last.StartedMs;
         return last.Partition is not null || last.StartedMs == 0 || ageMs < 0 ? 0 : intervalMs - ageMs;

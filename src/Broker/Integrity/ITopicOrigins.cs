@@ -11,6 +11,7 @@ internal interface ITopicOrigins
     /// mirror's copy. The caller disposes the connection.</summary>
     (RepairSource Source, IDisposable Connection)? Open(Partition partition);
 
-    /// <summary>Stores that offsets are given up. Returns the reason why it could not, or null.</summary>
+    /// <summary>Records that the partition is about to give up these offsets. Returns the reason why that failed, or
+    /// null.</summary>
     Task<string?> NoteLossAsync(Partition partition, IEnumerable<(long First, long End)> lost);
 }

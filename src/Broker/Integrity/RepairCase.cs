@@ -14,20 +14,23 @@ internal sealed record RepairCase(
 
     public long LogEndOffset { get; init; }
 
-    /// <summary>The offset up to which the log start may move, if the oldest segments are gone and no copy has their
-    /// records.</summary>
+    /// <summary>The end offset of the oldest segments, if somebody has removed their files, or else 0. If no other copy
+    /// has their records, the repair may move the log start up to this offset.</summary>
     public long RemovedStartEnd { get; init; }
 
-    /// <summary>True if the disk has room for a new copy of the log, which may use half of its reserve.</summary>
+    /// <summary>True if the disk has room for a new copy of the log. The copy may use half of the free space that the
+    /// disk keeps in reserve.</summary>
     public bool HasRoom { get; init; }
 
-    /// <summary>The result of this attempt's rewrite, and whether its obstacle may pass by itself.</summary>
+    /// <summary>Null until this attempt has tried a rewrite. Afterwards it holds the obstacle that the rewrite has met,
+    /// if any, and whether that obstacle may go away by itself.</summary>
     public (RepairObstacle? Obstacle, bool MayPass)? Rewritten { get; init; }
 
     public ComparisonResult? Compared { get; init; }
 
-    /// <summary>True if the replica is in the ISR although it has given up its log, and does not have the committed
-    /// records back yet. A fetch from before, which was delayed in the network, can cause that.</summary>
+    /// <summary>True if the replica has truncated its log to copy it again, and is back in the ISR before it has all
+    /// committed records again. A fetch from before the truncation can cause that, if it was delayed in the
+    /// network.</summary>
     public bool HasJoinedTooEarly =>
         LogEndOffset < State.CommittedEnd && View.Isr.Contains(BrokerId) && Find(DamageKind.LostEnd) is not null;
 

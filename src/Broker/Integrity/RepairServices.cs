@@ -7,7 +7,8 @@ using KRaftSharp.Log.Directories;
 namespace KRaftSharp.Broker.Integrity;
 
 /// <summary>The parts of a broker that repairs use.</summary>
-/// <param name="WithdrawAsync">Takes an unfit replica out of the ISR at once. Returns false if it stays.</param>
+/// <param name="WithdrawAsync">Asks the controller to take a damaged replica out of the ISR at once. Returns false if
+/// the replica stays in the ISR.</param>
 /// <param name="OnStorageError">Takes a failed log directory offline. Any other error ends the node.</param>
 internal sealed record RepairServices(
     ReplicaManager Replicas, LogManager Logs, BrokerRequests Brokers, Func<Partition, Task<bool>> WithdrawAsync,

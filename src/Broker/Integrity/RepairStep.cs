@@ -12,13 +12,15 @@ internal abstract record RepairStep
     /// <summary>Compares the digests of the logs on these brokers.</summary>
     public sealed record Compare(int[] Brokers) : RepairStep;
 
-    /// <summary>Gives up the records from an offset on, which other replicas have proven intact.</summary>
+    /// <summary>Truncates the log at an offset, and fetches the records from there on again. A comparison has shown
+    /// that the brokers in <c>Intact</c> have them intact.</summary>
     public sealed record CopyAgain(long From, IReadOnlyList<int> Intact, string Reason) : RepairStep;
 
     /// <summary>Moves the log start past lost records, so that they count as deleted.</summary>
     public sealed record MoveStart(long Offset) : RepairStep;
 
-    /// <summary>Forgets a difference, because this copy is the right one.</summary>
+    /// <summary>Removes the note that this replica differs from the others, because its copy counts as the right
+    /// one.</summary>
     public sealed record Clear : RepairStep;
 
     /// <summary>Lets the replica go on fetching, without a change of its log.</summary>

@@ -8,8 +8,8 @@ namespace KRaftSharp.Broker.Integrity;
 /// for long. This type runs its short steps on that strand, and each call continues off the strand again.</summary>
 internal sealed record ReplicaInRepair(Partition Partition, RepairServices Services, SlicePacer Pacer)
 {
-    // The wait after the replica has left the ISR. When the repaired log is served again, it takes its role from this
-    // broker's metadata, which should name the new leader by then.
+    // The time to wait after the replica has left the ISR. When the repaired log is served again, it takes its role
+    // from this broker's metadata, which should name the new leader by then.
     private static readonly TimeSpan MetadataDelay = TimeSpan.FromMilliseconds(100);
 
     public int BrokerId => Services.Replicas.Options.BrokerId;

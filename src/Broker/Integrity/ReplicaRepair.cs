@@ -20,8 +20,8 @@ internal sealed class ReplicaRepair(ReplicaInRepair replica)
     private const int MaxPauseMs = 10_000;
     private const int CompareStepBytes = 8 << 20;
 
-    // After a failed attempt, the pause is at least this many times as long as its reading took, because an attempt can
-    // read whole logs on several brokers.
+    // After a failed attempt, the pause is at least this many times as long as the attempt has spent reading for
+    // comparisons. A comparison can read whole logs on several brokers.
     private const int PausePerWork = 10;
 
     private readonly ReplicaManager _replicas = replica.Services.Replicas;
@@ -54,7 +54,8 @@ internal sealed class ReplicaRepair(ReplicaInRepair replica)
         }
         catch (StorageException error)
         {
-            // The log is unchanged, or has reported its failure. The folder may just have been deleted.
+            // The error need not be passed on: either the log is unchanged, or it has reported its failure itself. The
+            // cause can be harmless, as when the partition's directory has just been deleted.
             obstacle = new($"the copy cannot be written: {error.Message}");
         }
 
@@ -82,8 +83,8 @@ internal sealed class ReplicaRepair(ReplicaInRepair replica)
             LogEndOffset = _log.LogEndOffset,
             HasRoom = replica.Partition.Space.HasRoom(SpaceUse.Upkeep),
 
-            // The start of a compacted log, or of the catalog of tiered storage, never moves past lost records. Their
-            // oldest records are still a part of the present state.
+            // The start of a compacted log, or of __remote_log_metadata, never moves past lost records. In these logs
+            // the oldest records are still a part of the present state.
             RemovedStartEnd = _log.Options.IsCompacted || _log.TopicPartition.Topic == TopicNames.RemoteLogMetadata
                 ? 0
                 : _log.RemovedStartEnd(),

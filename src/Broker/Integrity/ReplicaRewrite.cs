@@ -18,7 +18,9 @@ internal sealed class ReplicaRewrite(ReplicaInRepair replica, Action<IEnumerable
     private readonly LogRepair _repair = new(replica.Partition.Log, replica.Services.Logs);
     private readonly RepairSources _sources = new(replica.Partition, replica.Services, replica.Pacer);
 
-    /// <returns>See <see cref="RepairCase.Rewritten"/>.</returns>
+    /// <summary>Tries the rewrite once.</summary>
+    /// <returns>The obstacle, if any, and whether it may go away by itself. See
+    /// <see cref="RepairCase.Rewritten"/>.</returns>
     public async Task<(RepairObstacle?, bool)> RunAsync(bool acceptsLoss)
     {
         try
@@ -76,12 +78,15 @@ internal sealed class ReplicaRewrite(ReplicaInRepair replica, Action<IEnumerable
             () => _repair.Prepare(bytes => _partition.Space.HasRoom(SpaceUse.NewData, bytes)));
     }
 
-    /// <summary>Returns the reason why a loss could not be stored, or null.</summary>
+    /// <summary>Writes the new segments, and replaces the damaged ones with them. Returns null, unless a mirrored topic
+    /// could not record the offsets that it would give up. The result is then the reason, and the log is
+    /// unchanged.</summary>
     private async Task<string?> CopyAsync()
     {
         try
         {
-            // A loss is stored before it happens, so that no crash leaves a gap that looks like compaction.
+            // A mirrored topic records the lost offsets before the segments are replaced. Otherwise a crash in between
+            // could leave a gap in the offsets that looks like the work of compaction.
             bool isCopied = await _repair.CopyAsync(replica.Pacer);
             string? unnoted = isCopied && _repair.Lost.Any() && replica.Services.Origins is { } origins
                 ? await origins.NoteLossAsync(_partition, _repair.Lost)

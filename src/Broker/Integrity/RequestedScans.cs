@@ -32,7 +32,8 @@ internal sealed class RequestedScans(ScanServices services, ScanLedger ledger)
             _runs.Remove(entry);
             _runs.Add(entry);
 
-            // A retry shares the step of the request that it repeats.
+            // If a step of this run is still in progress, the request is a retry. It then waits for that step, and
+            // starts no second one.
             response = entry.Step = entry.IsBusy ? entry.Step! : AdvanceAsync(entry);
         }
 

@@ -40,7 +40,8 @@ internal sealed partial class ScanLedger
         switch (finding.Kind)
         {
             case FindingKind.Damaged:
-                // The log reports it, and each scan meets it again until it is repaired.
+                // The partition's log reports its damage itself, so nothing is logged here. Each scan finds the damage
+                // again until it is repaired, so each partition is counted only once.
                 Update(status =>
                     _damaged.Add(finding.Partition) ? status with { DamagedLogs = status.DamagedLogs + 1 } : status);
                 break;
@@ -99,7 +100,8 @@ internal sealed partial class ScanLedger
         }
         catch (StorageException)
         {
-            // Without the file, a scan only starts again. The logs report a disk that is full or has failed.
+            // The error is ignored, because without its checkpoint file a scan only starts from the beginning. The
+            // partitions' logs report a disk that is full or has failed.
         }
     }
 

@@ -11,7 +11,8 @@ namespace KRaftSharp.Broker.Integrity;
 internal sealed class ScanRun(
     ScanServices services, ScanLedger ledger, TopicPartition[] partitions, long firstOffset = 0)
 {
-    // Opening files takes time too, so many small logs must not pass at full speed.
+    // A step counts as at least this many bytes for the rate limit. Opening files takes time too, so the scan must not
+    // run through many small logs at full speed.
     private const int MinStepBytes = 32 << 10;
 
     private int _index;
@@ -38,7 +39,8 @@ internal sealed class ScanRun(
     /// <summary>True if files were left out that the broker still has.</summary>
     public bool HasSkipped { get; private set; }
 
-    /// <summary>Checks the next slice. Returns its cost in bytes, and completes on no strand.</summary>
+    /// <summary>Checks the next part of a log. Returns the bytes to count for the rate limit. The caller never
+    /// continues on a partition's strand.</summary>
     public async Task<int> StepAsync()
     {
         await services.OtherThread;
@@ -72,7 +74,9 @@ internal sealed class ScanRun(
         (DoneBytes, Offset) = (DoneBytes + bytes, check.Offset);
         if (check.IsDone || check.Log.IsClosed || check.Log.IsOffline)
         {
-            // A log that has moved to another disk is checked there. A repair needs no second check.
+            // If the log was closed before its check was done, as for a move to another disk, the next step checks it
+            // again from its start. If the check has already found damage, the scan goes on to the next log, because a
+            // repaired log needs no second check.
             _audit = check.IsDone && !_auditsFirst ? services.Audit(partition, IsScrubbing, Note) : null;
             (_log, Offset) = (null, 0);
             if (_audit is null && (check.IsDone || check.HasFoundDamage))
@@ -105,8 +109,8 @@ internal sealed class ScanRun(
         HasSkipped |= finding.Kind == FindingKind.Unverified;
         Findings.Add(finding);
 
-        // A finding about one replica of a comparison is not counted here. That replica's broker notes it when it is
-        // told.
+        // A finding that names a broker comes from a comparison of replicas, and is not counted in this broker's
+        // ledger. The broker with the differing replica notes the damage when the comparison tells it.
         if (finding.Broker is null)
         {
             ledger.Add(finding);

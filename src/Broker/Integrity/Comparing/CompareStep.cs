@@ -11,10 +11,11 @@ internal enum CompareStep
 
     Close = 2,
 
-    /// <summary>Tells a replica that no majority agrees with it in the range.</summary>
+    /// <summary>Tells a replica that no majority agrees with its records in the range. The replica notes that as
+    /// damage, which starts its repair.</summary>
     Doubt = 3,
 
-    /// <summary>Makes the leader forget the sender's progress, so that it cannot join the ISR by an old fetch.
-    /// </summary>
+    /// <summary>Makes the leader forget how far the sender has copied the log. The sender is about to truncate its log,
+    /// and must not join the ISR because of a fetch from before that.</summary>
     Forget = 4,
 }

@@ -20,11 +20,12 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
 
     public ComparisonResult Result { get; } = new() { IsByKey = partition.Log.Options.IsCompacted };
 
-    /// <summary>True to read each log only once. If a compacted log has too many keys for one pass, a random slice of
-    /// them is compared.</summary>
+    /// <summary>True for the background scan, which reads each log only once. If a compacted log has too many keys for
+    /// one pass, only a random subset of them, a slice, is compared.</summary>
     public bool IsScrubbing { get; init; }
 
-    /// <summary>With fewer replicas that take part, nothing is read.</summary>
+    /// <summary>The number of replicas that must take part. With fewer, the comparison ends without reading
+    /// anything.</summary>
     public int MinReplicas { get; init; } = 2;
 
     public bool IsDone => _open.Count == 0;
@@ -60,7 +61,8 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
         return reads.Select(static one => one.Result.ReadBytes).DefaultIfEmpty().Max();
     }
 
-    /// <summary>Replaces the sums by those of the widest slice of the keys that all replicas have.</summary>
+    /// <summary>If a replica had too many keys for one pass, it has sums only for smaller subsets (slices) of the keys.
+    /// The sums of all replicas are then replaced by those of the widest slice that each of them has.</summary>
     private void NarrowToSlice()
     {
         int width = _slices.Values.Select(static sums => sums.Count).DefaultIfEmpty(LogDigest.Slices).Min();
@@ -94,7 +96,8 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
         _open.Clear();
     }
 
-    /// <summary>Asks all open replicas at once, and returns the responses of those that stay open.</summary>
+    /// <summary>Sends a step to all replicas whose part in the comparison has not ended. Drops those that refuse, and
+    /// returns the responses of the others.</summary>
     private async Task<List<(int Broker, CompareResultData Result)>> SendAsync(CompareStep step, Func<CompareData> data)
     {
         int[] asked = [.. _open];

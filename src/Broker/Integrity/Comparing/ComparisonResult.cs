@@ -13,7 +13,8 @@ internal sealed class ComparisonResult
     /// not have yet.</summary>
     public bool IsBehind { get; set; }
 
-    /// <summary>Null if nothing is read.</summary>
+    /// <summary>The offsets that are compared. Null before the replicas have reported their bounds, and if there is
+    /// nothing to compare.</summary>
     public DigestRange? Range { get; set; }
 
     public SortedDictionary<int, long[]> Sums { get; } = [];

@@ -13,15 +13,17 @@ namespace KRaftSharp.Broker.Integrity.Comparing;
 
 /// <summary>The replica's side of a <see cref="Comparison"/>: it computes the digests of this broker's logs. Each
 /// request advances a digest a little, so its sender sets the pace. Thread-safe.</summary>
-/// <param name="found">Receives the findings of the segments that it scans on the way.</param>
-/// <param name="scanned">Receives the size of what it reads for scrubbing.</param>
+/// <param name="found">Receives the findings in the segments that a digest for the background scan verifies while it
+/// reads them.</param>
+/// <param name="scanned">Receives the number of bytes that were read for the background scan.</param>
 internal sealed class DigestServer(
     ReplicaManager replicas, ThreadSwitch otherThread, Action<Finding> found, Action<int> scanned) : IDisposable
 {
     private const int MaxRuns = 16;
     private const int RequestMs = 250;
 
-    // A snapshot can hold deleted files, so it must not outlive a sender that has died.
+    // A comparison without a request for this long is dropped. Its snapshot can keep deleted files open, and must not
+    // do so for ever if the sender has died.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private readonly Lock _gate = new();

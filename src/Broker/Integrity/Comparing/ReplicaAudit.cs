@@ -9,7 +9,8 @@ namespace KRaftSharp.Broker.Integrity.Comparing;
 /// <remarks>The first <see cref="Comparison"/> takes one sum from each replica. If they differ, a second one with many
 /// parts confirms the difference and finds its offsets. Each replica that no majority agrees with is then told. It
 /// notes the damage, and its repair decides by a comparison of its own.</remarks>
-/// <param name="isScrubbing">False if it must compare all keys, however often that reads the log.</param>
+/// <param name="isScrubbing">True for the background scan, which reads each log once. If false, all keys of a compacted
+/// log are compared, even if that takes several passes.</param>
 internal sealed class ReplicaAudit(DigestClient client, Partition partition, bool isScrubbing, Action<Finding> report)
 {
     private const int StepBytes = 1 << 20;

@@ -15,10 +15,12 @@ internal sealed record LivenessServices(
     /// <summary>Receives each change of the nodes whose pulses show that they run.</summary>
     public required Action<IReadOnlyCollection<int>> OnRunning { get; init; }
 
-    /// <summary>Receives the last time at which enough voters had responded to keep this node from being replaced,
-    /// or null if they cannot replace it early; and the silence timeout. Must not block.</summary>
+    /// <summary>Receives two values for the <c>LeaderLease</c>. The first is the last time at which enough voters had
+    /// heard this node to keep it from being replaced, or null if the voters cannot replace it before Kafka's timeouts.
+    /// The second is the silence timeout in milliseconds. Must not block.</summary>
     public required Action<long?, int> OnContact { get; init; }
 
-    /// <summary>Receives the sender of each pulse that leads the quorum. Must not block.</summary>
+    /// <summary>Called for each pulse whose sender leads the quorum, with that sender and its epoch. Must not
+    /// block.</summary>
     public Action<LeaderAndEpoch>? OnLeader { get; init; }
 }

@@ -56,8 +56,8 @@ internal sealed class PulseLink(IRpcChannel channel, Strand strand, TimeProvider
         _lastOwnResponse = (connectionId, time.MonotonicMs());
     }
 
-    /// <summary>Sends a pulse. It does not wait for earlier responses: the thread that reads them may be blocked.
-    /// </summary>
+    /// <summary>Sends this tick's pulse, unless the link rests or is backing off. It does not wait for the responses to
+    /// earlier pulses, because the thread that reads them may be blocked.</summary>
     /// <param name="mayRest">True to skip the pulse if the voter has confirmed in this tick that it gets this node's
     /// responses.</param>
     public void OnTick(Func<BeginQuorumEpochRequest> request, bool mayRest)

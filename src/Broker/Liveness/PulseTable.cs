@@ -20,8 +20,8 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     // connection.
     private const int WaveringTicks = 3;
 
-    // TCP doubles its pause between retries. So after an outage of the network, the last connection can resume this
-    // many times later than the first.
+    // TCP doubles its pause between retries. So after an outage of the network, the last connection can resume much
+    // later than the first. A crowd of absent brokers therefore gets this multiple of its common silence as extra time.
     private const int RetransmitFactor = 2;
 
     // A node leaves the table after 20 timeouts. Kafka's own timeouts have dealt with it long before.
@@ -79,7 +79,8 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
         entry.IsLost = true;
         if (entry.Pulse.BrokerEpoch >= 0 && CrowdOf(entry) is { IsMajority: true, Absent.Length: > 1 } crowd)
         {
-            // Most brokers do not die in the same moment, so they get the time to reconnect.
+            // Most brokers have lost their connections together. It is unlikely that they all died in the same moment,
+            // so they count as connected for a few more ticks, in which they can reconnect.
             Array.ForEach(crowd.Absent, other => other.ReconnectsUntilTick = _ticks + WaveringTicks);
         }
 
@@ -121,9 +122,9 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
            },
     ];
 
-    /// <summary>Returns the nodes that their pulses show to be running. A refused connection to such a node comes from
-    /// a firewall or a wrong address, and must not count as its death. A process that ends closes its connections to
-    /// all voters.</summary>
+    /// <summary>Returns the nodes whose pulses show that they run. If such a node refuses a connection, the cause is a
+    /// firewall or a wrong address, and the refusal must not count as its death. A process that really ends closes its
+    /// connections to all voters.</summary>
     public int[] Running(VoterSet voters) =>
     [
         .. from entry in _entries.Values
@@ -143,7 +144,8 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
     private bool HasLost(int voter, int id) =>
         voter != id && _entries.GetValueOrDefault(voter)?.Pulse.Connected.Contains(id) != true;
 
-    // All brokers are gone together. That may be a firewall, and no broker could take over anyway.
+    // True if this broker and all other brokers went absent together. The cause may be a firewall, and no broker could
+    // take over anyway, so the broker still counts as running.
     private bool IsLostWithAllOthers(Entry entry) =>
         entry.Pulse.BrokerEpoch >= 0 && CrowdOf(entry) is { Present: 0, Absent.Length: > 1 };
 
@@ -185,10 +187,12 @@ internal sealed class PulseTable(int nodeId, SilenceTimeout timeout)
         /// <summary>True if the connections have closed since the pulse.</summary>
         public bool IsLost { get; set; }
 
-        /// <summary>The last tick at which closed connections are explained by a reset that hit most brokers.</summary>
+        /// <summary>Set when most brokers have lost their connections together. Up to this tick, the node still counts
+        /// as connected.</summary>
         public long ReconnectsUntilTick { get; set; } = -1;
 
-        /// <summary>The last tick at which the silence is explained by a gap that hit most brokers.</summary>
+        /// <summary>Set when most brokers have gone absent together. Up to this tick, the node's silence is reported as
+        /// one of many, which points to the network.</summary>
         public long InCrowdUntilTick { get; set; } = -1;
     }
 }

@@ -25,7 +25,8 @@ internal sealed class SilenceTimeout(int configuredMs)
         Math.Max(configuredMs, PauseFactor * _peakPauseMs) + (DelayFactor * Math.Max(0, _meanDelayMs - NormalDelayMs)),
         int.MaxValue);
 
-    /// <param name="delayMs">The lateness of the tick. It is capped, because a single stop is no overload.</param>
+    /// <param name="delayMs">The time by which the tick ran late. It is capped, because one long pause of the process
+    /// does not show an overload.</param>
     /// <param name="pauseMs">The recent or expected pause for garbage collection.</param>
     public void OnTick(long delayMs, long pauseMs)
     {

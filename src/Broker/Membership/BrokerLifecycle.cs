@@ -98,7 +98,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         _ => _isCaughtUp ? 2 : 1,
     };
 
-    /// <summary>Completes with <see cref="Unfenced"/>, but stays pending if the start fails or is stopped.</summary>
+    /// <summary>Completes at the same time as <see cref="Unfenced"/>. Unlike that task, it stays pending if the start
+    /// fails or is stopped.</summary>
     public Task MayServe => _mayServe.Task;
 
     /// <summary>Completes when the metadata shows this broker unfenced.</summary>
@@ -147,7 +148,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         return _shutDown.Task;
     }
 
-    /// <summary>Stops the heartbeats and fails the start with the error, or the node if it has started.</summary>
+    /// <summary>Stops the heartbeats. If the broker is still starting, its start fails with the error. Otherwise the
+    /// error is fatal for the node.</summary>
     public void Abort(Exception error) => _strand.Post(() =>
     {
         _phase = Phase.Ended;
@@ -222,17 +224,18 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         }
         else
         {
-            // A heartbeat times out after half of the session, and the next one uses a new connection. After a short
-            // outage of the network, that is faster than TCP's next retry, which may come after the session has ended.
-            // It also renews the session at a busy controller, which notes a heartbeat long before it responds.
+            // A heartbeat times out after half of the session timeout, and the next one uses a new connection. After a
+            // short outage of the network, that is faster than TCP's next retry, which may come after the session has
+            // ended. The second heartbeat also renews the session at a busy controller, which notes a heartbeat long
+            // before it responds.
             _sentMs = _time.MonotonicMs();
             _controller.Send(Heartbeat(), BrokerHeartbeatRequest.HighestVersion, _timeout / 2,
                 response => _strand.Post(() => OnHeartbeat(response)));
         }
     }
 
-    // The announcement waits until the broker has caught up with the metadata, because only then is it sure to know the
-    // voters.
+    // Calls Announce once for each broker epoch. That waits until the broker has caught up with the metadata, because
+    // only then is it sure to know the voters.
     private void AnnounceOnce()
     {
         if (Announce is not null && _phase == Phase.CatchingUp && _metadataOffset >= _epoch
@@ -397,7 +400,8 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
         }
     }
 
-    // The session runs from the arrival of a heartbeat, so a late response must not delay the next one.
+    // Returns the time until the next heartbeat, counted from the sending of the last one. The controller counts the
+    // session from the arrival of a heartbeat, so a late response must not delay the next one.
     private TimeSpan RestOfInterval() =>
         TimeSpan.FromMilliseconds(Math.Max(0, _interval.TotalMilliseconds - (_time.MonotonicMs() - _sentMs)));
 

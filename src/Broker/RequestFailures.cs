@@ -25,7 +25,8 @@ internal static class RequestFailures
 
     /// <summary>Reports the result of a request to the active controller.</summary>
     /// <param name="work">The name of the request for an operator, such as "heartbeat".</param>
-    /// <param name="patienceMs">Null for the patience of the result.</param>
+    /// <param name="patienceMs">The time for which the request must keep failing before the health condition counts.
+    /// Null uses the default for this result.</param>
     public static void ReportControllerRequest(
         this ConditionBoard conditions, string work, Enum result, long? patienceMs = null)
     {
@@ -37,7 +38,8 @@ internal static class RequestFailures
     /// <param name="statement">The start of the cause, such as "The heartbeat fails".</param>
     public static ConditionCause CauseOf(string statement, Enum result, string? message = null)
     {
-        // The channel to the controller repeats this error until the deadline, and then keeps only the status.
+        // A failed request with the status Ok has got NOT_CONTROLLER. The channel to the controller retries after that
+        // error until the deadline, and then returns only the status of the last attempt.
         result = result is RpcStatus.Ok ? ErrorCode.NotController : result;
         string text = result is ErrorCode error
             ? $"{statement} with {ErrorCodes.KafkaName(error)}{(message is null ? "" : $": {message}")}"

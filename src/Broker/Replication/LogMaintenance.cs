@@ -115,8 +115,8 @@ internal sealed class LogMaintenance : IDisposable
         }
     }
 
-    // A producer's age comes from the timestamps of its records. So this also forgets an active producer that writes
-    // old timestamps, which is why it runs rarely, and not with the retention.
+    // A producer's age comes from the timestamps of its records. So this job also forgets an active producer that
+    // writes old timestamps. For that reason it has its own long interval, and does not run with the retention.
     private void ExpireProducers() => OnEach(log => log.RemoveExpiredProducers(_services.Time.ExpiryClockMs()));
 
     private void Flush() => OnEach(log =>

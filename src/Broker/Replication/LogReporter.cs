@@ -162,7 +162,8 @@ internal sealed class LogReporter : IDisposable
         };
         _services.Controller(request, AssignReplicasToDirsRequest.HighestVersion, s_timeout, result =>
         {
-            result.Dispose(); // The next repetition makes up for a failure.
+            // A failed request needs no retry, because the timer repeats the reports until there is a leader.
+            result.Dispose();
             _strand.Post(() =>
             {
                 _isRequestPending = false;

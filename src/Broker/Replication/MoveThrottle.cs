@@ -10,8 +10,8 @@ internal sealed class MoveThrottle(TimeProvider time, Func<double> bytesPerSecon
 {
     public const int SliceBytes = 1024 * 1024;
 
-    // A waiting move reads the setting again after this time. Unused credit is capped at the bytes of this time.
-    // Without any credit, each late timer would lower the rate.
+    // A waiting move reads the configured rate again after this time. Unused credit is capped at the bytes that the
+    // rate allows in this time. If no credit were kept, each timer that fires late would lower the rate.
     private const double CheckSeconds = 0.2;
     private const double MinWaitSeconds = 0.001;
 

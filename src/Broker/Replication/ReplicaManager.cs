@@ -148,7 +148,9 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     public async Task ShutdownAsync()
     {
         var closed = new TaskCompletionSource();
-        _strand.PostFlushing(() => // The shutdown continues in this callback.
+
+        // The code that awaits this callback continues inside it, and flushes files. So post a callback that may flush.
+        _strand.PostFlushing(() =>
         {
             _isClosed = true;
             _services.Flushes.Close();
@@ -270,7 +272,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         }
         else if (key.Name is null && entry.KnownName is { } known)
         {
-            // The name can belong to a new topic now (KIP-516).
+            // The session has known this topic id, but the topic has been deleted. If a new topic with the same name
+            // has a replica here, the client gets INCONSISTENT_TOPIC_ID (KIP-516).
             entry.LookupError = Get(new TopicPartition(known, key.Partition)) is null
                 ? MissingPartitionError(known, key.Partition)
                 : ErrorCode.InconsistentTopicId;

@@ -45,7 +45,8 @@ internal sealed class ReplicaMove(
             {
                 int lastBytes = await CatchUpAsync(future);
 
-                // Not the size of the copy: it lacks the batches that the source still has below its log start.
+                // Measure the source's growth from its own size. The size of the copy would not do, because the copy
+                // lacks the batches that the source still has below its log start.
                 caughtUpAtBytes = _source.SizeBytes;
                 await moves.Throttle.WaitOutAsync(pacer, lastBytes);
                 await future.FlushAsync();
@@ -146,7 +147,9 @@ internal sealed class ReplicaMove(
         if (read.Error is ErrorCode.OffsetOutOfRange or ErrorCode.OffsetMovedToTieredStorage
             && future.LogEndOffset < _source.LocalStartOffset)
         {
-            return 1; // the start has just moved, and the next slice begins there
+            // The source's log start has just moved past the copy's end. Return a size above 0, so that the caller goes
+            // on, and the next slice restarts the copy there.
+            return 1;
         }
 
         if (read.Error != ErrorCode.None || read.Records.IsEmpty)

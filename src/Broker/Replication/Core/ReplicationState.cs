@@ -27,7 +27,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
     public PartitionRole Role { get; private set; }
 
-    /// <summary>-1 when the partition has no leader.</summary>
+    /// <summary>The leader's broker id, or -1 when the partition has no leader.</summary>
     public int LeaderId { get; private set; } = -1;
 
     public int LeaderEpoch { get; private set; } = -1;

@@ -11,8 +11,8 @@ internal sealed class BacklogPace(FetchPriority priority) : IFetchPace
     private const int TimeShares = 8;
     private const int MaxPauseMs = 10_000;
 
-    // A response cannot be interrupted, so its size decides how far the ISR falls behind. The limit starts
-    // here, and doubles while the ISR keeps up.
+    // A response cannot be interrupted, so its size decides how far the in-sync replicas fall behind while it uses the
+    // link. The size limit of a response starts at this value, and doubles while those replicas keep up.
     private const int ContestedBytes = 1024 * 1024;
 
     private long _maxBytes = ContestedBytes;

@@ -5,8 +5,8 @@ using KRaftSharp.Quorum.Transport;
 namespace KRaftSharp.Broker.Replication.Fetching;
 
 /// <summary>Reports the failures of one fetcher as the health code replication-failing, and clears them when the
-/// fetcher succeeds. It keeps a leader that cannot be reached apart from a single partition that fails. On the
-/// fetcher's strand.</summary>
+/// fetcher succeeds. A leader that cannot be reached and a single partition that fails are reported separately. Runs on
+/// the fetcher's strand.</summary>
 internal sealed class FetchFailures(ConditionBoard conditions, int leaderId, Func<bool> isDisposed)
 {
     private const string Title = "A follower cannot copy from its leader";

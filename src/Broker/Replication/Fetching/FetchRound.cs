@@ -28,7 +28,7 @@ internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response)
     {
         if (_steps.Exists(static step => step.MayFlush))
         {
-            // One thread for all of them. Otherwise each partition would take its own from the pool.
+            // Run all steps on one other thread. Otherwise each partition would take a thread of its own from the pool.
             offload(RunSteps);
         }
         else

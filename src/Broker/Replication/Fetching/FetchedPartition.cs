@@ -18,7 +18,8 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// a response that is still on its way must not be applied. Any thread.</summary>
     public bool IsAbandoned => IsRemoved || Fetcher?.IsDisposed == true;
 
-    /// <summary>False for a replica that catches up. It gets another fetcher when that changes.</summary>
+    /// <summary>False for a replica that is still catching up. When it has caught up, it moves to a fetcher for in-sync
+    /// replicas.</summary>
     public bool IsInSync { get; init; }
 
     /// <summary>True when the leader's session has this partition with the last sent values.</summary>
@@ -69,7 +70,10 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
         int lastEpoch = offset < partition.Log.LogEndOffset
             ? partition.Log.Epochs.EpochOf(offset - 1)
             : partition.Log.LatestEpoch;
-        long logStart = partition.Log.DurableStartOffset; // The leader takes it to confirm a deletion.
+
+        // The leader takes the reported log start as the confirmation of a DeleteRecords request. So report only a log
+        // start that is on the disk.
+        long logStart = partition.Log.DurableStartOffset;
         if (IsInSession && offset == SentOffset && lastEpoch == SentLastEpoch && logStart == SentLogStart)
         {
             return false;

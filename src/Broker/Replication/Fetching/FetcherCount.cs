@@ -6,7 +6,8 @@ internal readonly record struct FetcherCount(int Quiet, int Busy)
 {
     private const int CoresPerFetcher = 4;
 
-    // With each further fetcher, fewer appends share a response, which costs both nodes CPU time.
+    // The number is limited, because with each further fetcher fewer appends share a response, which costs both nodes
+    // CPU time.
     public const int MaxPerLeader = 8;
 
     // Beside each fetcher, a second one can run for replicas that catch up, and both can hold a response. All responses

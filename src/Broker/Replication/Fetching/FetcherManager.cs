@@ -58,8 +58,10 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
         }
     });
 
-    /// <summary>Replaces the fetchers of a leader, because one waits for a replica whose disk hangs.</summary>
-    /// <remarks>Each partition joins its new fetcher from its own strand, so those that hang stay out.</remarks>
+    /// <summary>Replaces all fetchers of a leader, because one of them is waiting for a replica whose disk
+    /// hangs.</summary>
+    /// <remarks>Each partition joins its new fetcher from its own strand. So a partition whose strand is blocked by the
+    /// disk stays out, and cannot hold up the new fetcher.</remarks>
     public void Replace(int leaderId) => _strand.Post(() =>
     {
         foreach (var key in _fetchers.Keys.Where(key => key.Leader == leaderId).ToArray())
@@ -73,8 +75,8 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
         followed.ForEach(static partition => partition.RefreshFetching());
     });
 
-    /// <summary>Applies the current numbers. They change with num.replica.fetchers (KIP-226), and with the size of the
-    /// cluster.</summary>
+    /// <summary>Sets the number of fetchers for each leader. It changes with num.replica.fetchers (KIP-226), and with
+    /// the size of the cluster.</summary>
     public void Resize(FetcherCount count) => _strand.Post(() =>
     {
         if (count != _count)

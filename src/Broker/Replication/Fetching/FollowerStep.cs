@@ -35,8 +35,9 @@ internal sealed class FollowerStep(
     public string? Refusal { get; private set; }
 
     /// <summary>True if the step may wait for the disk, and so must not run on a socket thread. That is so if it
-    /// truncates or empties the log, or if its records may replace lost ones, which changes the note about the damage.
-    /// It is also so for a replica that catches up, because the operating system makes fast writers wait.</summary>
+    /// truncates or empties the log, or if its records may replace lost ones, which changes the file that lists the
+    /// log's damage. It is also so for a replica that catches up, because the operating system makes fast writers
+    /// wait.</summary>
     public bool MayFlush => HasDiverged || StartsInBatch || HasUnprovenEnd || fetched.MustStartEmpty
         || (data.Records is { Length: > 0 } && (!fetched.IsInSync || fetched.Partition.Log.Damage.Count > 0));
 
@@ -165,7 +166,8 @@ internal sealed class FollowerStep(
         {
             if (StartsInBatch && log.LogStartOffset < log.LogEndOffset)
             {
-                // The logs diverged below the leader's log start, so all of these records are deleted.
+                // The leader's first batch begins before the end of this log, so the logs have diverged below the
+                // leader's log start. All local records lie below that start, so empty the log.
                 log.TruncateFullyAndStartAt(log.LogEndOffset);
             }
 

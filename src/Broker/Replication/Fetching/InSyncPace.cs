@@ -34,7 +34,8 @@ internal sealed class InSyncPace(FetchPriority priority) : IFetchPace
     {
         if (nowMs - _behindSinceMs > RemeasureMs)
         {
-            // The pauses of the backlog have not helped, so the route may have become longer.
+            // The fetchers of the backlog have been pausing for ten seconds, and this fetcher still seems to be behind.
+            // The route to the leader may have become slower, so measure the round trip again.
             (_roundTripMs, _behindSinceMs) = (MaxRoundTripMs, nowMs);
         }
 

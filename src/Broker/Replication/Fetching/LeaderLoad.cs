@@ -7,15 +7,16 @@ namespace KRaftSharp.Broker.Replication.Fetching;
 /// <param name="changed">Called after <see cref="IsBusy"/> has changed.</param>
 internal sealed class LeaderLoad(Action changed)
 {
-    // Work is counted in bytes. An append costs about as much as this number of them.
+    // The work of a fetcher is counted in bytes. One append costs about as much as copying this number of bytes.
     private const long AppendCost = 16 * 1024;
     private const long BusyWork = 500 * AppendCost;
     private const int BusyPeriodMs = 1000;
     private const int QuietPeriodMs = 30_000;
     private const long QuietWork = BusyWork / 5 * (QuietPeriodMs / BusyPeriodMs);
 
-    // A backlog fills any link, and more connections would only take that link from others. It counts from about
-    // 200 MB/s on, where a core can be the limit.
+    // The work of a fetcher that copies old records is divided by this number. Such a fetcher fills any link, and more
+    // connections would only take bandwidth from other traffic. So it makes a leader busy only from about 200 MB/s on,
+    // where one core can be the limit.
     private const int BacklogDiscount = 25;
 
     private readonly Lock _lock = new();
@@ -31,7 +32,8 @@ internal sealed class LeaderLoad(Action changed)
         bool hasChanged;
         lock (_lock)
         {
-            // More fetchers help only if partitions share a response.
+            // More fetchers help only if several partitions share a response. So while the leader is quiet, a response
+            // with the records of a single partition does not count.
             if (_isBusy || size.Partitions > 1)
             {
                 _work += (size.Bytes + (size.Partitions * AppendCost)) / (isInSync ? 1 : BacklogDiscount);
@@ -42,7 +44,8 @@ internal sealed class LeaderLoad(Action changed)
                 return;
             }
 
-            // On a slow link, one large response can end long after the period.
+            // On a slow link, one large response can end long after the period. So divide the work by the time that has
+            // really passed.
             long periodMs = _isBusy ? QuietPeriodMs : BusyPeriodMs;
             double periods = 1 + (((double)nowMs - _periodEndMs) / periodMs);
             bool isBusy = _work / periods >= (_isBusy ? QuietWork : BusyWork);

@@ -41,7 +41,8 @@ internal sealed class ReplicaFetcher : IDisposable
     private bool _isBackingOff;
     private bool _lastRequestFailed;
 
-    // True if this fetcher has closed the connection under its own request, so that the request's failure is no error.
+    // True if this fetcher has closed the connection while its own request was in flight. The failure of that request
+    // is then no error.
     private bool _isAbandoned;
     private bool _isClosed;
     private volatile bool _isDisposed;
@@ -91,7 +92,8 @@ internal sealed class ReplicaFetcher : IDisposable
         Drop((partition.TopicId, partition.TopicPartition.Partition));
         if (_partitions.Count == 0)
         {
-            // The leader may never respond, and the next partition must not wait for that.
+            // The fetcher has no partition left, so end its request. The leader may never respond, and a partition that
+            // is added later must not wait for that response.
             _isAbandoned = _isBusy;
             _pace.OnStopped();
             _failures.ClearLeader();
@@ -111,7 +113,10 @@ internal sealed class ReplicaFetcher : IDisposable
     public void Dispose()
     {
         _isDisposed = true;
-        _services.Priority.Remove(_pace); // The strand may be blocked by a disk that hangs.
+
+        // Do this outside the strand, which may be blocked by a disk that hangs. The fetchers that copy old records
+        // would otherwise keep pausing for this one.
+        _services.Priority.Remove(_pace);
         _strand.Post(() =>
         {
             _isClosed = true;
@@ -343,7 +348,9 @@ internal sealed class ReplicaFetcher : IDisposable
                 round.Add(new FollowerStep(fetched, data, round, _services.Logger));
                 break;
             case ErrorCode.OffsetOutOfRange:
-                _failures.Failed(fetched, data.ErrorCode, null); // It lasts if the lookups fail.
+                // Report the error although the lookup usually resolves it. If the lookups keep failing, the report
+                // stays, and shows in the node's health.
+                _failures.Failed(fetched, data.ErrorCode, null);
                 Pause(fetched);
                 new RangeLookup(fetched, _channel!, _services, Resume).Start();
                 break;

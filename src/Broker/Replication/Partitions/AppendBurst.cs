@@ -52,7 +52,8 @@ internal sealed class AppendBurst
         return _appends.Count > 0;
     }
 
-    /// <summary>Writes the collected appends. Returns a scope that outlasts <see cref="Finish"/>.</summary>
+    /// <summary>Writes the collected appends to the log in one call. Returns a new scope of the last append's wake
+    /// list, which stays open after <see cref="Finish"/> has disposed the scopes of the appends.</summary>
     public WakeScope Write(PartitionLog log, int leaderEpoch)
     {
         int count = _appends.Count;

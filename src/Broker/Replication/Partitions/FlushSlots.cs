@@ -18,7 +18,8 @@ internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? o
 {
     public const int MinCount = 8;
 
-    // A shared flush that was this slow may have waited for other data, so the logs flush alone for a while.
+    // A shared flush that was this slow may have waited for unrelated data on the same disk. Each log then flushes by
+    // itself for a while.
     private const long SlowShareMs = 250;
     private const long SharePauseMs = 10_000;
 
@@ -72,7 +73,8 @@ internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? o
 
         if (!slots.IsSharing && slots.Sharers.Count > 0)
         {
-            // The other partitions of the same request join while the work moves to another thread.
+            // The shared flush starts on another thread. While it moves there, the other partitions of the same produce
+            // request have time to join it.
             slots.IsSharing = true;
             (offload ?? (static work => work()))(() => _strand.Post(() => ShareAsync(slots).OwnedBy(onError)));
         }

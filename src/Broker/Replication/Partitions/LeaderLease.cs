@@ -106,7 +106,8 @@ internal sealed class LeaderLease
 
     /// <summary>The state of the contact with the voters. It has lapsed when the last contact is older than the
     /// timeout.</summary>
-    /// <param name="CutAtMs">The last contact before the latest lapse.</param>
+    /// <param name="CutAtMs">The time of the last contact before the latest lapse, which is about when the network
+    /// partition began.</param>
     private sealed record Term(long ContactMs, int TimeoutMs, long CutAtMs, long DoubtUntilMs)
     {
         public bool HasLapsed(long nowMs) => nowMs - ContactMs > TimeoutMs;

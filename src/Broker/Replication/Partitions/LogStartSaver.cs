@@ -11,7 +11,8 @@ internal sealed class LogStartSaver(LogManager logs, Action<Exception> onStorage
 {
     private readonly Strand _strand = new() { OnFatalError = onStorageError };
 
-    // Has a key for each directory that is being written.
+    // The callbacks that wait for the next write, by directory. A directory has an entry, even an empty one, as long as
+    // its file is being written.
     private readonly Dictionary<string, List<Action>> _waiting = [];
 
     /// <summary>Calls back on any thread, with true if the replica's present log start is on its disk.</summary>

@@ -14,7 +14,7 @@ public sealed partial class Partition
     {
         if (Fitness.IsHanging && !View.IsLeader)
         {
-            // The strand would reject it too, but only when the disk is back.
+            // The partition's strand would reject this append too, but it is blocked until the disk works again.
             append.Operation.CompleteAppend(append, Reject(append, ErrorCode.NotLeaderOrFollower), wakes);
             return;
         }
@@ -28,7 +28,9 @@ public sealed partial class Partition
     {
         if (append.IsCompleted)
         {
-            return ErrorCode.RequestTimedOut; // The request's bytes may be gone.
+            // The append has timed out in the queue. Its request may already have released the buffer with the records,
+            // so they must not be read.
+            return ErrorCode.RequestTimedOut;
         }
 
         LeaderAppend write = append.ToLeaderAppend();

@@ -6,10 +6,10 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-// The flushes for flush.messages. A record counts for an acknowledgement only when it is flushed, so the high watermark
-// stops at FlushLimit meanwhile. Appends and replication continue during a flush, and all of them share the next one
-// (group commit). An extra journal with direct writes was 1.4 times as fast in a benchmark in C, but it would write all
-// records twice.
+// The flushes for flush.messages. A record may be acknowledged only when it is flushed, so the high watermark stops at
+// FlushLimit until then. Appends and replication continue during a flush, and all records that arrive meanwhile share
+// the next flush (group commit). An extra journal with direct writes was 1.4 times as fast in a benchmark in C, but it
+// would write all records twice.
 public sealed partial class Partition : IFlushWaiter
 {
     private AckQueue? _leaderAcks; // appends with acks=1

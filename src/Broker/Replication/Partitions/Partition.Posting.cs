@@ -24,7 +24,8 @@ public sealed partial class Partition
         return done.Task;
     }
 
-    /// <summary>Stores the result of a repair's step, and starts or stops the fetching with it.</summary>
+    /// <summary>Changes the state of this replica's repair, and then starts or stops the fetching as the new state
+    /// demands.</summary>
     internal void ChangeRepair(Func<RepairState, RepairState> change, Action? changed = null) => _strand.Post(() =>
     {
         Fitness.SetRepair(change(Fitness.Repair), _state);
@@ -57,16 +58,19 @@ public sealed partial class Partition
         }
     }
 
-    /// <summary>Lets the followers learn of a new log start soon. Runs on the strand.</summary>
+    /// <summary>Makes the followers' fetches return early, so that the followers learn of a new log start soon. Runs on
+    /// the strand.</summary>
     internal void ShortenPolls() => _followerGates.ShortenPolls(_services.NowMs);
 
-    // The strand was busy, maybe in a write that hangs. The other partitions of the fetch have not waited for it.
+    // Handles a follower's progress that had to be queued, because the strand was busy, maybe in a write that hangs.
+    // The fetch has not waited for this partition, and may have closed its wake scope already. So open a new one.
     private void OnFetchedLate(FollowerUpdate update)
     {
         using WakeScope wakes = _services.OpenWakes();
         OnFetched(update with { Wakes = wakes });
     }
 
-    // A method of its own, so that appends do not allocate its closure.
+    // This is a separate method so that the caller does not allocate the closure for an ordinary append, which does not
+    // need it.
     private void PostFlushing(IFollowerStep step) => PostFlushing(() => step.Run(_state));
 }

@@ -14,7 +14,8 @@ public sealed partial class Partition
     /// <inheritdoc cref="Protocol.Scheduling.Strand.RunningCallback"/>
     internal int? RunningCallback => _strand.RunningCallback;
 
-    /// <summary>The number of the flush that acknowledgements wait for, or null.</summary>
+    /// <summary>A number that identifies the flush that is running now, or null if there is none. If the disk monitor
+    /// keeps seeing the same number, that flush hangs.</summary>
     internal int? RunningFlush => _flushSteps is var steps && (steps & 1) == 1 ? steps : null;
 
     /// <summary>True if this replica has offered to give up its leadership. The next leader may lack the records that

@@ -20,8 +20,9 @@ public sealed partial class Partition
 
     private void SignalFollowers(WakeScope wakes)
     {
-        // A signal ends all subscriptions, so that closed sessions leave none behind. An open session subscribes again
-        // when it finds the change, which must therefore be added after the exchange.
+        // A signal ends all subscriptions, so that a closed fetch session leaves none behind. An open session
+        // subscribes again when it finds this partition among the recent changes. So add the change after the exchange,
+        // or the exchange could erase that new subscription.
         ulong slots = Interlocked.Exchange(ref _subscribedSlots, 0);
         _followerGates.AddChange(Log);
         _followerGates.Signal(slots, wakes);

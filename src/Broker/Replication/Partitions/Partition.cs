@@ -87,7 +87,9 @@ public sealed partial class Partition
 
     internal void Configure(LogOptions options, int minIsr)
     {
-        Action<Action> post = Log.Options.FlushMessages == 1 ? PostFlushing : Inspect; // for the FlushMarker
+        // If flush.messages was 1 until now, the new options may remove the log's FlushMarker file, which flushes its
+        // directory.
+        Action<Action> post = Log.Options.FlushMessages == 1 ? PostFlushing : Inspect;
         post(() =>
         {
             Log.UpdateOptions(options);
@@ -353,7 +355,9 @@ public sealed partial class Partition
         }
     }
 
-    private void OnCheckReplicas(long postedMs) // lag ends at the post, because later fetches are still queued
+    // The lag of the followers is measured at the time when this check was posted. If the strand was busy, their later
+    // fetches are still queued behind the check, and must not count as missing.
+    private void OnCheckReplicas(long postedMs)
     {
         if (_state.Role != PartitionRole.Leader)
         {
@@ -394,7 +398,9 @@ public sealed partial class Partition
         HighWatermarkGate.Signal(wakes);
         if (_services.Options.HasRackAwareReads)
         {
-            SignalFollowers(wakes); // Their consumers wait for the high watermark too.
+            // With rack-aware reads, consumers also read from followers, and wait there for the new high watermark. So
+            // pass it to the followers at once.
+            SignalFollowers(wakes);
         }
 
         foreach (IPartitionObserver observer in Observers)

@@ -76,9 +76,9 @@ internal sealed class PartitionServices
     /// gate.</summary>
     public FollowerGate FollowerGate(int brokerId) => _followers.GetOrAdd(brokerId, static _ => new FollowerGate());
 
-    /// <summary>Shortens the polls of the followers that have just joined the ISR. Such a follower moves the partition
-    /// to its fetcher for in-sync replicas. That fetcher's parked request does not name the partition, so it has to
-    /// return soon.</summary>
+    /// <summary>Makes the fetches of followers that have just joined the ISR return early. Such a follower moves the
+    /// partition to its fetcher for in-sync replicas. That fetcher's parked request does not name the partition, so it
+    /// has to return soon.</summary>
     public void ShortenJoinersPolls(ReplicaView before, ReplicaView now)
     {
         foreach (int id in before.IsLeader && now.IsLeader ? now.Isr.Except(before.Isr) : [])

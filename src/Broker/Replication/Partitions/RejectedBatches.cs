@@ -12,7 +12,8 @@ internal sealed class RejectedBatches
 {
     private const int MaxCount = 10_000;
 
-    // The default of delivery.timeout.ms: no batch that was in flight beside a rejected one comes later.
+    // A rejection is remembered for the default of delivery.timeout.ms. A batch that was in flight together with the
+    // rejected one does not arrive later than that.
     private const long KeepMs = 120_000;
 
     private readonly Lock _lock = new();
@@ -44,8 +45,10 @@ internal sealed class RejectedBatches
         }
     }
 
-    /// <summary>Returns true if a batch must wait for a rejected one. On the partition's strand.</summary>
-    /// <remarks>The rejected batch itself passes, and is forgotten.</remarks>
+    /// <summary>Returns true if a batch would overtake an earlier batch of its producer that was rejected and has not
+    /// come again. On the partition's strand.</summary>
+    /// <remarks>For the retry of the rejected batch itself, this method returns false, and forgets the
+    /// rejection.</remarks>
     public bool Overtakes(Partition partition, ReadOnlySpan<byte> records, long nowMs)
     {
         if (nowMs >= Volatile.Read(ref _lastEndMs) || !HasSequence(records, out RecordBatchView batch)

@@ -21,14 +21,15 @@ internal sealed record RepairState
     /// <summary>The damage before the last attempt.</summary>
     public IReadOnlyList<DamagedRange> Tried { get; init; } = [];
 
-    /// <summary>The offsets that an accepted loss would give up, if no copy of them exists.</summary>
+    /// <summary>The ranges of offsets that the replica would give up if an operator accepted the loss, because the
+    /// repair has found no copy of them. Null if that is not the case.</summary>
     public IReadOnlyList<(long First, long End)>? Unavailable { get; init; }
 
     /// <summary>The high watermark at the time when the replica gave up its log to copy it again. Until the new log
     /// reaches this offset, the replica must not be in the ISR.</summary>
     public long CommittedEnd { get; init; }
 
-    /// <summary>The pause after the last attempt, or 0 if that has met no obstacle.</summary>
+    /// <summary>The pause after the last attempt, or 0 if that attempt has met no obstacle.</summary>
     public int PauseMs { get; init; }
 
     public long NextAttemptMs { get; init; } = long.MinValue;

@@ -38,14 +38,17 @@ internal sealed class ReplicaFitness(Partition partition)
 
     private int BrokerId => partition.Services.Options.BrokerId;
 
-    /// <summary>On the partition's strand.</summary>
+    /// <summary>Replaces the state of the repair, and starts or stops the fetching to match it. On the partition's
+    /// strand.</summary>
     public void SetRepair(RepairState repair, ReplicationState state)
     {
         _repair = repair;
         SteerFetching(state);
     }
 
-    /// <summary>Returns the replicas that may lead in place of one that can write.</summary>
+    /// <summary>Returns the replicas that may take over from this one, for a cause that does not block its writes. For
+    /// a leader whose damaged records another broker has sent, that is this broker alone. Otherwise it is all other
+    /// members of the ISR.</summary>
     public List<int> Successors(ReplicaView view) =>
         view.IsLeader && _repair.Holder is { } holder ? [holder] : [.. view.Isr.Where(id => id != BrokerId)];
 
@@ -84,7 +87,8 @@ internal sealed class ReplicaFitness(Partition partition)
     }
 
     /// <summary>Starts or stops the fetching of a follower. On the partition's strand.</summary>
-    /// <param name="restarts">True if it needs a fetcher anew, even if it was fetching.</param>
+    /// <param name="restarts">True to pass the partition to a fetcher again even if it is already fetching, as after a
+    /// change of the leader.</param>
     public void SteerFetching(ReplicationState state, bool restarts = false)
     {
         bool isInSync = state.Isr.Contains(BrokerId);
@@ -107,7 +111,8 @@ internal sealed class ReplicaFitness(Partition partition)
 
     /// <summary>Moves a follower that has reached the high watermark to the fetchers of the ISR. On the strand.
     /// </summary>
-    /// <remarks>From its next fetch on, the leader lets producers wait for it, so that it can join.</remarks>
+    /// <remarks>From the follower's next fetch on, the leader makes producers wait for it, so that it can join the ISR.
+    /// Its fetches must then no longer share a request with old records.</remarks>
     public void OnCaughtUp(ReplicationState state)
     {
         if (_isFetching)

@@ -42,7 +42,8 @@ internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
             ? log.RemovedTo
             : null;
 
-    /// <summary>Tests if the leader has removed something that a record of this follower may need.</summary>
+    /// <summary>Returns true if the leader may have removed a tombstone or a marker that this follower has not copied,
+    /// although the follower has records that it applies to.</summary>
     /// <param name="removedTo">Null if the leader has sent no offset.</param>
     public bool HasMissed(long? removedTo, ReadOnlySpan<byte> records, long highWatermark)
     {
@@ -67,8 +68,8 @@ internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
             && (removedTo > _log.RemovedTo || (partition.View.LeaderId != _lastLeaderId && _log.AwaitsMarker()));
     }
 
-    /// <summary>Notes from which state of the leader the next records come. On the strand, before their append.
-    /// </summary>
+    /// <summary>Notes which leader sends the next records, and how far that leader has removed tombstones and markers.
+    /// Call it on the strand, before the records are appended.</summary>
     public void OnCopying(long? removedTo, ReadOnlySpan<byte> records, long stableOffset, long highWatermark)
     {
         long end = _log.LogEndOffset;
@@ -83,8 +84,9 @@ internal sealed class ReplicaRemovals(Partition partition) : IReplicaSet
 
     /// <summary>Returns where to truncate a log whose leader lacks its records from an offset on. On the strand.
     /// </summary>
-    /// <remarks>After an unclean election, the values that those records have replaced count again. If the cleaner
-    /// has removed them here, only a new copy brings them back.</remarks>
+    /// <remarks>After an unclean election, the truncated records are gone, so the older values of their keys are
+    /// current again. If this replica's cleaner has already removed those older values, only a new copy of the log
+    /// brings them back. A replica outside the ISR then truncates its whole local log.</remarks>
     public long CutFor(long offset) =>
         offset < Math.Min(_log.CompactedEnd(), _log.LogEndOffset)
         && !partition.View.Isr.Contains(partition.Services.Options.BrokerId)

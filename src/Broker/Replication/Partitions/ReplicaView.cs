@@ -32,8 +32,9 @@ public sealed record ReplicaView(
 
     public bool IsLeader => Role == PartitionRole.Leader;
 
-    /// <summary>True until a new leader's high watermark reaches its epoch start; an earlier leader may have reported a
-    /// higher one. The last stable offset cannot show this, because an open transaction stops it.</summary>
+    /// <summary>True until a new leader's high watermark reaches the first offset of its epoch. Until then, an earlier
+    /// leader may have reported a higher one to clients. Do not pass the last stable offset instead, because an open
+    /// transaction can hold that below the epoch's start.</summary>
     public bool IsBehind(long highWatermark) => IsLeader && highWatermark < EpochStartOffset;
 
     internal bool IsMajority(int replicaCount) => 2 * replicaCount > Replicas.Count;

@@ -23,7 +23,8 @@ public sealed record ReplicationOptions
     /// <summary>replica.fetch.max.bytes, of one partition.</summary>
     public int ReplicaFetchMaxBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>True if replica.fetch.max.bytes is set, and so does not grow over a long link.</summary>
+    /// <summary>True if replica.fetch.max.bytes is set explicitly. Otherwise a fetcher raises the limit by itself on a
+    /// link with a long round trip.</summary>
     public bool HasFixedFetchSize { get; init; }
 
     /// <summary>replica.fetch.response.max.bytes.</summary>

@@ -15,8 +15,9 @@ namespace KRaftSharp.Broker.Replication.Reading;
 internal static class EntryReader
 {
     /// <summary>The minimum size for sendfile. Below it, the system calls cost more than the copy.</summary>
-    /// <remarks>For consumers only, because committed records are never truncated. Records for a follower could be
-    /// truncated by a new leader between the read and the send. It would save 9 % at 1 MB batches.</remarks>
+    /// <remarks>Only consumers get records by sendfile, because committed records are never truncated. Records for a
+    /// follower could be truncated after a change of the leader, between the read and the send. Using sendfile for
+    /// followers too would save 9 % with batches of 1 MB.</remarks>
     private const int DeferredBytes = 256 * 1024;
 
     // A response that is already large uses sendfile for smaller reads too, or it would exhaust the buffer pool.
@@ -62,8 +63,10 @@ internal static class EntryReader
             }
         }
 
-        // A follower may lag behind the consumer, so only the leader can report an offset as out of range. A consumer
-        // that the leader sent here waits instead, and returns to the leader when it is out of range.
+        // The consumer asks for an offset that this follower does not have as committed yet. The leader may have it, so
+        // the follower does not report it as out of range. A consumer that the leader has sent here for its rack does
+        // not get this error: it waits for the records, or, if its offset is beyond the log end, gets
+        // OFFSET_OUT_OF_RANGE below and returns to the leader.
         if (!view.IsLeader && entry.FetchOffset > log.HighWatermark && fetch.Selector is null)
         {
             return ErrorCode.OffsetNotAvailable;
@@ -74,7 +77,8 @@ internal static class EntryReader
             return ErrorCode.OffsetOutOfRange;
         }
 
-        // Followers are never served from the store. They start after it (KIP-405).
+        // A follower never gets records from tiered storage. After this error, it starts its log behind the tiered
+        // records (KIP-405).
         if (fetch.IsFollower && entry.FetchOffset < log.LocalStartOffset)
         {
             return ErrorCode.OffsetMovedToTieredStorage;
@@ -188,7 +192,8 @@ internal static class EntryReader
         : fetch.ReplicaId == FetchParameters.DebuggingConsumer
             || log.TopicPartition.Topic is SchemasTopic.Name or TopicNames.RemoteLogMetadata;
 
-    /// <summary>A follower that must start from tiered storage takes the leader's log start from the error.</summary>
+    /// <summary>Returns the result for an error. OFFSET_MOVED_TO_TIERED_STORAGE also carries the leader's offsets,
+    /// because a follower takes its new log start from that result.</summary>
     private static FetchResult Failed(ErrorCode error, PartitionLog log) =>
         error == ErrorCode.OffsetMovedToTieredStorage
             ? FetchResult.Failed(error) with { HighWatermark = log.HighWatermark, LogStartOffset = log.LogStartOffset }

@@ -86,7 +86,9 @@ internal sealed class FetchOperation(
         {
             for (int i = 0; i < _gates.Length; i++)
             {
-                // Kept, because the next request may change the session while this one is still being parked.
+                // Remember each gate with its version. Once the fetch is parked at its first gate, another thread can
+                // complete it, and the client's next request can change the session's entries while this thread still
+                // parks at the other gates.
                 WaitGate? gate = _followerGate?[plan.Slot] ?? plan.Entries[i].Partition?.HighWatermarkGate;
                 _gates[i] = (gate, gate?.Version ?? 0);
             }
@@ -96,7 +98,8 @@ internal sealed class FetchOperation(
             if (_reader.Prepare() && !mayBlock
                 && (fetch.IsFollower ? services.Offload : services.OffloadRead) is { } offload)
             {
-                _ = Waiter; // Both threads would create one.
+                // Create the waiter now. Otherwise this thread and the other one could each create their own.
+                _ = Waiter;
                 offload(RunBlocking);
                 return;
             }
@@ -137,7 +140,8 @@ internal sealed class FetchOperation(
         }
         catch (Exception error) when (!IsDone)
         {
-            Fail(error); // This thread has no caller to take it.
+            // This thread has no caller that could catch the exception, so pass it on in the fetch's task.
+            Fail(error);
         }
     }
 
@@ -167,7 +171,8 @@ internal sealed class FetchOperation(
         }
         catch (OutOfMemoryException error)
         {
-            // Only this request fails. The current thread may be running the strand of a partition.
+            // Fail only this request, and do not let the exception escape. The current thread may be running the strand
+            // of a partition, where an exception would end the node.
             Fail(error);
             return true;
         }
@@ -196,8 +201,8 @@ internal sealed class FetchOperation(
         _laterWaiter?.Operation = null;
     }
 
-    /// <summary>Releases the fetch when it completes. Gates and the deadline wheel drop their waiters much later.
-    /// </summary>
+    /// <summary>Stands in for the fetch at the gates and in the deadline wheel, which drop their waiters only long
+    /// after a fetch has completed. It lets go of a completed fetch, so that the fetch's memory can be freed.</summary>
     private sealed class DetachableWaiter : IWaiter
     {
         public volatile FetchOperation? Operation;

@@ -29,12 +29,12 @@ internal sealed class FetchReader(
     /// <summary>The owners of the records in the response.</summary>
     public List<IDisposable> Leases { get; } = [];
 
-    /// <summary>Null until the fetch meets a remote partition. It is the first of the leases, so that other fetches
-    /// need no memory for it.</summary>
+    /// <summary>The reads of this fetch from tiered storage, or null until it meets a partition that needs one. The
+    /// object is kept as the first of the leases, so that other fetches need no field for it.</summary>
     public RemoteParts? Remote => Leases is [RemoteParts parts, ..] ? parts : null;
 
-    /// <summary>The partitions in the order of reading. A session's idle ones are left out: it can hold thousands.
-    /// </summary>
+    /// <summary>The partitions in the order of reading. The idle partitions of a session are left out, because a
+    /// session can have thousands.</summary>
     private List<FetchEntry> Entries { get; set; } = plan.IsIncremental ? [] : UnknownLast(plan.Entries);
 
     private bool IsFollowerSession => fetch.IsFollower && plan.IsIncremental;
@@ -240,7 +240,8 @@ internal sealed class FetchReader(
 
             bytes += results[i].Records.Length;
 
-            // The choice of a replica in the consumer's rack can change while the partition does not.
+            // Mark a partition without news as idle, so that later reads skip it. That is not done for a consumer with
+            // a rack, because the best replica for it can change while the partition does not.
             if (plan.IsIncremental && fetch.Selector is null && !results[i].IsNewFor(entry))
             {
                 entry.IdleView = view;

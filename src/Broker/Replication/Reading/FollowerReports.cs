@@ -54,7 +54,9 @@ internal static class FollowerReports
         }
     }
 
-    /// <summary>True if a late request of the follower's former fetcher has replaced the last report.</summary>
+    /// <summary>True if the leader has noted a lower log end for the follower than this fetch names. That happens when
+    /// a delayed request of the follower's former fetcher arrives after the last report, so the offset must be reported
+    /// again.</summary>
     private static bool IsOvertaken(FetchEntry entry, ReplicaView view, int id) =>
         FollowerOf(view, id)?.LogEndOffset < entry.FetchOffset;
 

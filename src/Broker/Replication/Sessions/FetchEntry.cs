@@ -7,7 +7,7 @@ namespace KRaftSharp.Broker.Replication.Sessions;
 /// <summary>One partition of a fetch. A fetch session keeps its entries between requests.</summary>
 internal sealed class FetchEntry(FetchKey key)
 {
-    /// <summary>The value of a sent offset that the client does not have.</summary>
+    /// <summary>The value in <c>Sent</c> for an offset that the client has not received, or may have ignored.</summary>
     public const long NotSent = -1;
 
     public FetchKey Key => key;
@@ -39,7 +39,8 @@ internal sealed class FetchEntry(FetchKey key)
     /// <summary>The fetch offset of the last read that had records; the maximum before the first.</summary>
     public long LastReadOffset { get; set; } = long.MaxValue;
 
-    /// <summary>The offsets of the last response. An incremental response omits a partition while they stay.</summary>
+    /// <summary>The offsets in the last response. An incremental response omits a partition without records or errors
+    /// as long as these offsets are unchanged.</summary>
     public (long HighWatermark, long LogStartOffset) Sent { get; set; } = (NotSent, NotSent);
 
     /// <summary>The view in which the last read found nothing to send.</summary>
@@ -61,8 +62,9 @@ internal sealed class FetchEntry(FetchKey key)
         if (isFollower && (requested.CurrentLeaderEpoch != CurrentLeaderEpoch || requested.FetchOffset == FetchOffset
             || requested.FetchOffset <= Sent.HighWatermark))
         {
-            // A follower drops responses from an earlier leader epoch, while it swaps the logs of a move, and while
-            // another of its fetchers catches up.
+            // The follower may have dropped the last response, so send it the offsets again. A follower drops a
+            // response from an earlier leader epoch. It also drops responses while it swaps the logs of a move between
+            // directories, and while another of its fetchers catches up.
             Sent = (NotSent, NotSent);
         }
 

@@ -17,7 +17,8 @@ namespace KRaftSharp.Broker.Replication.Sessions;
 /// </remarks>
 internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
 {
-    // Scans take about 1 % of a core at this rate.
+    // A periodic scan looks at all entries of the session. At this number of entries per millisecond, the scans take
+    // about 1 % of a core.
     private const int ScannedPerMs = 20;
     private const int MinScansPerLagTime = 8;
 
@@ -101,8 +102,8 @@ internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
     }
 
     /// <summary>Returns the entries that a follower's fetch must look at, so that idle ones cost nothing.</summary>
-    /// <remarks>A periodic scan activates all. It keeps the follower in sync, and finds the effects of retention.
-    /// </remarks>
+    /// <remarks>A periodic scan makes all entries active. It reports the offsets of the idle partitions, so that the
+    /// follower stays in their ISR, and it finds log starts that retention has moved.</remarks>
     public List<FetchEntry> ActiveEntries(RecentChanges changes, long nowMs, long lagTimeMaxMs)
     {
         long end = changes.End;

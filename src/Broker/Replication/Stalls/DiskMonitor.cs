@@ -133,7 +133,8 @@ internal sealed class DiskMonitor : IDisposable
             _services.FreeConnections(_table.Tick < _closesUntil);
         }
 
-        // Not periodic: ticks that were held up must not follow each other at once.
+        // The timer is set anew after each tick. With a periodic timer, delayed ticks could run right after each other,
+        // and a short write would seem to hang for several ticks.
         _timer.Change(TimeSpan.FromMilliseconds(TickMs), Timeout.InfiniteTimeSpan);
     }
 

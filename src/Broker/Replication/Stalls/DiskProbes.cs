@@ -76,7 +76,8 @@ internal sealed class DiskProbes(IStorage storage, Strand strand, Action<Action>
         }
         catch (StorageException)
         {
-            // A disk that fails does not hang. The next write of a log takes it offline.
+            // A disk that returns an error does not hang, so the test has nothing to report. The next write of a log
+            // gets the error too, and takes the directory offline.
         }
     }
 }

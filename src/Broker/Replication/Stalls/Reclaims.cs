@@ -39,7 +39,8 @@ internal sealed class Reclaims(StallServices services, HandoverSender sender)
             (_waitTicks, _hasReclaimed) = (FirstWaitTicks, false);
         }
 
-        // After another election, the leader is no longer the one that stood in.
+        // Forget a partition that has had another election since the handover. Its leader is no longer the one that
+        // took over from this broker. Also forget a replica that has been removed.
         _handedOver.RemoveAll(static one => one.Partition.View is var view
             && (view.LeaderEpoch > one.SuccessorEpoch || view.Role == PartitionRole.None));
         if (_handedOver.Count == 0 || _calmTicks < _waitTicks || !sender.IsReady)

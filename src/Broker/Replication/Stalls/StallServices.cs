@@ -48,7 +48,8 @@ internal sealed class StallServices
     /// <summary>Replaces the fetcher of a leader, which waits for a replica that hangs.</summary>
     public required Action<int> ReplaceFetcher { get; init; }
 
-    /// <summary>Closes the connections that wait in vain. The argument is true if a leader has just moved.</summary>
+    /// <summary>Closes the client connections whose requests wait for a disk that hangs. The argument is true if a
+    /// leadership has just moved to another broker.</summary>
     public required Action<bool> FreeConnections { get; init; }
 
     /// <summary>Runs work apart from the caller, which continues even if the work blocks.</summary>

@@ -9,8 +9,9 @@ namespace KRaftSharp.Broker.Replication.Stalls;
 /// running at three ticks in a row, that call has lasted a second, and the replica hangs. A disk that is only slow ends
 /// its calls, so a long queue does not count. Time is counted in ticks, so that a pause of the whole process is not
 /// blamed on the disk.</remarks>
-/// <param name="longestCallMs">Returns how long some thread has been inside a call to a disk. No stall counts as
-/// longer: the rest was a wait for CPU time. Null for a simulated disk.</param>
+/// <param name="longestCallMs">Returns for how long the oldest running call to a disk has lasted. No stall counts as
+/// longer than that, because a callback that has run longer was waiting for CPU time and not for the disk. Null for a
+/// simulated disk.</param>
 internal sealed class StallTable(DiskProbes probes, TimeProvider time, Func<long>? longestCallMs)
 {
     /// <summary>The ticks after which a call counts as hanging.</summary>

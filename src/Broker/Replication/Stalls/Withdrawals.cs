@@ -17,7 +17,7 @@ internal sealed class Withdrawals(
     StallServices services, Strand strand, StallTable table, HandoverSender sender,
     Action<Handover, int, int> withdrawn)
 {
-    // An answer takes up to a tick, and is used at the next.
+    // Another broker takes up to one tick to answer a WriteCheck, and its answer is used at the following tick.
     private const int ResponseTicks = 2;
 
     private readonly int _timeoutTicks = Math.Max(StallTable.StalledTicks, services.TimeoutMs / DiskMonitor.TickMs);

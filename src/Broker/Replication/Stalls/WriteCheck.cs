@@ -6,8 +6,8 @@ namespace KRaftSharp.Broker.Replication.Stalls;
 
 /// <summary>A question to another broker, "which of these replicas can you write?", or that broker's answer.
 /// <see cref="Withdrawals"/> asks it before a replica with a hanging or full disk hands over.</summary>
-/// <param name="Controller">The sender's active controller. A node whose metadata log hangs learns it no other way.
-/// </param>
+/// <param name="Controller">The active controller as the sender knows it. A node whose metadata log hangs misses
+/// elections, and can learn the new controller from this field.</param>
 /// <param name="Replicas">The replicas in question; in an answer, those that can be written.</param>
 internal sealed record WriteCheck(LeaderAndEpoch Controller, IReadOnlyList<(Uuid TopicId, int Index)> Replicas)
 {

@@ -87,10 +87,12 @@ internal sealed class ReplicationThrottle(string rateKey, string replicasKey, in
         }
     }
 
-    /// <summary>Returns the bytes for the next response: those that the limit allows in the time since the last one.
-    /// Returns 0 while it is exceeded, or while a batch that was larger than its share is paid off.</summary>
-    /// <remarks>A follower fetches its in-sync replicas with the same requests, so large responses, or one after the
-    /// other, would delay their producers. A distant follower asks less often, and so gets more.</remarks>
+    /// <summary>Returns the number of throttled bytes that the next response may have: as many as the limit allows in
+    /// the time since the last call. Returns 0 while the limit is exceeded, or while the debt from a batch that was
+    /// larger than its share is being paid off.</summary>
+    /// <remarks>A follower may fetch its in-sync replicas with the same requests. Large responses, or many in a row,
+    /// would then delay the producers of those partitions, so the bytes are spread evenly. A distant follower asks less
+    /// often, and so gets more in each response.</remarks>
     /// <param name="pauseMs">The time until that batch is paid off, or null.</param>
     public int TakeShare(long nowMs, out long? pauseMs)
     {

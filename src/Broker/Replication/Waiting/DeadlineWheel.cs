@@ -17,7 +17,8 @@ internal sealed class DeadlineWheel : IDisposable
     private const int SlotMs = 5;
     private const int SlotCount = 1024;
 
-    // A garbage collection copies every completed request that is still here, while all requests wait.
+    // Completed requests are swept out once the slots hold at least this many entries. The number is small, because a
+    // garbage collection copies every completed request that is still here, and pauses all requests meanwhile.
     private const int MinSweepCount = 256;
     private const int MaxQueued = 64;
 
@@ -59,7 +60,8 @@ internal sealed class DeadlineWheel : IDisposable
         long slot = (dueMs + SlotMs - 1) / SlotMs;
         _queued.Enqueue(new Entry(waiter, slot));
 
-        // The increment is also a fence: either the next turn finds the entry, or this read finds the timer unset.
+        // The increment is also a memory barrier. So either the wheel's next turn finds the queued entry, or the read
+        // below finds that the timer is not set, and has the entry inserted.
         if (Interlocked.Increment(ref _additions) % MaxQueued == 0 || slot < Volatile.Read(ref _armedSlot))
         {
             _strand.Post(static (wheel, _) => ((DeadlineWheel)wheel!).InsertQueued(), this, null);
@@ -168,7 +170,8 @@ internal sealed class DeadlineWheel : IDisposable
     {
         for (long slot = _nextSlot; _count > 0 && slot < _nextSlot + SlotCount; slot++)
         {
-            // Most requests complete early. Their slots would wake two threads every 5 ms.
+            // Skip the slots whose waiters have all completed. Most requests complete before their deadline, and
+            // setting the timer for their slots would wake two threads every 5 ms for nothing.
             List<Entry> entries = _slots[slot % SlotCount];
             for (; entries is [.., { Waiter.IsDone: true }]; _count--)
             {

@@ -16,7 +16,7 @@ internal sealed class FollowerGate
     private const long ShortPollPeriodMs = 2000;
     private const long ShortPollMs = 10;
 
-    // Reading takes time, so short polls get longer with the number of active partitions.
+    // Each poll takes time to read its partitions, so a short poll waits 1 ms longer for each 500 active partitions.
     private const int EntriesPerMs = 500;
 
     private readonly WaitGate[] _slots = [.. Enumerable.Range(0, SlotCount).Select(static _ => new WaitGate())];
@@ -48,7 +48,8 @@ internal sealed class FollowerGate
         long previousUntilMs = Interlocked.Exchange(ref _shortPollsUntilMs, nowMs + ShortPollPeriodMs);
         if (nowMs >= previousUntilMs)
         {
-            // Only once per period: thousands of epochs can change together.
+            // Complete the parked fetches only at the start of a period of short polls. Thousands of partitions can get
+            // a new leader epoch together, and each of them calls this method.
             Array.ForEach(_slots, static slot => slot.ExpireAll());
         }
     }

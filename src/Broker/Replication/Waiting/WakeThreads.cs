@@ -12,7 +12,8 @@ internal sealed class WakeThreads(Action<Action> start, Action<Exception> onErro
 {
     private const int WaitersPerThread = 8;
 
-    /// <summary>Costs the caller one hand-over. The other threads divide the list among themselves.</summary>
+    /// <summary>Wakes the waiters on other threads. The caller hands the whole list to one thread, and the other
+    /// threads divide it among themselves.</summary>
     public void Wake(ArraySegment<IWaiter> waiters) => start(() => Run(waiters));
 
     private void Run(ArraySegment<IWaiter> waiters)

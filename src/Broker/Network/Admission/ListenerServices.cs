@@ -17,7 +17,7 @@ internal sealed record ListenerServices(
 
     public NodeScheduler Scheduler { get; init; } = NodeScheduler.Create(Time, static () => 0);
 
-    /// <summary>The node's board. By default, the listeners have one of their own.</summary>
+    /// <summary>The node's board of health conditions. By default, the listeners have one of their own.</summary>
     public ConditionBoard Conditions { get; init; } = ConditionLog.NewBoard(Time, Logger);
 
     public long NextConnectionId() => Interlocked.Increment(ref _lastConnectionId);

@@ -90,8 +90,9 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
         }
     }
 
-    /// <summary>True when nothing was received or sent since then. A pending request keeps a connection alive, unless
-    /// the client does not read, or reading is paused and a closed socket would go unnoticed.</summary>
+    /// <summary>True when nothing was received or sent since the given time. A pending request keeps a connection
+    /// alive, unless the client does not read its responses, or this node has paused reading and so would not notice a
+    /// closed socket.</summary>
     public bool IsIdleSince(long beforeMs) => LastActiveMs < beforeMs
         && (_pipeline.Backlog == 0 || _sender.UnsentBytes > 0 || HasFullBacklog || _isDraining);
 
@@ -103,7 +104,8 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
             long limit = _memory.Total.IsExhausted ? 0 : CongestedBytes;
             if (_sender.UnsentBytes > limit)
             {
-                // Set before the second read, so that a send that ends in between resumes the pipeline.
+                // Set the flag before UnsentBytes is read again. A send that ends after that read then sees the flag,
+                // and resumes the pipeline.
                 Interlocked.Exchange(ref _wasCongested, true);
                 return _isClosed || _sender.UnsentBytes > limit;
             }

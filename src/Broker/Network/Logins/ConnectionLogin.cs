@@ -94,7 +94,8 @@ internal sealed class ConnectionLogin : IDisposable
         return true;
     }
 
-    /// <summary>Applies the limits to the input of a login.</summary>
+    /// <summary>Closes a connection that sends too much before its login is complete. A connection that has sent more
+    /// than the ordinary amount must also take one of the few places for large logins.</summary>
     /// <param name="frameBytes">The declared length of the next frame.</param>
     /// <exception cref="IOException">The connection was closed.</exception>
     public void CheckInput(int frameBytes, long receivedBytes)
@@ -192,7 +193,8 @@ internal sealed class ConnectionLogin : IDisposable
         Stream.Abort();
     }
 
-    // The delay slows down clients that retry at once (KIP-306).
+    // Reports a failed login, and then waits before the client learns of it. The delay slows down clients that retry at
+    // once (KIP-306).
     private Task FailAsync(string reason)
     {
         Report(reason);

@@ -12,6 +12,7 @@ internal interface IRequestWatcher
     /// <param name="hasFailed">True if the handler has thrown an exception.</param>
     void OnResponse(RequestContext context, IApiMessage request, IApiMessage? response, bool hasFailed);
 
-    /// <summary>Responses can still follow.</summary>
+    /// <summary>Called when the connection has closed. Requests that are still running can report their responses
+    /// afterwards.</summary>
     void OnClosed();
 }

@@ -85,7 +85,8 @@ internal sealed class OwnHandlers
         private async ValueTask<IApiMessage?> RespondAsync(
             RequestContext context, IApiMessage request, TryHandle handle)
         {
-            // The sender of a DescribeCluster also reads the list of brokers. Other carriers are not run.
+            // A DescribeCluster carrier is also run as an ordinary request, because its sender reads the list of
+            // brokers too. Any other carrier is run only if its message is malformed.
             IApiMessage? response =
                 request is DescribeClusterRequest ? await RunCarrierAsync(context, request) : null;
             if (response is not DescribeClusterResponse { ErrorCode: not ErrorCode.None }

@@ -45,7 +45,8 @@ internal sealed class PipelineThrottle(TimeProvider time, Action due) : IDisposa
             return false;
         }
 
-        // The exchange is a fence: either the reader sees the end, or the caller then sees that the reader waits.
+        // The exchange is a memory barrier. So either the connection's receive loop sees that the pause has ended, or
+        // the caller then sees that the loop is waiting, and wakes it.
         Interlocked.Exchange(ref _isThrottled, false);
         return true;
     }

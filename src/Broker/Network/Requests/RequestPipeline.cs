@@ -118,8 +118,10 @@ public sealed class RequestPipeline
     {
         Interlocked.Increment(ref _postedCompletions);
 
-        // A post to an idle strand encodes and sends on this thread, for example inside a coordinator's shard. The
-        // strand stays free until the other thread runs, because RunTurn would spin while it waits in the pool's queue.
+        // A post to an idle strand would encode and send the response on this thread, which may be running a
+        // coordinator's shard, for example. So another thread makes the post, if this one should not do that work. The
+        // strand is not claimed until that thread runs, because RunTurn would otherwise spin while the work waits in
+        // the pool's queue.
         if (_processor.Spread is { } spread && !_strand.IsBusy && !Strand.TryCompleteInline())
         {
             spread(request.PostCompletion);
@@ -183,7 +185,8 @@ public sealed class RequestPipeline
         Pump(lane);
     }
 
-    // ConcurrentQueue.TryPeek would keep the queue from reusing its slots, and with them every frame alive.
+    // Takes the next frame out of the queue, and keeps it in a field. ConcurrentQueue.TryPeek would stop the queue from
+    // clearing its slots, which would keep every frame in them alive.
     private ReceivedFrame? Peek() => _next ??= _incoming.TryDequeue(out ReceivedFrame frame) ? frame : null;
 
     /// <summary>Returns the lane in which the next request has to start; null when none can start now.</summary>
@@ -227,8 +230,9 @@ public sealed class RequestPipeline
         _running == 0 || (_onlyOverlappingRun && _processor.Table.Find((short)key) is { MayOverlap: true }
             && (key == ApiKey.Produce) == (_oldest?.Entry.Key == ApiKey.Produce));
 
-    /// <summary>Returns a way to count the elements that a request may have before it is paced, or null without a
-    /// scheduler. Only a large request needs the count.</summary>
+    /// <summary>Returns a function that says how many topics and partitions a request may name before it must go to the
+    /// paced lane, or null without a scheduler. It is a function because only a large request needs the
+    /// number.</summary>
     private Func<int>? CountUnpacedElements(ReadOnlySpan<byte> frame) =>
         Scheduler is not null && BrokerCalls.Include(frame) ? CountElementsOfBrokerCall : Scheduler?.CountElements;
 
@@ -359,7 +363,9 @@ public sealed class RequestPipeline
                 _sink.Send(response);
             }
 
-            Interlocked.Decrement(ref _backlog); // after Send: a login waits until both are empty
+            // Decrement only after Send. A re-authentication waits until both the backlog and the unsent bytes are
+            // zero, and must not see both at zero while this response is on its way to the sink.
+            Interlocked.Decrement(ref _backlog);
             first.Sent();
         }
     }

@@ -37,7 +37,8 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
     /// <summary>Receives the reason of a failed login, which no pipeline sees.</summary>
     internal Action<ConnectionContext, string>? LoginFailed { get; init; }
 
-    /// <summary>Takes over responses that would hold up another strand. Null without spare cores.</summary>
+    /// <summary>Runs the encoding and sending of a response on another thread, so that it does not hold up the strand
+    /// on which the request has completed. Null without spare cores.</summary>
     internal Action<Action>? Spread { get; init; }
 
     /// <summary>Tells whether the user of a connection may send <see cref="BrokerCalls"/>.</summary>

@@ -13,7 +13,8 @@ internal sealed class BulkBudget
 
     private static readonly TimeSpan TimePerTurn = TimeSpan.FromMilliseconds(1);
 
-    // A single garbage collection or preemption stays below this.
+    // The debt above which the thread rests. A single garbage collection or preemption costs less, and so causes no
+    // rest.
     private static readonly TimeSpan MaxDebt = TimeSpan.FromMilliseconds(20);
 
     private TimeSpan _debt;
@@ -28,7 +29,8 @@ internal sealed class BulkBudget
         _debt = new TimeSpan(Math.Max(0, (_debt + turn - TimePerTurn).Ticks));
         if (_debt > MaxDebt)
         {
-            // Each new attempt delays other connections again, so a lasting cause lengthens the rest.
+            // If the thread is in debt again soon after a rest, the cause is a lasting one. Each new attempt delays the
+            // other connections again, so the rest doubles.
             bool isLasting = nowMs < _restsUntilMs + _restMs;
             long restMs = Math.Max(RestPerDebt * (long)_debt.TotalMilliseconds, isLasting ? 2 * _restMs : 0);
             _restMs = Math.Min(restMs, MaxRestMs);

@@ -35,7 +35,8 @@ internal sealed class FairQueue(TimeProvider time, Action<Action> start, int max
         start(Work);
     }
 
-    /// <summary>Returns a new member's way to the threads. One method may await it at a time.</summary>
+    /// <summary>Creates a member, and returns an awaitable that continues the awaiting method as that member's next
+    /// turn. One method may await it at a time.</summary>
     public ThreadSwitch NewSwitch()
     {
         Action? next = null;

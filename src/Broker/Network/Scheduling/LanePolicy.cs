@@ -27,7 +27,8 @@ internal static class LanePolicy
     /// </summary>
     public const int BulkBytes = 32 * 1024;
 
-    private const int PoolBytes = 512 * 1024; // from here on, a wake-up costs little beside the copies
+    // From this size on, waking a thread of the pool costs little compared with copying the records.
+    private const int PoolBytes = 512 * 1024;
     private const int MaxImmediateReceives = 8;
     private const long NamedElementBytes = WireReader.ElementBytes + 64;
     private const int BaseBytes = 8 * 1024;
@@ -68,7 +69,8 @@ internal static class LanePolicy
     public static bool LeavesSocketThread(int immediateReceives, int bytes, bool hasRecords) =>
         immediateReceives >= MaxImmediateReceives || bytes >= (hasRecords ? PoolBytes : BulkBytes);
 
-    /// <summary>Returns the memory for elements at which decoding stops, because the request must move.</summary>
+    /// <summary>Returns how much memory the elements of a request may take while it is decoded in this turn. Above
+    /// that, the decoding stops, because the request must move to another lane anyway.</summary>
     public static long MaxElementBytes(in Turn turn, Func<int> countElements) => turn switch
     {
         { Lane: Lane.Paced, IsOver: false } => long.MaxValue,
@@ -103,7 +105,8 @@ internal static class LanePolicy
 
         ListTransactionsRequest { TransactionalIdPattern.Length: > 0 } => (Lane.Heavy, TurnBytes),
 
-        // Each partition can cost a read and a send. Followers never wait behind clients.
+        // A consumer's fetch of many partitions goes to the shared lane, because each partition can cost a read and a
+        // send. A follower's fetch does not, so that it never waits behind clients.
         FetchRequest { ReplicaId: < 0, ReplicaState.ReplicaId: < 0 } when bytes > WideFetchBytes =>
             (Lane.Shared, BaseBytes + bytes),
         { } when IsListing(request) => (bytes > HeavyListingBytes ? Lane.Heavy : Lane.Shared, TurnBytes),

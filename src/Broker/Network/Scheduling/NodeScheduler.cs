@@ -49,7 +49,7 @@ internal sealed class NodeScheduler(
     public static void RunInPool(Action action) =>
         ThreadPool.UnsafeQueueUserWorkItem(static action => action(), action, preferLocal: false);
 
-    /// <summary>Returns one connection's way to the threads for TLS handshakes and SASL.</summary>
+    /// <summary>Returns an awaitable that moves one connection to the threads for TLS handshakes and SASL.</summary>
     public ThreadSwitch NewLoginSwitch() => _logins.NewSwitch();
 
     /// <summary>Notes that a request starts in a lane.</summary>

@@ -5,8 +5,9 @@ namespace KRaftSharp.Broker.Network.Scheduling;
 /// <summary>The sockets of this process as the runtime knows them, for threads that stand in for its socket threads.
 /// </summary>
 /// <remarks>The runtime gives each socket to one thread for good, and no public API completes a pending accept, connect
-/// or send elsewhere. So this class uses three private members. The runtime itself calls the method from the pool, and
-/// for events that turn out to be false.</remarks>
+/// or send elsewhere. So this class uses three private members of the runtime. Calling its HandleEvents method from
+/// here is safe: the runtime itself calls it from the pool, and also for sockets that turn out not to be
+/// ready.</remarks>
 internal sealed class RuntimeSockets
 {
     private const BindingFlags PrivateStatic = BindingFlags.NonPublic | BindingFlags.Static;

@@ -15,7 +15,8 @@ internal sealed partial class SocketThreadProbe : IDisposable
     private readonly Socket _receiver;
     private volatile bool _hasAnswered = true;
 
-    /// <summary>Probes the next socket thread: the runtime assigns them in turn.</summary>
+    /// <summary>Creates the pair of sockets. The runtime assigns new sockets to its socket threads in turn, so probes
+    /// that are created one after the other watch different threads.</summary>
     /// <exception cref="SocketException">The process has no free descriptor.</exception>
     public SocketThreadProbe()
     {

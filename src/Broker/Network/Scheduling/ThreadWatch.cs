@@ -91,7 +91,9 @@ internal sealed class ThreadWatch : IDisposable
     {
         for (int sweptMs = 0; sweptMs < CheckMs; sweptMs += sweep.PauseMs)
         {
-            Thread.Sleep(sweep.PauseMs); // first, so that a running socket thread takes its probe itself
+            // Sleep before the sweep, so that a socket thread that is running can receive its probe's byte itself. A
+            // byte that the sweep receives does not count as an answer.
+            Thread.Sleep(sweep.PauseMs);
             sweep.Advance();
         }
     }

@@ -19,7 +19,8 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     private const int MinFreeBytes = 1024;
     private const int Growth = 4;
 
-    // A larger array is seldom reused. One more step before the whole frame would only be garbage.
+    // Above this size, the buffer grows to the whole frame in one step as soon as an eighth of the frame has arrived.
+    // Such large arrays are seldom reused, so another array in between would only become garbage.
     private const int MaxStepBytes = BytePool.MaxRoundedBytes;
 
     private FrameBuffer? _buffer;
@@ -159,7 +160,8 @@ internal sealed class FrameReader(int maxFrameBytes, ConnectionMemory? budget) :
     /// <summary>Resets the empty buffer. Reuses the array if no frame refers to it.</summary>
     private void Rewind()
     {
-        // An empty buffer does not count as a request, so the buffers of idle connections have a limit of their own.
+        // An empty buffer does not count against the memory for requests. So the large buffers that idle connections
+        // keep have a limit of their own, above which a connection keeps only a small one.
         int kept = budget is { Total.MayKeepBuffers: false } ? SmallBytes : KeptBytes;
         int wanted = Math.Min(_trustedBytes, kept);
         if (_buffer!.IsUnshared && _buffer.Capacity <= kept && _buffer.Capacity >= wanted)

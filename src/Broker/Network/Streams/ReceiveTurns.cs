@@ -13,7 +13,8 @@ internal sealed class ReceiveTurns(TimeProvider time)
 
     /// <summary>Decides after each receive if the loop must yield its thread before it handles the frames.</summary>
     /// <param name="wasImmediate">True when the receive did not have to wait.</param>
-    /// <param name="hasRecords">False for a frame whose bytes are elements, which cost far more to decode.</param>
+    /// <param name="hasRecords">True if the frame consists mostly of records. Other frames consist of many small
+    /// elements, which cost far more to decode.</param>
     public bool ShouldYield(FrameReader frames, bool wasImmediate, bool hasRecords)
     {
         if (NodeScheduler.CurrentLane == Lane.Pool)

@@ -10,7 +10,8 @@ namespace KRaftSharp.Broker.Network.Streams;
 /// little memory.</summary>
 internal sealed class TlsStream : IConnectionStream
 {
-    // Leaves room in a batch for the overhead of even the smallest TLS records.
+    // The plain bytes that are encrypted for one send. They fill only three quarters of the transport's buffer, which
+    // leaves room for the overhead of even the smallest TLS records.
     private const int ChunkBytes = TlsTransport.BulkBytes / 4 * 3;
     private const int ChunksPerTurn = 16;
 
@@ -58,7 +59,8 @@ internal sealed class TlsStream : IConnectionStream
         }
     }
 
-    // A write into a batch does not wait, so the lock keeps Dispose out of all of it.
+    // After BeginBatch, the transport only collects the encrypted bytes, so WriteAsync completes at once. The lock
+    // therefore covers the whole write, and Dispose cannot run in the middle of it.
     private ValueTask Encrypt(ReadOnlyMemory<byte> chunk)
     {
         lock (_lock)

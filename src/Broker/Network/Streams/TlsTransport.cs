@@ -68,8 +68,9 @@ internal sealed class TlsTransport(IConnectionStream socket, bool isServer) : St
         return default;
     }
 
-    /// <summary>Sends a server's last handshake message, or an alert. After a mere close, Java clients would retry
-    /// without end. In TLS 1.3 the alert would have to be encrypted, so there is none.</summary>
+    /// <summary>Sends the server's last handshake message if the client is accepted, and otherwise an alert. If the
+    /// server only closed the connection, Java clients would retry without end. With TLS 1.3 no alert is sent, because
+    /// it would have to be encrypted.</summary>
     public ValueTask EndHandshakeAsync(bool isAccepted)
     {
         byte[] last = !isAccepted && _held is [CipherChangeRecord or HandshakeRecord, ..] ? CertificateUnknown : _held!;
@@ -118,7 +119,8 @@ internal sealed class TlsTransport(IConnectionStream socket, bool isServer) : St
             await SendAsync(held);
         }
 
-        // An idle connection holds only the small buffer.
+        // Rent the large buffer only after the login, and only if the last receive has filled its buffer. So an idle
+        // connection usually holds only the small one.
         _bulk = _wasFull && AfterReceive is null ? ArrayPool<byte>.Shared.Rent(BulkBytes) : null;
         byte[] target = _bulk ?? _idle;
         int received = await socket.ReceiveAsync(target);

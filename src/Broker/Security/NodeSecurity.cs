@@ -293,7 +293,9 @@ internal sealed class NodeSecurity : IDisposable
         return listener.UsesTls || listener.UsesSasl ? new(listener, TlsOf(listener), clients, _conditions) : null;
     }
 
-    // Kafka's controllers never connect to brokers, so their files need not describe the inter-broker listener.
+    // Creates the security with which a dedicated controller connects to brokers. Kafka's controllers never connect to
+    // brokers, so a controller's config file need not describe the inter-broker listener. If it does not, the
+    // controller connects without credentials.
     private IPeerSecurity? FromControllerToBrokers()
     {
         try

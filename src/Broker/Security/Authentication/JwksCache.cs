@@ -24,7 +24,8 @@ internal sealed class JwksCache : IDisposable
     private const int MaxKeyIds = 16;
     private const int MinIntervalMs = 1000;
 
-    // A slow provider delays a token of a known key only briefly, and others for less than a client's connect timeout.
+    // The longest waits of a login for a refresh. If the provider is slow, a token with a known key waits only briefly.
+    // A token with an unknown key waits longer, but less than a client's connect timeout.
     private const int KnownKeyWaitMs = 1000;
     private const int UnknownKeyWaitMs = 5000;
 
@@ -198,7 +199,8 @@ internal sealed class JwksCache : IDisposable
         _ => new($"Listener {_config.Name} could not refresh its keys, and keeps the previous ones: {error}"),
     });
 
-    // Kafka retries after every error of a key set, whatever the status.
+    // Retries after every failure, whatever the HTTP status, as Kafka does. Returns the last error, or null after a
+    // success.
     private async Task<string?> LoadWithRetriesAsync()
     {
         ProviderBackoff backoff = new(_backoffMs, _url.IsFile ? 0 : _maxBackoffMs, _time);

@@ -105,7 +105,8 @@ internal sealed class JwtValidator
             return Invalid("has expired");
         }
 
-        // Only an unsigned token is held to its time of issue.
+        // A token without the claim nbf (not before) is valid from its time of issue if it is unsigned. A signed token
+        // then has no such limit.
         long? validFrom = TimeOf("nbf") ?? (_keys is null ? issuedAt : null);
         if (now + _skewMs < validFrom)
         {

@@ -113,8 +113,8 @@ internal sealed partial class SaslMechanisms(
 
     private static bool IsUnsigned(ListenerConfig config) => KeyThatNeedsSignatures(config) is null;
 
-    /// <summary>Returns the full name of the key that rules out unsigned tokens, or null. Any sign of a real identity
-    /// provider does, also under a misspelled prefix.</summary>
+    /// <summary>Returns the full name of the config that rules out unsigned tokens, or null. Any config that points to
+    /// a real identity provider rules them out, even a JWKS URL under a misspelled prefix.</summary>
     private static string? KeyThatNeedsSignatures(ListenerConfig config)
     {
         if (config.GetString(ValidatorClass) is { } handler)

@@ -16,8 +16,9 @@ internal sealed record SaslResult(
     /// <summary>Returns true if the credential has left the metadata since it was checked.</summary>
     public Func<bool>? IsRevoked { get; init; }
 
-    /// <summary>Set for a login by the users that the node had when it stopped. Returns null while the node is still
-    /// catching up with the metadata log, and then whether the user still has that credential.</summary>
+    /// <summary>Set if the login was checked against the users that the node had when it last stopped. The function
+    /// returns null while the node is still catching up with the metadata log, and after that whether the user still
+    /// has that credential.</summary>
     public Func<bool?>? IsConfirmed { get; init; }
 
     /// <summary>The message for the client when the exchange has failed.</summary>

@@ -36,7 +36,9 @@ internal sealed class SaslSession(
 
     public bool IsOpen { get; private set; }
 
-    // A handshake that is not intercepted gets ILLEGAL_SASL_STATE from its ordinary handler.
+    // Intercepts every frame before the login and after the session has ended, and the SaslHandshake that begins a
+    // re-authentication. A SaslHandshake comes through to its ordinary handler, and gets ILLEGAL_SASL_STATE, if the
+    // session has no lifetime or the last re-authentication began less than a second ago.
     public bool Intercepts(ReadOnlyMemory<byte> frame) => !IsOpen || IsUnconfirmedFor(frame)
         || (_expiresAtMs is { } expiry && processor.Clock.MonotonicMs()
             >= (KeyOf(frame) == ApiKey.SaslHandshake ? _reauthenticationAllowedAtMs : expiry));
@@ -203,7 +205,9 @@ internal sealed class SaslSession(
         return canReauthenticate ? lifetimeMs ?? 0 : 0;
     }
 
-    // A raw token cannot carry an error. GSSAPI has no final token, where the other mechanisms can have an empty one.
+    // Frames a token for a client that sends its tokens without SaslAuthenticate requests (SaslHandshake version 0).
+    // Returns null if there is nothing to send. Such a frame cannot carry an error. GSSAPI also sends no final token,
+    // whereas the other mechanisms send one even if it is empty.
     private byte[]? EncodeRaw(SaslResult result)
     {
         byte[] frame = [0, 0, 0, 0, .. result.Token];

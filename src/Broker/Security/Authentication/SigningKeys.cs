@@ -48,7 +48,8 @@ internal sealed class SigningKeys
         Key[] keys = Array.FindAll(
             _keys, key => key.Json.Kty == type && (string.IsNullOrEmpty(token.Kid) || key.Json.Kid == token.Kid));
 
-        // As in Kafka, a key's algorithm only chooses among several keys.
+        // As in Kafka, the algorithm that a key declares is used only to choose among several matching keys. A single
+        // matching key is tried whatever it declares.
         keys = keys.Length > 1
             ? Array.FindAll(keys, key => string.IsNullOrEmpty(key.Json.Alg) || key.Json.Alg == token.Alg)
             : keys;

@@ -28,7 +28,8 @@ internal readonly record struct Permissions(Authorizer Authorizer, Caller Caller
         Allows(operation, AclResourceType.Cluster, AclRule.ClusterName);
 
     /// <summary>True if the operation is allowed on some resource of the type (KIP-679).</summary>
-    /// <remarks>Kafka first asks for this fixed name, which covers super users and the default result.</remarks>
+    /// <remarks>Like Kafka, it first asks about a resource with the fixed name "hardcode". That answer covers super
+    /// users and allow.everyone.if.no.acl.found.</remarks>
     public bool AllowsAny(AclOperation operation, AclResourceType type) =>
         Silent.Allows(operation, type, "hardcode") || Authorizer.HasAllowRule(Caller, operation, type);
 

@@ -78,7 +78,8 @@ internal sealed class ListenerTls : IRenewedTls
 
     public bool RequiresCertificates { get; }
 
-    // A broker has the controller listener only as a client.
+    // False if this node uses the listener only as a client, as a node that is only a broker uses the controller
+    // listener.
     private bool Serves => Config.Node.Listeners.Any(one => one.Name == Config.Name);
 
     public TlsStores Prepare(IReadOnlyDictionary<string, string>? dynamic)
@@ -180,7 +181,8 @@ internal sealed class ListenerTls : IRenewedTls
             return $"the certificate {HostNames.DescribeMismatch(host, certificate)}; add that name to it";
         }
 
-        // The truststore of a listener for clients need not have the node's own issuer.
+        // Only a controller listener is checked against its own truststore here. The truststore of a listener for
+        // clients need not contain the issuer of the node's own certificate.
         return CertificateUsage.CheckDates(certificate)
             ?? (node.IsControllerListener(Name) ? CheckOwnTrust(stores) : null);
     }

@@ -36,7 +36,8 @@ internal sealed partial class StoreRenewal(
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
-        // The first images after a start can come from a snapshot that still names a store which has been replaced.
+        // Ignore the images until the metadata is as new as that with which the listeners have started. The first
+        // images after a start can come from an older snapshot, which still names a store that has been replaced.
         bool isDue = _dynamic is null
             ? image.Provenance.Epoch > StartedAt.Epoch || image.Provenance.EndOffset >= StartedAt.EndOffset
             : delta.ChangedConfigs.Contains(ConfigResource.Broker(nodeId));
@@ -70,7 +71,7 @@ internal sealed partial class StoreRenewal(
         }
     }
 
-    /// <summary>Returns the end of the first certificate to expire, for each listener that has one.</summary>
+    /// <summary>Returns the expiry time of the first certificate to expire, for each listener that has one.</summary>
     public List<(string Listener, DateTimeOffset End)> Ends()
     {
         lock (_lock)
@@ -94,7 +95,8 @@ internal sealed partial class StoreRenewal(
         }
     }
 
-    /// <summary>Names the stores that do not come from the file, because an operator would look there first.</summary>
+    /// <summary>Logs which listeners take their stores from dynamic configs, because an operator would otherwise look
+    /// for the settings in the node's config file.</summary>
     public void LogDynamicStores()
     {
         foreach (ListenerTls listener in listeners)

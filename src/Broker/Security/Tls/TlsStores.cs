@@ -94,7 +94,8 @@ internal sealed class TlsStores
         }
     }
 
-    /// <summary>Returns the config with the values that the files behind the stores' static keys have now.</summary>
+    /// <summary>Returns the config with the current values of the stores' static settings. Such a setting can name a
+    /// variable, such as the content of a file, which is read again here.</summary>
     /// <exception cref="NodeConfigException">The file of a key or a certificate cannot be read.</exception>
     public static ListenerConfig Reread(ListenerConfig config)
     {
@@ -166,7 +167,8 @@ internal sealed class TlsStores
     public string? Check(X509Certificate2 certificate, X509Certificate2Collection intermediates, string usage) =>
         CertificateTrust.Check(certificate, intermediates, Trusted, usage);
 
-    // A store may hold old and unrelated CAs. Of the issuers with one name, the newest counts.
+    // Returns a key's certificate and its issuers. A store may also hold old and unrelated CAs, so of several issuers
+    // with the same name, the one that expires last counts.
     private IEnumerable<X509Certificate2> ChainOf(TlsIdentity key)
     {
         List<X509Certificate2> chain = [key.Certificate];

@@ -90,7 +90,8 @@ internal sealed class ShareFetchOperation : IWaiter
             return;
         }
 
-        // The strand moves to a thread for reads, so that only this group waits for old records.
+        // If the read may wait for the disk, the group's strand moves to one of the threads for reading old records.
+        // Then only this group waits for the disk.
         if (_partitions.Exists(NeedsDisk))
         {
             _isMoving = true;
@@ -155,7 +156,8 @@ internal sealed class ShareFetchOperation : IWaiter
         bool isWaitingForStore = _remote is { Gates.Count: > 0 };
         bool mayWait = !_isExpired && !allFailed && !hasRemoteResult && (_fetch.MaxWaitMs > 0 || isWaitingForStore);
 
-        // Local records never wait for remote ones.
+        // While a read from tiered storage is pending, any local record is enough for a response, so that local records
+        // never wait for remote ones.
         if (mayWait && (open.Count == 0 || !HasEnough(open, options, isWaitingForStore ? 1 : _fetch.MinBytes)))
         {
             return false;

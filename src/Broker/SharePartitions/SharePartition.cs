@@ -118,7 +118,8 @@ internal sealed class SharePartition : IDisposable
     {
         await Services.Writes.WhenDoneAsync(Key);
 
-        // Taken before the read: a send that is no longer listed has stored its result, so the read shows it.
+        // Take the list of running dead letter writes before the state is read. A write that is no longer in the list
+        // has already stored its result, so the read shows that result.
         _inherited = Services.RunningDeadLetters.Of(Key);
         ShareStateResult response = await Services.State.ReadAsync(Key, LeaderEpoch);
         _group.Post(() => OnRead(response));
@@ -360,8 +361,10 @@ internal sealed class SharePartition : IDisposable
         });
     }
 
-    // The empty group may have been deleted and created again. No epoch would then fence this instance, and its old
-    // start offset would make the new group skip records. So it writes only to a state that still awaits the letters.
+    // Archives records whose dead letters were written after this instance was unloaded. The empty group may have been
+    // deleted and created again meanwhile. No epoch would then fence this instance, and its old start offset would make
+    // the new group skip records. So it first reads the stored state, and writes only if that state still waits for
+    // these dead letters.
     private async Task ArchiveAfterUnloadAsync(RunningDeadLetters.Send send)
     {
         await Services.Writes.WhenDoneAsync(Key);

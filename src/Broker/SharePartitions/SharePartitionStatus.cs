@@ -12,6 +12,7 @@ internal enum SharePartitionStatus
     /// <summary>Its state could not be read.</summary>
     Failed,
 
-    /// <summary>A newer leader or group epoch has taken over, or the group was deleted.</summary>
+    /// <summary>A newer leader or group epoch has taken over, the group was deleted, or this broker has unloaded the
+    /// group.</summary>
     Fenced,
 }

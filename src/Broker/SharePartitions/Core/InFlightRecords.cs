@@ -201,7 +201,8 @@ internal sealed class InFlightRecords
     }
 
     /// <summary>Archives the records of a range that are in <paramref name="state"/>.</summary>
-    /// <remarks>No acknowledgement follows, so the start offset must advance here, or they fill the window.</remarks>
+    /// <remarks>No member will acknowledge these records. So the start offset must advance here, or they would use up
+    /// the limit of records in flight.</remarks>
     public void Archive(long firstOffset, long lastOffset, RecordState state)
     {
         foreach (InFlightBatch batch in Overlapping(firstOffset, lastOffset))

@@ -26,8 +26,9 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
     private readonly Dictionary<SharePartitionKey, Entry> _known = [];
     private long _lastTombstone;
 
-    // The results of the timers' last look at all states. They stay valid until the next record, so the timers of an
-    // idle shard cost nothing.
+    // What the two timers found when they last went through all states: whether every state has had its snapshot as an
+    // idle partition, and the lowest offset of the log that is still needed. Both stay valid until the next record, so
+    // the timers of an idle shard cost nothing.
     private bool? _isAllCold;
     private long? _neededOffset;
 

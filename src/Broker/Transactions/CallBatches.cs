@@ -14,8 +14,9 @@ internal sealed class CallBatches<TCall, TKey>(Func<TCall, TKey> keyOf)
     public const int Connections = 4;
 
     /// <summary>The limit of <see cref="CallSize.Bytes"/> for a request with several calls: 3,072 entries with names of
-    /// usual length. A receiver refuses a request that needs a twelfth of its heap, and the calls would only be sent
-    /// again in the same way. A single larger call goes alone.</summary>
+    /// usual length. The limit is needed because a receiver refuses a request that needs more than a twelfth of its
+    /// heap, and each retry would combine the calls in the same way. A single call above the limit is sent
+    /// alone.</summary>
     public const int MaxBytes = 768 * 1024;
 
     private readonly bool[] _isBusy = new bool[Connections];

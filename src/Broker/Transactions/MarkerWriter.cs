@@ -18,9 +18,10 @@ internal sealed class MarkerWriter(
 {
     private const sbyte FirstVersionWithEpochs = 2;
 
-    /// <remarks>The coordinator of Kafka does not merge its waiting markers, so after a change of leader a request can
-    /// have several entries of one producer. All are written. It expects one result for each producer, and never sends
-    /// a marker again whose partition is missing there.</remarks>
+    /// <remarks>The coordinator of Apache Kafka does not merge its waiting markers, so after a change of leader a
+    /// request can have several entries of one producer. This method writes all of them, and merges their results. That
+    /// coordinator expects one result for each producer, and never sends a marker again whose partition is missing from
+    /// that result.</remarks>
     public async Task<WriteTxnMarkersResponse> WriteAsync(WriteTxnMarkersRequest request)
     {
         var operation = new ProduceOperation(-1);

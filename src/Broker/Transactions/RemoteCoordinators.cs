@@ -62,7 +62,8 @@ internal sealed class RemoteCoordinators(BrokerRequests brokers, Action<Exceptio
             calls.AddRange(_batches[broker].Release(connection, hasResponse: response is not null));
         }
 
-        // The next request leaves first, because each result continues with an append on this thread.
+        // Send the next request before the calls are completed. Each completed call goes on to append its records on
+        // this thread, which would delay that request.
         SendNext(broker);
         if (response is not null)
         {

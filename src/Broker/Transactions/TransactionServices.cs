@@ -15,7 +15,8 @@ internal sealed record TransactionServices
 
     public required Func<long> WallClockMs { get; init; }
 
-    /// <summary>Returns the time by which idle transactional ids are removed.</summary>
+    /// <summary>Returns the wall-clock time against which idle transactional ids expire. While the node's clock may be
+    /// wrong, it returns a time at which nothing has expired.</summary>
     public Func<long> ExpiryClockMs { get => field ?? WallClockMs; init; }
 
     /// <summary>The finalized level of transaction.version.</summary>

@@ -22,7 +22,8 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     private const int ResumeDelayMs = 20;
     private const int ResumeIntervalMs = 500;
 
-    // Requests wait while a round of the expiry runs, so many ids are removed in several rounds.
+    // The shard's requests wait while it removes expired ids. So it removes at most this many in one round, and pauses
+    // before the next round.
     private const int MaxExpiredPerRound = 5_000;
     private const int ExpirePauseMs = 100;
 

@@ -105,7 +105,7 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories,
     {
         if (Logs is null)
         {
-            // LogManager.Open is still running and reports fatal errors itself.
+            // The error comes from inside LogManager.Open, which has not returned yet, and reports fatal errors itself.
             return;
         }
 

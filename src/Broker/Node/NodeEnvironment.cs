@@ -60,8 +60,8 @@ public sealed record NodeEnvironment(
     /// <summary>Runs a consumer's read of old records on a thread that nothing else needs.</summary>
     internal Action<Action>? OffloadRead { get => field ?? Offload; init; }
 
-    /// <summary>Moves work that can run in parallel out of a strand. Null with up to four cores: a single strand does
-    /// not limit those, and waking another thread only costs CPU time.</summary>
+    /// <summary>Moves work that can run in parallel out of a strand, to another thread. Null with up to four cores: on
+    /// such a machine a single strand is not the bottleneck, and waking another thread only costs CPU time.</summary>
     internal Action<Action>? Spread { get => field ?? (Cores > 4 ? Offload : null); init; }
 
     /// <summary>The run-time levels of <see cref="Loggers"/>.</summary>

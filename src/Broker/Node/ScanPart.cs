@@ -26,7 +26,8 @@ internal sealed class ScanPart : IBrokerPart
     private readonly Task _unfenced;
     private Task _loop = Task.CompletedTask;
 
-    /// <param name="unfenced">Completes when the logs have their partitions.</param>
+    /// <param name="unfenced">Completes when the broker is unfenced, and so serves a replica for each of its logs. The
+    /// background scan starts only then.</param>
     public ScanPart(NodeCore core, LogManager logs, ReplicaManager replicas, Task unfenced)
     {
         _unfenced = unfenced;

@@ -75,7 +75,7 @@ internal sealed class StallPart : IBrokerPart
             return;
         }
 
-        // With one thread, the work becomes an event of its own.
+        // Without other threads, as in the simulator, a timer runs the work, so that it still runs outside the caller.
         ITimer? timer = null;
         timer = _core.Environment.Time.CreateTimer(
             _ =>

@@ -126,7 +126,7 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
     {
         if (api is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch && place.Partition is not null)
         {
-            // The partitions of a topic follow each other.
+            // The results of a topic's partitions follow each other, so note the topic only at the first of them.
             if (!ReferenceEquals(place.Topic, _now.Topic) || place.TopicId != _now.TopicId)
             {
                 (_now.Topic, _now.TopicId) = (place.Topic, place.TopicId);

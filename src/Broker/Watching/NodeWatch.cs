@@ -21,7 +21,8 @@ namespace KRaftSharp.Broker.Watching;
 /// result. Changes and refusals become events (<see cref="ChangeWatch"/>, <see cref="ErrorNews"/>), the
 /// <see cref="ClientTable"/> says who uses which topics and groups, and <see cref="ServingFailures"/> reports errors
 /// that are the node's fault. See "Events" in docs/operate/monitoring.md.</remarks>
-/// <param name="mayBeNode">True if the sender has the right of a node.</param>
+/// <param name="mayBeNode">Returns true if the sender has the permission that nodes need for their requests to each
+/// other.</param>
 internal sealed class NodeWatch(
     int nodeId, EventLog events, Func<MetadataImage> image, EffectiveConfigs configs, TimeProvider time,
     ConditionBoard conditions, Func<RequestContext, bool> mayBeNode)

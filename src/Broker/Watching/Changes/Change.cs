@@ -3,9 +3,11 @@ using KRaftSharp.Broker.Events;
 namespace KRaftSharp.Broker.Watching.Changes;
 
 /// <summary>One item that a request asks to change.</summary>
-/// <param name="About">The event's object. Its kind and its text follow from the result.</param>
+/// <param name="About">An event that names the object of the change, such as a topic. Its kind and its text are filled
+/// in when the result is known.</param>
 /// <param name="Key">The name under which the response has its result; null if only the whole request has one.</param>
-/// <param name="Detail">Follows the verb. Items with the same object, verb and result share one event.</param>
+/// <param name="Detail">The text that follows the verb in the event. Items with the same object, verb and result share
+/// one event.</param>
 internal sealed record Change(NodeEvent About, ChangeVerb Verb, string? Key, string? Detail = null)
 {
     public int? Partition { get; init; }
@@ -33,7 +35,8 @@ internal sealed record ChangeVerb(string Done, string Asked)
 
     public static ChangeVerb Alter { get; } = new("changed", "change");
 
-    /// <summary>The limit for one client and object, if applications make this change on a timer.</summary>
+    /// <summary>Limits the events for one client and object. It is set for changes that applications make on a timer,
+    /// and null for the others.</summary>
     public EventPace? Pace { get; init; }
 
     /// <summary>The kind of the event of a success.</summary>

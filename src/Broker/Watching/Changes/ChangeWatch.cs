@@ -16,7 +16,8 @@ namespace KRaftSharp.Broker.Watching.Changes;
 /// </remarks>
 internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, EffectiveConfigs configs)
 {
-    // Twice what the controller takes in one request. Anybody can send more, and the memory must stay bounded.
+    // The most items of one request that get events: twice as many as the controller accepts in one request. Any client
+    // can send more, and the memory for them must stay bounded.
     private const int MaxChanges = 20_000;
 
     /// <summary>Notes what a request asks for, with the old values. Returns null if it changes nothing.</summary>

@@ -47,7 +47,7 @@ internal static class ConfigChanges
 
     public static string KeyOf(sbyte resourceType, string name) => $"{resourceType} {name}";
 
-    // The older request resets each key that it does not name.
+    // AlterConfigs, unlike IncrementalAlterConfigs, also resets each config of the resource that it does not name.
     private static IEnumerable<Change> Replacement(
         AlterConfigsRequest.AlterConfigsResource wanted, MetadataImage image, EffectiveConfigs effective)
     {
@@ -133,7 +133,7 @@ internal static class ConfigChanges
             string to = Shown(Resource, name, after) ?? Default;
             string detail = operation switch
             {
-                // A node's log levels are not in the metadata.
+                // A node's log levels are not in the metadata, so the event cannot name the old level.
                 Set or Delete when Resource.Type == ConfigResourceType.BrokerLogger => $" to {to}",
                 Set when to == Hidden && Find(Resource, name) is null => "",
                 Set or Delete => $" from {from} to {to}",

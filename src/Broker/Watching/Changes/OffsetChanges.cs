@@ -12,13 +12,13 @@ internal static class OffsetChanges
     /// <summary>The start of the default id of Java's admin client, which Kafka's tools use.</summary>
     private const string AdminClientId = "adminclient-";
 
-    // So many offsets of 14 digits fit into the text of an event.
+    // An event lists at most this many old offsets. That many fit into its text, even with 14 digits each.
     private const int MaxOldOffsets = 100;
 
     private static readonly ChangeVerb Delete = new("deleted the offsets", "delete the offsets");
     private static readonly ChangeVerb Remove = new("removed the instance", "remove the instance");
 
-    // MirrorMaker 2 copies the offsets of groups once a minute.
+    // These events are limited, because MirrorMaker 2 resets the offsets of the groups that it copies once a minute.
     private static readonly ChangeVerb Reset = new("reset the offsets", "reset the offsets")
     {
         Pace = new(perPeriod: 20, maxKeys: 2000) { PeriodMs = 3_600_000, MayBeRoutine = true },
@@ -32,7 +32,8 @@ internal static class OffsetChanges
         Kind = EventKinds.Group,
     };
 
-    /// <summary>True for a commit that is known to be no consumption.</summary>
+    /// <summary>True for a commit that is known to reset offsets, and not to record a consumer's progress. It comes
+    /// from a non-member that has marked it as a reset, or from Java's admin client.</summary>
     public static bool IsReset(OffsetCommitRequest commit, string clientId) => commit.GenerationIdOrMemberEpoch < 0
         && (OwnMessages.OffsetReset.Read(commit.UnknownTags) is true
             || clientId.StartsWith(AdminClientId, StringComparison.Ordinal));

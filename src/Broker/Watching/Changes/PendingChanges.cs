@@ -16,16 +16,19 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
 
     public required ApiKey Api { get; init; }
 
-    /// <summary>True if the author may not know the names: it has sent ids, or a route has chosen them.</summary>
+    /// <summary>True if the requesting user may not know the names of the topics, because it has sent only their ids,
+    /// or an HTTP route has built the request. That user then gets no text of a refusal, which could reveal a
+    /// name.</summary>
     public bool HasUnsentNames { get; set; }
 
-    /// <summary>The reason of a change that the client has not asked for by itself.</summary>
+    /// <summary>The reason for a change that nobody has asked for explicitly, such as the automatic creation of a
+    /// topic. Otherwise null.</summary>
     public string? Why { get; set; }
 
     /// <summary>True once a result was worth an event.</summary>
     public bool HasTold { get; private set; }
 
-    /// <summary>Tells the events, and returns the last refusal among them.</summary>
+    /// <summary>Adds the events for the request's results, and returns the last refusal among them, or null.</summary>
     /// <param name="response">Null if there is none, so that the results are unknown.</param>
     public NodeEvent? End(IApiMessage? response, Actor author, RequestNotes? notes = null)
     {
@@ -125,7 +128,8 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
     private NodeEvent? TellFailure(
         NodeEvent about, ChangeVerb verb, string details, ResponseResult result, RequestNotes? notes)
     {
-        // Clients that use a new topic at the same time all ask for it.
+        // An automatic creation that finds the topic already there gets no event. That is normal when several clients
+        // begin to use a new topic at the same time.
         if (Why is not null && result.Error == ErrorCode.TopicAlreadyExists)
         {
             return null;

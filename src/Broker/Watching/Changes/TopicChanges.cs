@@ -15,7 +15,7 @@ internal static class TopicChanges
     private static readonly ChangeVerb Move = new("began to move", "move");
     private static readonly ChangeVerb GiveUp = new("was told to give up the corrupt records of", "give up records of");
 
-    // Kafka Streams purges its repartition topics twice a minute.
+    // These events are limited, because Kafka Streams deletes the records of its repartition topics twice a minute.
     private static readonly ChangeVerb DeleteRecords = new("deleted the records", "delete the records")
     {
         Pace = new(perPeriod: 5, maxKeys: 2000) { PeriodMs = 3_600_000, MayBeRoutine = true },

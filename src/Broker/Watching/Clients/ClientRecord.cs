@@ -24,7 +24,8 @@ internal sealed class ClientRecord(Actor actor)
 
     private readonly Lock _lock = new();
 
-    // All connections of a client come here with each request, so only a new key takes the lock.
+    // The time at which the client last used each topic or group. All connections of the client update it with each
+    // request, so only adding a new key takes the lock.
     private readonly ConcurrentDictionary<(UseKind Kind, string? Name, Uuid Id), StrongBox<long>> _uses = new(1, 1);
     private long _lastSeenMs;
     private long _nextSearchMs = long.MinValue;
@@ -39,7 +40,8 @@ internal sealed class ClientRecord(Actor actor)
     /// <see cref="Idle"/> too.</summary>
     public int Connections { get; set; }
 
-    /// <summary>Its place among the clients that have left.</summary>
+    /// <summary>The client's place in the table's list of clients that have left, or null while it has a
+    /// connection.</summary>
     public LinkedListNode<ClientRecord>? Idle { get; set; }
 
     public string Software { get; set; } = "";

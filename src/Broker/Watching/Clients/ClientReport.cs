@@ -6,7 +6,8 @@ namespace KRaftSharp.Broker.Watching.Clients;
 /// <param name="User">Null for a reader who may not see it, like <paramref name="Host"/>.</param>
 /// <param name="Software">The library and its version, as the client has named them (KIP-511).</param>
 /// <param name="Connections">0 for a client that has left.</param>
-/// <param name="Errors">The errors that were news, without those that a client handles by itself.</param>
+/// <param name="Errors">The number of errors that were worth an event. It leaves out those that a client handles by
+/// itself, such as a short change of the leader.</param>
 public sealed record ClientReport(
     string Client, string? User, string? Host, string Software, int Connections, long LastSeenMs,
     IReadOnlyList<ClientUse> Writes, IReadOnlyList<ClientUse> Reads, IReadOnlyList<ClientUse> Groups, long Errors,

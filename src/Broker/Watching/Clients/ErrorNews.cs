@@ -53,7 +53,8 @@ internal sealed class ErrorNews
         return isKnown && nowMs - streak.FirstMs >= LastingMs && !IsMove(error);
     }
 
-    // A client follows these to another node, so this connection sees no success between two moves.
+    // True for an error after which a client goes to another node. Such an error is never news. This connection sees no
+    // success between two changes of the leader, so two of them would look like one lasting failure.
     private static bool IsMove(ErrorCode error) => error is ErrorCode.NotLeaderOrFollower or ErrorCode.NotCoordinator
         or ErrorCode.NotController or ErrorCode.FencedLeaderEpoch;
 

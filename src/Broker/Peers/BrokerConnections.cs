@@ -26,7 +26,8 @@ internal sealed class BrokerConnections(int brokerId, string listener, ITranspor
 
     public bool IsClosed { get; private set; }
 
-    /// <summary>Returns a transport whose channels are disconnected too. Their owner disposes them.</summary>
+    /// <summary>Wraps a transport, so that this class also disconnects its channels after a fencing. Whoever opens such
+    /// a channel must still dispose it.</summary>
     public ITransport Track(ITransport inner, bool leadsToBrokers) => new Transport(this, inner, leadsToBrokers);
 
     /// <summary>Returns the channel to a broker's current address, or null if it has none. Do not dispose it.</summary>

@@ -13,8 +13,9 @@ internal sealed class BrokerRequests(BrokerConnections connections, string purpo
 {
     public TimeSpan Timeout => timeout;
 
-    /// <summary>True if awaited calls continue on the socket thread. This saves a client's request a wake-up, and is
-    /// only for callers that do little with the response.</summary>
+    /// <summary>True if awaited calls continue on the socket thread that has received the response. The client request
+    /// that waits for the call then needs no switch to another thread. Set it only for callers that do little with the
+    /// response.</summary>
     public bool StaysInline { get; init; }
 
     /// <summary>Returns a sender that uses one of several connections of this purpose, counted from 0.</summary>

@@ -20,7 +20,8 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
     // The first version of ApiVersions with tagged fields.
     private const short Version = 3;
 
-    // In the year 8307, so that a reading stays within the range of a date.
+    // The highest time that is accepted from another node. It lies in the year 8307, so that even a nonsensical reading
+    // can be converted to a date.
     private const long MaxTimeMs = 200_000_000_000_000;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
@@ -141,7 +142,8 @@ internal sealed class PeerProbe(IRpcChannel channel, TimeProvider time) : IDispo
             }
             else
             {
-                // The channel reports a handshake that it has given up as a closed connection.
+                // Count any slow failure as a timeout. When the channel gives up a handshake that takes too long, it
+                // reports only a closed connection.
                 bool isSlow = time.GetElapsedTime(_sentAt) >= Patience;
                 Fail(isSlow ? RpcStatus.TimedOut : result.Status, isSlow);
             }

@@ -73,7 +73,8 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
 
     public static CreateTopicsRequest.CreatableTopic OfCatalog(CatalogOptions options, int brokers)
     {
-        // The last two keep the defaults of the cluster from deleting records.
+        // The last two configs, retention.bytes and the clean elections, are set so that no default of the cluster can
+        // make this topic lose records.
         int factor = options.ReplicationFactorFor(brokers);
         return PeerMessages.NewTopic(
             TopicNames.RemoteLogMetadata, options.Partitions, factor, ("cleanup.policy", "delete"),

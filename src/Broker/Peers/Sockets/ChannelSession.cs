@@ -41,7 +41,8 @@ internal sealed class ChannelSession(
 
     public void Dispose()
     {
-        // A name without a node id may stand for several nodes, so each connection goes to the next.
+        // Use the name's next address for the next connection if this one has failed before its handshake was complete.
+        // Also do so for a target without a node id, because its name may stand for several nodes.
         if ((_versions is null || channel.Target.NodeId < 0) && !_closing.IsCancellationRequested)
         {
             dialer.SkipAddress();

@@ -65,7 +65,8 @@ internal sealed partial class ChannelSetup(
         (_progress, _failures) = (null, _failures + 1);
         if (!(isSecured && step > SetupStep.Connect) && reports.TakeFailure(step, isTimeout: false))
         {
-            // A stopped node refuses or closes connections, which is normal. Its name should still resolve.
+            // A stopped node refuses or closes connections, which is normal. But even its name should resolve, so only
+            // a failed lookup is a warning.
             LogLevel level = step == SetupStep.Lookup ? LogLevel.Warning : LogLevel.Information;
             string name = SetupProgress.NameOf(step);
             LogFailed(logger, level, target.Host, target.Port, name, reason);

@@ -156,7 +156,9 @@ internal sealed class PeerSocketChannel : IRpcChannel
         Transmit();
     }
 
-    // Before a SASL session ends (KIP-368), its requests complete and a new connection takes over.
+    // Sends the waiting requests, and first opens a connection if there is none. When a SASL session is about to expire
+    // (KIP-368), the channel sends no more requests on it. It waits for those in flight, and then opens a new
+    // connection.
     private void Transmit(bool isNewSession = false)
     {
         bool isExpiring = !isNewSession && _session is { IsWritable: true, IsExpiring: true };
@@ -264,7 +266,8 @@ internal sealed class PeerSocketChannel : IRpcChannel
         }
     });
 
-    /// <summary>Fails the late calls that wait for the connection. Its setup continues for the next.</summary>
+    /// <summary>Fails the calls whose deadline has passed while they waited for the connection. The setup of the
+    /// connection continues for later calls.</summary>
     private void ExpireUnsent(long nowMs)
     {
         for (int left = _unsent.Count; left > 0; left--)

@@ -11,7 +11,8 @@ internal sealed record ClientAttributes(
     /// <summary>The reserved labels that identify a pushed metric and its client.</summary>
     public static readonly string[] Labels = ["metric", "client_id", "client_instance_id", "client_software_name"];
 
-    /// <summary>An estimate of the memory for one tracked client, which chooses its names.</summary>
+    /// <summary>An estimate of the memory for one tracked client. It includes the client's names, because a client can
+    /// make them long.</summary>
     public int Bytes => 512 + (sizeof(char) * (ClientId.Length + SoftwareName.Length + SoftwareVersion.Length));
 
     public static ClientAttributes Of(Uuid instanceId, RequestContext context) => new(

@@ -79,7 +79,8 @@ internal sealed class MetricsSubscription
         }
     }
 
-    // Kafka takes Java's patterns, with lookarounds and backreferences. The linear-time engine has neither.
+    // Returns null if the linear-time engine does not support the pattern. Kafka accepts Java's patterns, which can
+    // have lookarounds and backreferences, and this engine has neither.
     private static Regex? TryLinear(string pattern)
     {
         try

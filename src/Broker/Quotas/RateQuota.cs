@@ -6,8 +6,9 @@ namespace KRaftSharp.Broker.Quotas;
 
 /// <summary>Measures client usage for one quota key and computes throttle times.</summary>
 /// <remarks>A bucket is the user, the client id or the pair of both whose usage is added up. A bucket that has been
-/// idle for all windows has no usage left, and is removed. Clients choose their own ids, so above
-/// <see cref="MaxBytes"/> all new buckets share one. Thread-safe.</remarks>
+/// idle for all windows has no usage left, and is removed. Clients choose their own ids, and so can create any number
+/// of buckets. Once the buckets take <see cref="MaxBytes"/> of memory, all further clients share one bucket.
+/// Thread-safe.</remarks>
 /// <param name="key">The quota's key, such as producer_byte_rate.</param>
 /// <param name="maxThrottleMs">The maximum throttle time. The remainder applies to the next request.</param>
 internal sealed class RateQuota(string key, QuotaWindows windows, long maxThrottleMs = int.MaxValue)

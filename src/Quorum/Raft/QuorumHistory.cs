@@ -8,7 +8,8 @@ namespace KRaftSharp.Quorum.Raft;
 /// <param name="Checksum">Null if retention had deleted the first batch before any node noted it.</param>
 public readonly record struct QuorumHistory(long FoundedMs, uint? Checksum)
 {
-    // The two times come from the clocks of different leaders. Within one history, retention lies between them too.
+    // The allowance for clock skew when two times are compared, because they come from the clocks of different leaders.
+    // Within one history, the later batch is also younger by the age of the records that retention has deleted.
     private const long MaxSkewMs = 1000;
 
     /// <summary>True if the two cannot be the same history.</summary>

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Quorum.Raft;
 
-/// <summary>Explains why voters with <see cref="Amnesia"/> do not help to a majority.</summary>
+/// <summary>Explains why the quorum waits: the votes of voters with <see cref="Amnesia"/> do not count towards a
+/// majority.</summary>
 /// <param name="Forgetful">The voters that have a new disk, or have lost metadata files. At least one.</param>
 /// <param name="Awaited">The voters that do not respond.</param>
 public sealed record QuorumWait(IReadOnlyList<int> Forgetful, IReadOnlyList<int> Awaited)

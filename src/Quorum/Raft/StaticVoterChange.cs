@@ -22,8 +22,8 @@ internal static class StaticVoterChange
                 : null;
         }
 
-        // An added voter has an empty disk, so its vote counts only if all agree. The others must include one voter of
-        // each former majority.
+        // An added voter has an empty disk, so its vote counts only if all voters agree. The former voters that an
+        // election needs must therefore include one voter of each former majority.
         int deciding = Math.Min(configured.Majority, configured.All.Count(voter => stored.Contains(voter.Id)));
         return stored.Count - deciding < stored.Majority
             ? null

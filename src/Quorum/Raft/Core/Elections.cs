@@ -33,7 +33,8 @@ internal sealed class Elections(
 
     public void ResetBackoff() => _failedElections = 0;
 
-    /// <summary>True for a leader that this observer has just lost. Other replicas can still name it.</summary>
+    /// <summary>True if this observer has just given that leader up. Other replicas may still name it for a while, and
+    /// the observer must not follow it again on their word.</summary>
     public bool HasGivenUp(long nowMs, LeaderAndEpoch leader) => leader == _givenUp.Leader && nowMs < _givenUp.UntilMs;
 
     public void Poll(long nowMs)
@@ -188,8 +189,9 @@ internal sealed class Elections(
     }
 
     /// <summary>Assumes the consent of a voter before Kafka 4.0, so that it gets a real request (KIP-996).</summary>
-    /// <remarks>Not with an empty disk, where a won pre-vote proves that the cluster is new. And not just after the
-    /// start, when an election would depose a leader that this replica has yet to find.</remarks>
+    /// <remarks>It counts a rejection instead in two cases. If this replica has an empty disk, a won pre-vote would
+    /// count as proof that the cluster is new. And just after the start, an election would depose a leader that this
+    /// replica has yet to find.</remarks>
     public void OnPreVoteUnsupported(long nowMs, int peer)
     {
         bool mustWait = state.MayBeFounder || nowMs < state.StartedMs + options.ElectionTimeoutMs;
@@ -197,8 +199,9 @@ internal sealed class Elections(
         ConcludeElection(nowMs);
     }
 
-    /// <summary>Gives up a leader that refuses connections, once nothing speaks against its death.</summary>
-    /// <remarks>An observer starts no election, so it needs no proof.</remarks>
+    /// <summary>Gives up a leader whose address has refused a connection, unless there is a sign that it still
+    /// runs.</summary>
+    /// <remarks>An observer starts no election, so it gives up such a leader without that check.</remarks>
     public void CheckRefusingLeader(long nowMs)
     {
         if (state.Follower is { WasRefused: true } follower
@@ -208,7 +211,8 @@ internal sealed class Elections(
         }
     }
 
-    /// <summary>Treats a silent peer like a dead one.</summary>
+    /// <summary>Treats a peer whose heartbeats no longer reach the voters like a dead one: an election stops waiting
+    /// for its vote, and a follower gives it up as its leader.</summary>
     public void OnPeerSilent(long nowMs, SilentNode node)
     {
         if (state.Tally is not null && log.Voters.Contains(node.NodeId))

@@ -129,7 +129,9 @@ internal sealed class FetchServer(
             return NewFetchResponse() with { Diverging = end };
         }
 
-        // Other bytes at the same epoch and offset show two leaders of one epoch, so no epoch proves a common record.
+        // The follower's last batch can have this log's epoch and offset, but another checksum. Then that epoch had two
+        // leaders, and equal epochs no longer prove equal records. So the response says that the logs diverge at offset
+        // 0. See docs/internals/histories.md.
         return checksum is not null && log.View.ChecksumBefore(offset) is { } own && own != checksum
             ? NewFetchResponse() with { Diverging = new LogPoint(0, 0) }
             : null;

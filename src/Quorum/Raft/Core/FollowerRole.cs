@@ -17,20 +17,24 @@ namespace KRaftSharp.Quorum.Raft.Core;
 internal sealed class FollowerRole(
     RaftOptions options, RaftLogState log, RaftOutbox outbox, PeerTable peers, RoleState state, Elections elections)
 {
-    /// <summary>Short, because a parked anonymous fetch delays the first one that counts.</summary>
+    /// <summary>The longest wait of a fetch without this replica's id (see <c>FetchKey</c>). It is short, because while
+    /// the leader parks that fetch, the replica cannot send the first fetch that counts for commits.</summary>
     private const int AnonymousWaitMs = 50;
 
     // A leader serves an anonymous fetch and does not count it, in Apache Kafka too. A replica with amnesia may have
     // promised a later leader to acknowledge nothing more to this one.
     private ReplicaKey FetchKey => state.HasAmnesia ? new ReplicaKey(-1, default) : options.OwnKey;
 
-    // A removed voter can still be a candidate, and so can one that an earlier leader has tried to add. Neither exists
-    // while the first leader has removed none, and neither counts the vote of another node outside the voters.
+    // True if only the current voters can be candidates that hold a vote which this replica has forgotten. With dynamic
+    // voters, a removed voter can still be a candidate, and so can a node that an earlier leader has tried to add.
+    // There is no such node while the cluster has its first leader and no voter was removed. And if this replica is no
+    // voter, no candidate counts its vote.
     private bool KnowsAllCandidates => log.KRaftVersion == 0 || !log.IsVoter
         || (log.View.LatestSnapshot is not { EndOffset: > 0 } && !log.View.Voters.HasRemovals
             && log.View.EndOffsetForEpoch(state.Epoch - 1).EndOffset == 0);
 
-    /// <summary>The offset below which this replica gives up no decision, whatever a leader says.</summary>
+    /// <summary>The offset below which this replica gives up no record that changes the metadata, whatever a leader
+    /// says.</summary>
     /// <remarks>A replica with amnesia may have gone back to a deposed leader, which lacks later commits without any
     /// fault. So it insists only on the first record, which every leader of its history has.</remarks>
     private long DefendedEnd =>
@@ -136,7 +140,8 @@ internal sealed class FollowerRole(
         }
         else if (response.SnapshotId is { EndOffset: var snapshotEnd } && snapshotEnd < DefendedEnd)
         {
-            // One record more, so that no snapshot of this log has the same offset.
+            // The leader's snapshot ends before records that this replica knows as committed. Truncate to one record
+            // before the snapshot's end, so that no local snapshot with the same end offset remains.
             KeepDecisions(follower, snapshotEnd - 1);
             follower.LeaderHighWatermark = 0;
             log.TruncateTo(snapshotEnd - 1);
@@ -248,10 +253,11 @@ internal sealed class FollowerRole(
         }
     }
 
-    /// <summary>Stops a replica that would give up committed decisions, which every leader of its history has.
-    /// </summary>
-    /// <remarks>An idle controller writes two no-op records a second, so no two backups of a cluster end at the same
-    /// offset. The newest gives such records up; see docs/internals/histories.md.</remarks>
+    /// <summary>Stops this replica if a truncation would remove committed records that change the metadata (decisions).
+    /// Every leader of its history has those records, so this leader must have another history.</summary>
+    /// <remarks>Committed no-op records may be removed. An idle controller writes two of them a second, so the disk
+    /// backups of a cluster's nodes never end at the same offset. After a restore, the node with the newest backup must
+    /// give up its extra no-op records. See docs/internals/histories.md.</remarks>
     private void KeepDecisions(FollowerState follower, long keptEnd)
     {
         long committed = DefendedEnd;

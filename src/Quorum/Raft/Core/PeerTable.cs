@@ -20,7 +20,8 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
     private readonly Dictionary<int, long> _heardAtMs = [];
     private readonly Dictionary<int, (PeerEndpoint From, PeerEndpoint To)> _moved = [];
 
-    // The requests in flight to voters with two addresses. Unlike slots they outlast a role, as a timeout can.
+    // The address of each request in flight to a voter with two addresses, by request id. A change of the role resets
+    // the slots but not these entries, because the request's timeout can come after that change.
     private readonly Dictionary<long, PeerEndpoint> _trials = [];
     private readonly Dictionary<int, PeerEndpoint> _failed = [];
     private PeerEndpoint? _leaderEndpoint;
@@ -34,13 +35,14 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
 
     public PeerSlot VoterChange { get; } = new();
 
-    /// <summary>The nodes whose pulses show that they run.</summary>
+    /// <summary>The nodes that are known to run, because their heartbeats (pulses) still arrive.</summary>
     public IReadOnlyCollection<int> Running { get; set; } = [];
 
     /// <summary>The voters that have reported amnesia or another directory since the last working leader.</summary>
     public HashSet<int> Forgetful { get; } = [];
 
-    /// <summary>True if this node has responded at its address in the log, although it advertises another.</summary>
+    /// <summary>True if this node has reached itself at the address that the metadata log lists for it, although it
+    /// advertises another address.</summary>
     public bool IsAtListedEndpoint { get; set; }
 
     public PeerEndpoint? OwnEndpoint => log.KRaftVersion == 0 || IsAtListedEndpoint
@@ -62,22 +64,25 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
 
     public void SetForgetful(int id, bool isForgetful) => _ = isForgetful ? Forgetful.Add(id) : Forgetful.Remove(id);
 
-    /// <summary>Lists the voters that were not heard in the last rounds of an election.</summary>
+    /// <summary>Lists the voters from which neither a vote request nor a response has arrived within two fetch
+    /// timeouts.</summary>
     public IEnumerable<int> Unheard(long nowMs) => Control.Keys.Where(
         id => !_heardAtMs.TryGetValue(id, out long atMs) || nowMs - atMs > 2L * options.FetchTimeoutMs);
 
     public void OnAnnounced(int leaderId) => _announced.Add(leaderId);
 
-    /// <summary>Tests if a refused connection shows that a leader has died. It does not while its pulses arrive, nor
-    /// at an address that has never led to it although it runs.</summary>
+    /// <summary>Tests if a refused connection shows that a leader has died. It does not while the leader's heartbeats
+    /// arrive. Nor does it if the leader has announced its epoch but has never responded to this replica, because the
+    /// address may simply be wrong.</summary>
     /// <remarks>A leader that is known only from the quorum-state file may have died long ago.</remarks>
     public bool IsDeadIfRefusing(int leaderId) =>
         !Running.Contains(leaderId) && (_responded.Contains(leaderId) || !_announced.Contains(leaderId));
 
     public void SetLeaderEndpoint(PeerEndpoint endpoint) => _leaderEndpoint = endpoint;
 
-    /// <summary>Notes the address of a dynamic voter until the log has it. That needs a leader, which voters that have
-    /// all moved could never elect.</summary>
+    /// <summary>Notes the address that a dynamic voter advertises, to use it until the metadata log has it. Only a
+    /// leader can write an address to the log, and without these notes, voters that have all moved could never elect
+    /// one.</summary>
     public void OnLocated(ReplicaKey node, PeerEndpoint endpoint)
     {
         if (log.Voters.TryGet(node.Id, out Voter? voter) && voter.Value.IsFor(node))
@@ -100,8 +105,8 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
         return tried != Listed(tried.NodeId);
     }
 
-    // With dynamic voters, a node's advertised endpoint is newer than the log, but may be wrong. Static voters
-    // override it.
+    // A dynamic voter's advertised address is newer than the address in the log, so it is used unless it has just
+    // failed. For a static voter, the configured address comes first.
     public PeerEndpoint? EndpointOf(int id)
     {
         if (id <= RaftOptions.FirstBootstrapId)
@@ -170,7 +175,9 @@ internal sealed class PeerTable(RaftOptions options, RaftLogState log, RaftOutbo
     private PeerEndpoint? Advertised(int id) =>
         MovedTo(id, Listed(id)) ?? (_leaderEndpoint?.NodeId == id ? _leaderEndpoint : null);
 
-    // A later record can name a later move. One that this replica only catches up on cannot.
+    // Returns the address that OnLocated has noted for a voter, unless the log has a newer one. A voter record that was
+    // written after this process joined the quorum can name a later move. An older record, which this replica only
+    // reads while it catches up, cannot.
     private PeerEndpoint? MovedTo(int id, PeerEndpoint? listed) =>
         _moved.TryGetValue(id, out var move) && (move.From == listed || !(log.View.Voters.Offset >= log.JoinedAtOffset))
             ? move.To

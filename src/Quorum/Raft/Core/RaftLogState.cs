@@ -22,7 +22,8 @@ internal sealed class RaftLogState(ReplicaKey self, IRaftLogView view, long high
 
     public long EndOffset => View.EndOffset;
 
-    /// <summary>True if nothing ever depends on this log surviving a power loss.</summary>
+    /// <summary>True if nothing ever depends on this log surviving a power loss, as on a node that is only a
+    /// broker.</summary>
     public bool IsOnlyACopy { get; init; }
 
     public long DurableEnd => IsOnlyACopy && !IsVoter ? EndOffset : Math.Min(_flushedEnd, EndOffset);

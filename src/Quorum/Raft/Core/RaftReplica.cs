@@ -39,10 +39,11 @@ internal sealed class RaftReplica
     /// <param name="highWatermark">The end of the latest snapshot, or 0.</param>
     public RaftReplica(RaftOptions options, ElectionState durable, IRaftLogView log, long highWatermark, Prng prng)
     {
-        // A broker promises nothing, so it has nothing to forget.
+        // A node that is only a broker never votes, and its fetches count for no commit. So it cannot have amnesia.
         durable = options.IsBrokerOnly ? durable with { Amnesia = Amnesia.None } : durable;
 
-        // A replica does not lead after a restart, and an epoch that is in the log was durable on some node.
+        // A replica that led before its restart must not lead again without an election. And if the log has a later
+        // epoch than quorum-state, the replica takes that epoch, which some node has stored durably.
         ElectionState election = log.LastEpoch > durable.Epoch
             ? new ElectionState(log.LastEpoch, null, null) { Amnesia = durable.Amnesia }
             : durable with { LeaderId = durable.LeaderId == options.NodeId ? null : durable.LeaderId };

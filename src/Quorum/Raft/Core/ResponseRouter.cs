@@ -20,7 +20,9 @@ internal sealed class ResponseRouter(
             return;
         }
 
-        // Other errors come before the check of the voter's key. A leader rejects its own call after it.
+        // The response may belong to a call with which the leader tests a voter's new address (VoterMoves). It proves
+        // that the right voter listens there only if the request has passed the check of the voter's key. A success has
+        // passed it, and so has INVALID_REQUEST, with which a leader rejects a call to itself.
         bool isProof = response.Error is ErrorCode.None or ErrorCode.InvalidRequest;
         if (state.Leadership?.VoterChanges.Moves.OnResult(nowMs, requestId, isProof) == true)
         {
@@ -49,7 +51,8 @@ internal sealed class ResponseRouter(
 
         if (state.Follower is { } follower && peer != follower.LeaderId)
         {
-            // Only a follower that catches up asks other voters. Other errors do not come from a voter of this quorum.
+            // Only a follower with amnesia asks other voters than its leader (CatchUp). A voter of this quorum that
+            // does not lead responds with one of the two errors below, so no other error counts as its answer.
             slot.BackOff(nowMs, options.RetryBackoffMs, DiscoveryBackoffLimitMs);
             if (response.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownLeaderEpoch)
             {

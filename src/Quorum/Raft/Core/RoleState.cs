@@ -58,7 +58,9 @@ internal sealed class RoleState(
 
     public bool IsOnlyVoter => log.Voters.Count == 1 && log.IsVoter;
 
-    /// <summary>The leader that this replica names to those that search for one, or want one confirmed.</summary>
+    /// <summary>The leader that this replica names when it rejects a fetch. A follower names its leader only if it has
+    /// fetched from it, has not lost it, and has no amnesia, because <c>CatchUp</c> takes the name as a
+    /// confirmation.</summary>
     public LeaderAndEpoch VouchedLeader =>
         Role == RaftRole.Leader || Follower is { HasFetched: true, LeaderGone: false, CatchUp: null }
             ? Leader
@@ -102,7 +104,8 @@ internal sealed class RoleState(
         }
     }
 
-    /// <summary>Forgets a leader that now has another history, so that nobody on this node turns to it.</summary>
+    /// <summary>Forgets the leader if it has turned out to have another history of the metadata, so that no part of
+    /// this node sends it requests any more.</summary>
     public void OnForeign(long nowMs, int nodeId)
     {
         if (Election.LeaderId == nodeId && nodeId != options.NodeId)
@@ -229,7 +232,9 @@ internal sealed class RoleState(
                 return false;
             }
 
-            // The silent leader may be of a history that is gone. A fetch shows if this log fits the reported one.
+            // This replica has lost its leader, and hears of another leader in the same epoch. The lost leader may
+            // belong to a history that is gone. So follow the reported leader: the first fetch shows whether this log
+            // fits its log.
             BecomeUnattached(nowMs, Epoch, "another leader has this epoch");
         }
 
@@ -245,7 +250,8 @@ internal sealed class RoleState(
 
         if (reported.LeaderId is not null || IsOnlyVoter)
         {
-            // In a new cluster, nobody but the only voter could have started an epoch.
+            // A known leader shows that the cluster is not new. If this replica is the only voter, so does any later
+            // epoch, because in a new cluster no other node could have started one.
             OnSignOfHistory();
         }
 

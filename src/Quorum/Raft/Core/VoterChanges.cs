@@ -137,9 +137,9 @@ internal sealed class VoterChanges(
         Complete(isUpgrade ? ErrorCode.NotController : ErrorCode.NotLeaderOrFollower, null);
     }
 
-    /// <summary>Returns the voter set for the leader's first batch, or null if the log is current. It is needed if the
-    /// voters are only in the bootstrap snapshot or the leader's listeners have changed. A new address that other
-    /// voters depend on is left to <see cref="Moves"/>.</summary>
+    /// <summary>Returns the voter set for the leader's first batch, or null if the log is current. The set is needed if
+    /// the voters are only in the bootstrap snapshot, or if the leader's listeners have changed. If the leader has a
+    /// new address and there are other voters, <see cref="Moves"/> tests that address and stores it later.</summary>
     public VoterSet? VotersAtEpochStart()
     {
         if (log.KRaftVersion == 0 || options.OwnVoter is not { } own
@@ -350,7 +350,8 @@ internal sealed class VoterChanges(
     private static string Describe(IReadOnlyList<VoterListener> listeners) => "Endpoints(endpoints={"
         + string.Join(", ", listeners.Select(own => $"ListenerName({own.Name})={own.Host}:{own.Port}")) + "})";
 
-    // Earlier fetches prove nothing, because a voter may have died a moment ago.
+    // Starts the wait until a majority of the new voter set has fetched. Only fetches from now on count, because a
+    // voter may have died just after its last fetch.
     private void Propose(long nowMs, VoterSet voters)
     {
         _pendingChange!.Proposal = (voters, nowMs);
@@ -373,7 +374,8 @@ internal sealed class VoterChanges(
         }
         else if (nowMs >= pending.DeadlineMs)
         {
-            // Clients would retry REQUEST_TIMED_OUT, and hide the reason until their own timeout.
+            // The error is INVALID_REQUEST, because clients would retry REQUEST_TIMED_OUT, and the user would not see
+            // the reason before the client's own timeout.
             Complete(ErrorCode.InvalidRequest, refusal);
         }
     }

@@ -35,7 +35,8 @@ internal sealed class VoterMoves(
         });
     }
 
-    /// <summary>Moves the leader itself. While its stored address responds, it names that one to others.</summary>
+    /// <summary>Tests and stores the leader's own new address, if the log still lists another. The leader also calls
+    /// its old address, and names that one to other nodes for as long as it responds.</summary>
     public void PollOwn(long nowMs)
     {
         if (nowMs < _nextOwnMs || log.KRaftVersion == 0 || options.OwnVoter is not { } own
@@ -50,7 +51,7 @@ internal sealed class VoterMoves(
         Call(known.Value, (_, error) => peers.IsAtListedEndpoint = error == ErrorCode.None);
     }
 
-    /// <summary>Returns false if the request was no such call.</summary>
+    /// <summary>Completes the test of an address. Returns false if the request was no such test.</summary>
     public bool OnResult(long nowMs, long requestId, bool hasReached)
     {
         if (!_calls.Remove(requestId, out var call))
@@ -74,7 +75,7 @@ internal sealed class VoterMoves(
 
     private bool IsCalling(int id) => _calls.Values.Any(call => call.Id == id);
 
-    // The request names the voter, so another node at that address rejects it.
+    // The test is a BeginQuorumEpoch request. It names the voter, so another node at that address rejects it.
     private void Call(Voter voter, Action<long, ErrorCode> done) => _calls.Add(
         peers.Send(voter.Id, voter.Endpoint, new RaftRequest.BeginEpoch(options.NodeId, epoch, voter.Key)),
         (voter.Id, done));

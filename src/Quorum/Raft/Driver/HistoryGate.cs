@@ -22,7 +22,8 @@ internal sealed class HistoryGate(DriverContext context, MetadataLog log, Action
     private const int MaxPeers = 1000;
     private const int MaxNamed = 5;
 
-    // An idle controller writes two records a second, so this is about half a day.
+    // A history with fewer offsets than this counts as young (see StopIfOutdone). An idle controller writes two records
+    // a second, so this is about half a day.
     private const long YoungOffsets = 100_000;
 
     private const string Title = "The cluster id was founded twice, so its nodes keep apart";
@@ -34,7 +35,8 @@ internal sealed class HistoryGate(DriverContext context, MetadataLog log, Action
         + $"run {HistoryConflictException.Command} on each, and start them. If only a broker has it, give the "
         + $"controllers its copy with 'kraftsharp storage recover-quorum --from'. {HistoryConflictException.Guide}";
 
-    // A node without a leader calls the voters every few seconds.
+    // A node without a leader calls the voters every few seconds, and each refused call raises the condition again. So
+    // the condition may lapse once those calls have stopped.
     private static readonly ConditionKind Older = new("two-histories", Meaning, Remedy)
     {
         Title = Title,
@@ -92,11 +94,12 @@ internal sealed class HistoryGate(DriverContext context, MetadataLog log, Action
         return true;
     }
 
-    /// <summary>Stops a node that would give clients a second set of topics under the same cluster id. Call it for a
-    /// refused response, which shows that the other side knows of the conflict too.</summary>
-    /// <remarks>A young history beside an older voter is an accident, and should take no more records. One that has
-    /// lasted goes on, so that a forgotten disk cannot stop a cluster. A node that can get no leader any more exits
-    /// only if it has been serving; after its start, it waits for the others.</remarks>
+    /// <summary>Stops a node that would give clients a second set of topics under the same cluster id. Call it when the
+    /// gate has refused a response, because the responding node then knows of the conflict too.</summary>
+    /// <remarks>If a voter has an older history and this node's history is young, the young one is an accident, and
+    /// this node stops. A node with a long history goes on, so that a voter with a forgotten old disk cannot stop a
+    /// cluster. If so many voters have another history that this node can never get a leader, it stops only if it has
+    /// been serving. After a start, it waits for the others instead.</remarks>
     /// <exception cref="HistoryConflictException">This node must stop.</exception>
     public void StopIfOutdone()
     {

@@ -41,8 +41,9 @@ internal sealed class ListenerHub(MetadataLog log, CommittedReader reader, int n
 
     public void OnCommitted(long highWatermark) => _highWatermark = highWatermark;
 
-    /// <summary>Takes the listeners back to the end of the log, after it has given up committed records. Those have
-    /// changed nothing, so an empty batch with the new position is enough.</summary>
+    /// <summary>Takes the listeners back to the end of the log, after a truncation has removed committed records. Such
+    /// records are only no-op records and changes of the leader, so a listener has nothing to undo. It gets an empty
+    /// batch with the new position.</summary>
     public void OnTruncated()
     {
         long end = log.EndOffset;
@@ -55,7 +56,8 @@ internal sealed class ListenerHub(MetadataLog log, CommittedReader reader, int n
         }
     }
 
-    /// <summary>Asks the listeners for a snapshot. Returns false if none has the records before an offset.</summary>
+    /// <summary>Asks the listeners that have received all records before an offset for a snapshot. Returns false if
+    /// there is no such listener.</summary>
     public bool RequestSnapshot(long endOffset)
     {
         List<Entry> able = _entries.FindAll(entry => entry.NextOffset >= endOffset);

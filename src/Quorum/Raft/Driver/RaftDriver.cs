@@ -96,7 +96,8 @@ public sealed class RaftDriver : IQuorum
     /// <summary>The display name of the current role.</summary>
     public string Role => View.Role.ToString();
 
-    /// <summary>True while the driver works or waits for its disk, and so takes no news.</summary>
+    /// <summary>True while the driver works or waits for its disk. New inputs wait meanwhile, so its view of the leader
+    /// can be outdated.</summary>
     public bool IsBusy => _context.Strand.IsBusy;
 
     private QuorumView View => _loop?.View ?? _notStarted;
@@ -128,10 +129,11 @@ public sealed class RaftDriver : IQuorum
 
     public void Resign(int epoch) => _context.Strand.Post(() => _loop?.Process(new RaftInput.ResignRequested(epoch)));
 
-    /// <summary>Stops waiting for a silent leader or voter. Any thread.</summary>
+    /// <summary>Stops waiting for a leader or voter whose heartbeats no longer reach the voters. Any thread.</summary>
     public void OnSilent(SilentNode node) => _context.Strand.Post(() => _loop?.Process(new RaftInput.PeerSilent(node)));
 
-    /// <summary>Sets the nodes whose pulses show that they run. Any thread.</summary>
+    /// <summary>Sets the nodes that are known to run, because their heartbeats (pulses) still arrive. Any
+    /// thread.</summary>
     public void OnRunning(IReadOnlyCollection<int> nodes) =>
         _context.Strand.Post(() => _loop?.Process(new RaftInput.PeersRunning(nodes)));
 

@@ -357,7 +357,8 @@ internal sealed class ReplicaLoop
     {
         _log.NoteFlushed(endOffset);
 
-        // A log that is being copied again passes through old voter sets.
+        // While a node copies lost records again, its log passes through old voter sets. These must not overwrite the
+        // newest voters in the file.
         if (_replica.Election.Amnesia != Amnesia.LostRecords && _log.Voters.Offset < endOffset)
         {
             _knownVoters.Update(_log.Voters);
@@ -388,7 +389,8 @@ internal sealed class ReplicaLoop
         {
             _term = null;
 
-            // The listeners redirect their requests now, before this step is published.
+            // The listeners redirect their requests to the new leader at once. So its address must be in the view now,
+            // and not only when this step is published.
             _view = _view with { LeaderEndpoint = _replica.LeaderEndpoint };
         }
 

@@ -59,7 +59,7 @@ internal abstract record RaftInput
 
     public sealed record PeerSilent(SilentNode Node) : RaftInput;
 
-    /// <summary>The nodes whose pulses show that they run.</summary>
+    /// <summary>The nodes that are known to run, because their heartbeats (pulses) still arrive.</summary>
     public sealed record PeersRunning(IReadOnlyCollection<int> Nodes) : RaftInput;
 
     /// <summary>A node has another <see cref="QuorumHistory"/>, so its messages are refused.</summary>

@@ -37,7 +37,8 @@ internal abstract record RaftRequest
         ReplicaKey Replica, int CurrentEpoch, long FetchOffset, int LastFetchedEpoch, long HighWatermark, int MaxWaitMs)
         : RaftRequest
     {
-        /// <summary>The checksum of the sender's last batch, until a leader has found it in its own log.</summary>
+        /// <summary>The checksum of the sender's last batch, with which the leader detects other records at the same
+        /// epoch and offset. Null once the leader has accepted the end of the sender's log.</summary>
         public uint? LastChecksum { get; init; }
     }
 

@@ -7,7 +7,7 @@ namespace KRaftSharp.Quorum.Raft.Recovery;
 /// <param name="directory">metadata.log.dir.</param>
 public sealed class HistoryExit(IStorage storage, string directory)
 {
-    // The name cannot be read as a partition, so a broker leaves the folder alone.
+    // The name does not have the form of a partition's folder, so a broker leaves this folder alone.
     private const string KeptName = "metadata_left_history";
 
     /// <summary>The folder to which the log moves.</summary>
@@ -18,7 +18,8 @@ public sealed class HistoryExit(IStorage storage, string directory)
     {
         string own = $"{directory}/{MetadataLog.DirectoryName}", staged = $"{directory}/{KeptName}_scratch";
 
-        // With this mark, the node founds nothing again, whichever nodes start first.
+        // The new, empty folder says that the node has lost records. So the node never helps to bootstrap a new
+        // cluster, whichever nodes start first.
         storage.CreateDirectory(staged);
         new QuorumStateFile(storage, staged).Write(
             QuorumStateFile.Missing with { Amnesia = Amnesia.LostRecords }, voters, kraftVersion: 0);

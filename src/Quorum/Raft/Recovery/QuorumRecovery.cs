@@ -17,7 +17,7 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
     /// replicas would take different records for the same ones.</summary>
     internal const int EpochGap = 1000;
 
-    // Neither name can be read as a partition, so a broker leaves these folders alone.
+    // Neither name has the form of a partition's folder, so a broker leaves these folders alone.
     private const string KeptName = "metadata_before_recovery";
     private const string ScratchName = "metadata_recovery_scratch";
 
@@ -78,7 +78,8 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
         storage.DeleteDirectory(Scratch);
     }
 
-    // Epochs and offsets compare only within one history.
+    // Returns the reason not to replace this node's log by the log of the plan, or null. The histories are compared
+    // first, because epochs and offsets are comparable only within one history.
     private static string? Objection(RecoveryPlan own, RecoveryPlan plan)
     {
         if (own.History is { } ours && plan.History is { } theirs && ours.ConflictsWith(theirs))
@@ -102,7 +103,8 @@ public sealed class QuorumRecovery(RaftOptions options, IStorage storage, string
         {
             MetadataCheck check = Stage(source);
 
-            // An empty log is the last resort of a node that has lost its metadata, and a mistake on a new disk.
+            // A recovery from an empty log is the last resort of a node that has lost its metadata, so it is allowed
+            // there. On a new disk it would be a mistake.
             bool mayBeEmpty = (check.HasLostRecords && check.IsOnlyVoter())
                 || ((check.HasLostRecords || check.State.Amnesia == Amnesia.LostRecords)
                     && options.FindPartition?.Invoke() is not null);

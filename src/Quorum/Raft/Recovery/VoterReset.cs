@@ -10,7 +10,8 @@ internal static class VoterReset
         List<VoterSet> steps = [];
         if (voters.Contains(survivor.Id) && !voters.IsVoter(survivor.Key))
         {
-            // The survivor's id belongs to a lost disk. If that is the only voter, a placeholder holds the set.
+            // The survivor's id is in the set with the directory of a lost disk, so that voter must be removed first.
+            // If it is the only voter, a placeholder with another id is added before, so that the set is never empty.
             if (voters.Count == 1)
             {
                 steps.Add(voters = voters.With(survivor with { Key = survivor.Key with { Id = survivor.Id ^ 1 } }));

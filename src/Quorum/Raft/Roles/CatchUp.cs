@@ -21,8 +21,8 @@ internal sealed class CatchUp(int self, long candidaciesEndMs)
     /// still counts what the follower acknowledged above it before the loss.</summary>
     public bool HasLeadersLog { get; set; }
 
-    /// <summary>True while the leader has other static voters, and commits without regard to this follower. Its vote
-    /// could then elect a log that lacks those commits.</summary>
+    /// <summary>True while the leader has other static voters, and commits records without this follower. The amnesia
+    /// must last then, because the follower's vote could elect a candidate that lacks those commits.</summary>
     public bool IsOutsider { get; set; }
 
     public void OnAsked(long nowMs, int peer)
@@ -33,7 +33,8 @@ internal sealed class CatchUp(int self, long candidaciesEndMs)
         }
     }
 
-    /// <param name="namesLeader">True if the peer vouches for the follower's leader. One with amnesia does not.</param>
+    /// <param name="namesLeader">True if the peer's response names the follower's leader. A peer with amnesia names no
+    /// leader.</param>
     public void OnHeard(int peer, bool namesLeader)
     {
         _heard.Add(peer);
@@ -43,8 +44,9 @@ internal sealed class CatchUp(int self, long candidaciesEndMs)
         }
     }
 
-    /// <remarks>A node that is not heard can be a candidate that holds the lost vote. Then only responses count that
-    /// follow the end of that election: if it was won, one of any majority took part.</remarks>
+    /// <remarks>A voter that has not responded can be a candidate that holds the vote which this follower has
+    /// forgotten. In that case, only the responses to requests that were sent after that election's timeout count. If
+    /// the candidate has won, every majority includes a voter that knows of its epoch.</remarks>
     /// <param name="knowsAllCandidates">False if a former or future voter can hold the lost vote.</param>
     public bool IsComplete(VoterSet voters, bool knowsAllCandidates)
     {

@@ -41,7 +41,8 @@ internal sealed class ElectionTally
     // Assumes that the pending voters grant their votes.
     private bool CanWin => Count(Ballot.Granted) + Pending >= _voters.Majority || CanBeUnanimous || CanFound;
 
-    // If all agree, no better log exists. Whether to continue from damaged logs alone is for the operator to decide.
+    // If all voters agree, none has a better log. A candidate that knows that it has lost records also needs one voter
+    // without amnesia, because only an operator may decide to continue from damaged logs alone.
     private bool CanBeUnanimous =>
         Granted.Count() + Pending == _voters.Count && (!_lacksRecords || Count(Ballot.Granted) + Pending > 0);
 
@@ -50,7 +51,8 @@ internal sealed class ElectionTally
         Count(Ballot.Rejected) + Count(Ballot.IfUnanimous) == 0 && Granted.Count() + Pending >= _voters.Majority;
 
     /// <summary>True if so many voters have amnesia that a committed record can be lost on all of them.</summary>
-    /// <param name="majorityOf">The voters that have committed the records. An added one had nothing to lose.</param>
+    /// <param name="majorityOf">The voters that have committed the records. A voter that was added since had no records
+    /// to lose.</param>
     public bool HasAmnesia(VoterSet majorityOf) => _voters.Count > 1
         && _ballots.Count(cast => cast.Value == Ballot.IfUnanimous && majorityOf.Contains(cast.Key))
             >= majorityOf.Majority;

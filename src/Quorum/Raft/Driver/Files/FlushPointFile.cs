@@ -9,13 +9,15 @@ namespace KRaftSharp.Quorum.Raft.Driver.Files;
 /// damage, and not a write that a crash interrupted.</summary>
 /// <remarks>An old, lower point is still true, so raising it needs no flush. The file has two entries, and
 /// only the first is raised. If that write is torn, the second is still valid.</remarks>
-/// <param name="name">Another name for another point that only grows.</param>
+/// <param name="name">The file's name. The class also stores other offsets that only grow, such as the commit point of
+/// <c>HistoryFiles</c>.</param>
 internal sealed class FlushPointFile(IStorage storage, string directory, string name = FlushPointFile.FileName)
     : IDisposable
 {
     public const string FileName = "kraftsharp-flush-point";
 
-    /// <summary>The copy beside the metadata folder. It shows when the folder is replaced by an older one.</summary>
+    /// <summary>The name of a second copy of the file, outside the metadata folder. If the copy has a later point than
+    /// the file inside, somebody has replaced the folder by an older one.</summary>
     public const string CopyName = "kraftsharp-metadata-flush-point";
 
     private const int EpochAt = 8;

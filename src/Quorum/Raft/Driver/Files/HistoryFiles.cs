@@ -5,8 +5,9 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Quorum.Raft.Driver.Files;
 
-/// <summary>The files with the identity of a node's history, which outlasts the first batch, and with its highest
-/// committed offset.</summary>
+/// <summary>Keeps two files beside the metadata log. One has the identity of the node's history (<c>QuorumHistory</c>),
+/// because retention deletes the first batch, from which that identity comes. The other has the highest offset that the
+/// node has seen committed. See docs/internals/histories.md.</summary>
 /// <remarks>A log without a committed record has no history yet, because the next leader may replace all of it.
 /// </remarks>
 internal sealed class HistoryFiles(IStorage storage, string directory) : IDisposable
@@ -28,7 +29,8 @@ internal sealed class HistoryFiles(IStorage storage, string directory) : IDispos
     /// <param name="derived">The history as far as the log shows it.</param>
     public void Load(long snapshotEnd, long logEnd, QuorumHistory? derived)
     {
-        // Earlier releases and Apache Kafka keep no such point. Their records must count as data.
+        // Earlier releases and Apache Kafka do not store the committed offset. Without the file, the first record
+        // counts as committed, so that a log which they have written has a history.
         long? stored = FlushPointFile.Read(storage, directory, CommittedName)?.Point.EndOffset;
         long committed = Math.Min(Math.Max(stored ?? 1, snapshotEnd), logEnd);
         _committed.Set(new LogPoint(0, committed));
@@ -44,7 +46,8 @@ internal sealed class HistoryFiles(IStorage storage, string directory) : IDispos
         }
     }
 
-    /// <summary>Takes the history of the leader, for a log that lacks its first batch.</summary>
+    /// <summary>Notes the leader's history. At the next commit, this node takes it over if its own log lacks the first
+    /// batch.</summary>
     public void Offer(QuorumHistory? history) => _offered = history;
 
     /// <param name="derive">Returns the history as far as the log shows it.</param>

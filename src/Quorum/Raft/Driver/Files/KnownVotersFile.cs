@@ -4,8 +4,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Quorum.Raft.Driver.Files;
 
-/// <summary>A second copy of the newest dynamic voters. It tells a node with a damaged log whether other copies of the
-/// log exist, and where. No election or commit counts with it.</summary>
+/// <summary>A second copy of the newest dynamic voters, outside the metadata log. It tells a node with a damaged log
+/// whether other voters have the log, and at which addresses. Elections and commits never use this file.</summary>
 internal sealed class KnownVotersFile(IStorage storage, string directory)
 {
     private readonly string _path = directory + "/kraftsharp-voters";

@@ -61,7 +61,7 @@ internal static class MetadataFolder
     {
         foreach (string name in names.Reverse())
         {
-            // The log repeats the records of the snapshot that formatting wrote.
+            // Skip the snapshot at offset 0, which formatting has written, because the log repeats its records.
             if (SnapshotStore.TryParse(name, out LogPoint id) && id.EndOffset > 0)
             {
                 using SnapshotFileReader snapshot =

@@ -119,8 +119,8 @@ internal sealed class MetadataLog : IRaftLogView
             return false;
         }
 
-        // The link does not stop a Kafka in another container. It overwrites the tail of this log, and the
-        // next start would discard every record after that point.
+        // InUseLink does not keep out an Apache Kafka that runs in another container. That process would overwrite the
+        // tail of this log, and the next start would discard every record after that point.
         if (_foreignWriter.IsDetected())
         {
             throw new StorageException($"Another process has changed the metadata log in {Directory}, probably Apache "
@@ -167,7 +167,8 @@ internal sealed class MetadataLog : IRaftLogView
 
     public bool IsIdle(long startOffset, long endOffset)
     {
-        // A batch must remain for the leader to compare, and a snapshot for the deleted prefix.
+        // The caller wants to truncate the log to startOffset. At least one batch must remain, so that the leader can
+        // compare it with its own. If the log's prefix is deleted, a snapshot of that prefix must remain too.
         bool isIdle = startOffset > StartOffset && (StartOffset == 0 || startOffset >= EarliestSnapshot?.EndOffset);
         for (long next = startOffset; isIdle && next < endOffset;)
         {
@@ -200,8 +201,9 @@ internal sealed class MetadataLog : IRaftLogView
     public ValueTask FlushAsync() => _log.FlushAsync();
 
     /// <summary>Records the end of a flush during which the log was not truncated.</summary>
-    /// <remarks>No-op records do not move the flush point, so a file backup of an idle node agrees with itself. The
-    /// first record of an epoch does, because it commits the decisions before it.</remarks>
+    /// <remarks>No-op records do not move the flush point. So a backup can copy the files of an idle node one after the
+    /// other, and the copied flush point still fits the copied log. The first record of an epoch does move it, because
+    /// that record commits the records before it.</remarks>
     public void NoteFlushed(long endOffset)
     {
         if (_noOpsFrom > _flushPoint.Point.EndOffset)
@@ -327,7 +329,8 @@ internal sealed class MetadataLog : IRaftLogView
             return null;
         }
 
-        // A damaged base offset can point into an earlier batch.
+        // A batch's checksum does not cover its base offset, and a damaged one can point into an earlier batch. So read
+        // again from that base offset, and check that this finds the same batch.
         using LogReadResult whole = Read(batch.BaseOffset, 1, EndOffset);
         return !whole.Records.IsEmpty && whole.Position == found.Position
             && whole.SegmentBaseOffset == found.SegmentBaseOffset
@@ -376,7 +379,8 @@ internal sealed class MetadataLog : IRaftLogView
         ? latest
         : new LogPoint(Math.Max(_log.Epochs.EpochOf(endOffset - 1), 0), endOffset);
 
-    // The checksum covers neither the offset nor the epoch, so they are compared with what is in memory.
+    // A batch's checksum covers neither its base offset nor its epoch. So both are compared with the values that the
+    // log has in memory.
     private int IntactBytes(ReadOnlySpan<byte> batches, long offset)
     {
         RecordBatchEnumerator walk = new(batches);

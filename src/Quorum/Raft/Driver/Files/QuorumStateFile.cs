@@ -13,7 +13,8 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
 {
     private const string FileName = "quorum-state";
 
-    // A field of our own, which is present only until the replica has recovered. Kafka ignores unknown fields.
+    // Our own field for the replica's amnesia. It is in the file only while the replica has amnesia. Apache Kafka
+    // ignores unknown fields.
     private const string AmnesiaField = "kraftsharpAmnesia";
 
     /// <summary>The state of a replica without a readable file.</summary>

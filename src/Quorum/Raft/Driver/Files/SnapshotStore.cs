@@ -49,7 +49,7 @@ internal sealed class SnapshotStore
 
     public LogPoint? Earliest => _ids is [var earliest, ..] ? earliest : null;
 
-    /// <summary>The newest snapshot, from the discovery of its damage until another is added.</summary>
+    /// <summary>The newest snapshot if it was found to be corrupt, or null. Adding a snapshot clears it.</summary>
     public LogPoint? Damaged
     {
         get => _damaged is [var id] ? id : null;

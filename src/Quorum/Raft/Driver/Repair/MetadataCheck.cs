@@ -85,7 +85,8 @@ internal sealed class MetadataCheck
             return false;
         }
 
-        // Without the second copy of the voters, the lost records may have added some.
+        // The intact records name no other voter, but the lost records may have added one. That is ruled out if the
+        // voters are static, if KnownVotersFile is intact, or if there is no other bootstrap server.
         return (voters.Offset is null && voters.Current.Count > 0) || KnownVoters() is not null
             || !_options.ServersBeside(VoterSet.Empty).Any();
     }
@@ -157,7 +158,8 @@ internal sealed class MetadataCheck
             return $"no intact snapshot or segment has the records before {Folder.PathOf(first)}";
         }
 
-        // The first segment is older than the first quorum-state.
+        // A node creates its first segment before it stores its first epoch in quorum-state. So a stored epoch without
+        // any segment shows a loss, even if the flush point is missing too.
         if (Log.HasLostRecords() || (!hasFlushPoint && Folder.Segments.Count == 0 && State.Epoch > 0))
         {
             return $"{DescribeEnd(Log.Needed.Count > 0 ? Log.Needed : Log.FromStart)}, and flushed records from "
@@ -174,14 +176,16 @@ internal sealed class MetadataCheck
             return null;
         }
 
-        // The lost quorum-state may have said that an earlier repair was not finished.
+        // The quorum-state file is lost, and it may have said that this node has yet to copy lost records again.
+        // KnownVotersFile shows such a loss if it names a change of the voters that the log lacks.
         if (KnownVoters()?.Offset >= end)
         {
             return $"the log in {Directory} ends before the last change of the voters";
         }
 
-        // Partitions come only from metadata, so this node must found nothing. Formatting, which writes a snapshot,
-        // lets only the sole voter begin again: no other one can have the old log.
+        // A node gets partitions only from the metadata. So if it has a partition and an empty metadata log, it has
+        // lost the log, and must not bootstrap a new cluster. The exception is an only voter that an operator has
+        // formatted again, which the bootstrap snapshot shows: no other voter can have the old log.
         return end == 0 && !_options.IsBrokerOnly && _options.FindPartition?.Invoke() is { } found
             && (_snapshot is null || !IsOnlyVoter())
             ? $"{Directory} is missing or empty, although this node has partitions such as {found}"

@@ -60,7 +60,9 @@ internal sealed class MetadataSurvey
     /// keep it.</summary>
     public bool ExpectsTornWrite => _flushed is { IsClosed: false };
 
-    /// <summary>True if the epoch checkpoint has an entry that loading would not compare with a batch.</summary>
+    /// <summary>True if the epoch checkpoint has an entry that starts before an offset. If the log starts at that
+    /// offset, loading has no batch with which to check the entry, so <c>StartupRepair</c> deletes the
+    /// checkpoint.</summary>
     public bool HasEpochsBefore(long offset) => _epochs is [var first, ..] && first.StartOffset < offset;
 
     public bool HasLostRecords()
@@ -99,7 +101,8 @@ internal sealed class MetadataSurvey
         return null;
     }
 
-    // No checksum covers an epoch, and the first batches have no snapshot before them to vouch for theirs.
+    // Tests that the batches before the snapshot connect to the rest of the log, and have the right epochs. No checksum
+    // covers a batch's epoch, and no earlier snapshot confirms theirs. So they are compared with the epoch checkpoint.
     private bool IsSoundFromStart() => FromStart[^1].End == End
         && FromStart.TakeWhile(run => run.BaseOffset < Snapshot.EndOffset).All(run =>
             _epochs.Where(entry => entry.StartOffset <= run.BaseOffset).Select(static entry => entry.Epoch)
@@ -139,8 +142,9 @@ internal sealed class MetadataSurvey
         return chain;
     }
 
-    /// <summary>Tests if the checkpoint has another possible epoch for a flushed batch that has no other witness.
-    /// </summary>
+    /// <summary>Tests if the epoch of a flushed control batch may be corrupt: neither the next batch nor the flush
+    /// point confirms it, and the epoch checkpoint has another epoch that would fit between the neighbours
+    /// too.</summary>
     private bool IsEpochDisputed(int index, int epochBefore)
     {
         BatchRun run = Runs[index];

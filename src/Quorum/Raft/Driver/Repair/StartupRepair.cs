@@ -10,7 +10,8 @@ namespace KRaftSharp.Quorum.Raft.Driver.Repair;
 /// <remarks>After a crash at any step, the next start finds the remaining damage and continues.</remarks>
 internal sealed class StartupRepair(RaftOptions options, IStorage storage, MetadataCheck check)
 {
-    // Inside the metadata folder, because Apache Kafka does not start with an unknown folder beside it.
+    // The folder for the damaged files. It lies inside the metadata folder, because Apache Kafka does not start with an
+    // unknown folder beside that one.
     private string Kept => field ??= Enumerable.Range(1, int.MaxValue)
         .Select(number => $"{check.Directory}/damaged_{number}").First(path => !storage.DirectoryExists(path));
 
@@ -39,7 +40,7 @@ internal sealed class StartupRepair(RaftOptions options, IStorage storage, Metad
 
     public void Run()
     {
-        // The copies come first, because the next step can replace a damaged quorum-state.
+        // Copy the damaged files first, because the next step can overwrite a damaged quorum-state.
         foreach (string path in check.DamagedFiles)
         {
             KeepCopy(path);
@@ -48,7 +49,8 @@ internal sealed class StartupRepair(RaftOptions options, IStorage storage, Metad
         QuorumStateFile state = new(storage, check.Directory);
         if (check.HasLostRecords)
         {
-            // This comes before any cut, which removes the evidence.
+            // Store the amnesia before the log is truncated. The truncation removes the evidence of the loss, so after
+            // a crash the next start would trust the shortened log.
             VoterHistory voters = check.NewestVoters();
             ElectionState marked = check.State with { Amnesia = Amnesia.LostRecords };
             state.Write(marked, options.Voters, voters.Offset is null ? (short)0 : RaftOptions.MaxKRaftVersion);

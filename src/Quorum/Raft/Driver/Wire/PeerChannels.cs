@@ -10,8 +10,8 @@ internal sealed class PeerChannels(DriverContext context) : IDisposable
     private readonly OutgoingRequests _requests = new(context.Options);
     private readonly Dictionary<(int Peer, bool IsFetch), (IRpcChannel? Last, IRpcChannel? Before)> _channels = [];
 
-    /// <param name="endpoint">The channel to the endpoint before it stays open too, because a voter that moves is
-    /// called at both.</param>
+    /// <param name="endpoint">The peer's address. If it differs from the last one, the channel to the last address
+    /// stays open too, because a voter that moves is called at both.</param>
     /// <param name="completion">Called once, on any thread.</param>
     public void Send(int to, PeerEndpoint endpoint, RaftRequest request, Introduction own, Action<RpcResult> completion)
     {
@@ -55,8 +55,9 @@ internal sealed class PeerChannels(DriverContext context) : IDisposable
     private static bool MayBeSeveralNodes(PeerEndpoint endpoint) =>
         endpoint.NodeId < 0 && Uri.CheckHostName(endpoint.Host) is not (UriHostNameType.IPv4 or UriHostNameType.IPv6);
 
-    // A bootstrap server is asked again only if its response led to no leader. The next connection then goes to the
-    // name's next address. Without a response, the connection is already closed or is still being set up.
+    // Closes the connection after each response, because the host name of a bootstrap server can stand for several
+    // nodes. The replica asks that server again only if the response has led to no leader, and the next connection then
+    // goes to the name's next address. Without a response, the connection is already closed or is still being set up.
     private static Action<RpcResult> Disconnecting(IRpcChannel channel, Action<RpcResult> completion) => result =>
     {
         if (result.Status == RpcStatus.Ok)

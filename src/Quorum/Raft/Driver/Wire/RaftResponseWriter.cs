@@ -63,7 +63,8 @@ internal sealed class RaftResponseWriter(
         LogReadResult read = log.Read(offset, Math.Max(maxBytes, 0), log.EndOffset);
         if (read.Records.IsEmpty && offset < log.EndOffset)
         {
-            // An error makes the follower wait before it asks again.
+            // No batch can be read at this offset. An empty response would make the follower ask again at once, but
+            // after an error it backs off.
             read.Dispose();
             bool isInvalid = log.IsInsideBatch(offset);
             ErrorCode error = isInvalid ? ErrorCode.InvalidRequest : ErrorCode.KafkaStorageError;
@@ -84,7 +85,8 @@ internal sealed class RaftResponseWriter(
         FetchSnapshotRequest request = (FetchSnapshotRequest)pending.Request;
         int wanted = Math.Max(Math.Min(request.MaxBytes, options.FetchSnapshotMaxBytes), 1);
 
-        // Chunks end inside batches, so the whole file is checked: before a download begins, and before it completes.
+        // A chunk can end inside a batch, so no checksum covers a single chunk. Instead, the whole file is checked
+        // before its first chunk is sent, and again before its last.
         bool isChecked = response.Position == 0
             || response.Position >= log.Snapshots.SizeOf(response.SnapshotId) - wanted;
         if (!log.Snapshots.Ids.Contains(response.SnapshotId) || (isChecked && !repair.Verify(response.SnapshotId)))

@@ -125,7 +125,8 @@ public sealed class QuorumController : IQuorumListener
     /// <summary>Fences a silent broker before its session expires, if others can take over. Any thread.</summary>
     public void OnSilent(SilentNode node) => _strand.Post(() => _early.OnSilent(node));
 
-    /// <summary>Sets the nodes whose pulses show that they run. Any thread.</summary>
+    /// <summary>Sets the nodes that are known to run, because their heartbeats (pulses) still arrive. Any
+    /// thread.</summary>
     public void OnRunning(IReadOnlyCollection<int> nodes) => _strand.Post(() => _early.OnRunning(nodes));
 
     public void HandleCommit(IReadOnlyList<CommittedBatch> batches) => _strand.Post(() => Commit(batches));

@@ -158,7 +158,7 @@ internal sealed class LivenessProbes(
     {
         life.IsProbing = true;
 
-        // The timeout grows with the pause, so that a slow name lookup ends too.
+        // The timeout grows with the pause between probes, so that even a slow DNS lookup completes in some attempt.
         TimeSpan timeout =
             TimeSpan.FromMilliseconds(ControllerOptions.ProbeTimeoutMs + (PausesPerTimeout * life.PauseMs));
         transport.Probe(address, timeout, status => strand.Post(() =>

@@ -48,7 +48,8 @@ internal sealed class RegistrationTracker(
             && response is UnregisterControllerResponse { ErrorCode: ErrorCode.None }
             && state.PresenceOf(id) == Presence.Present)
         {
-            // Kafka refuses this for a voter (KAFKA-20865). Earlier releases accepted it, so it only warns.
+            // Kafka refuses to unregister a voter (KAFKA-20865). Earlier KRaftSharp releases accepted that, so the
+            // controller still does, and only warns.
             ControllerLogMessages.UnregisteredMember(logger, id);
         }
     }

@@ -60,7 +60,8 @@ internal sealed class CopyControl(ControllerState state, MirrorChangeData change
                 continue;
             }
 
-            // Records that were gone before the first response are not lost: the copy begins after them.
+            // Offsets that the source had deleted before the mirror's first fetch do not count as lost, because the
+            // copy simply begins after them.
             CopiedPartitionData? known = _image.Mirrors.Partition(report.TopicId, report.PartitionIndex);
             CopiedPartitionData before = known ?? new() { SkippedTo = report.SkippedTo };
             long lost = Math.Max(0, report.SkippedTo - Math.Max(report.SkippedFrom, before.SkippedTo));

@@ -119,7 +119,7 @@ internal sealed class IsrControl(ControllerState state)
         AlterPartitionRequest.PartitionData data,
         List<(int Id, long Epoch)> isr)
     {
-        // A higher epoch can only come from a newer controller.
+        // If the request has a higher epoch than this controller knows, a newer controller must have given it out.
         if (data.LeaderEpoch > partition.LeaderEpoch || data.PartitionEpoch > partition.PartitionEpoch)
         {
             return ErrorCode.NotController;

@@ -204,7 +204,7 @@ internal sealed class PartitionChangeBuilder(
                 : (PartitionRegistration.NoLeader, LeaderChoice.Clean);
         }
 
-        // Kafka's rule, for brokers that cannot say what they hold: the last leader is the best guess.
+        // This is Kafka's rule. If some brokers cannot report their logs, the last leader is the best guess.
         if (_isr.Count == 0 && _elr.Count == 0 && partition.LastKnownElr is [var last, ..] && last != Replaced
             && _replicas.Contains(last) && mayLead(last) && !context.Reports.AreSentByAll(_replicas))
         {

@@ -62,7 +62,8 @@ internal sealed class UserRemovalControl(ControllerState state)
     {
         MetadataImage image = state.Image;
 
-        // The requester of a token for another owner has received its secret too.
+        // Remove also the tokens that the user has requested for another owner, because the user has received their
+        // secrets too.
         ILookup<bool, string> tokens = image.DelegationTokens.Tokens.Values.Where(token => token.Involves(principal))
             .ToLookup(token => token.Owner == principal || token.Requester == principal, token => token.TokenId);
         return new UserRemovalData

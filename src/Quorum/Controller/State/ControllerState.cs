@@ -26,7 +26,8 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>Returns the time in milliseconds since the Unix epoch, for delegation tokens.</summary>
     public Func<long> WallClockMs { get; init; } = static () => 0;
 
-    /// <summary>Returns the time by which expired tokens are removed.</summary>
+    /// <summary>Returns the time with which expired tokens are found for removal. It is the wall clock, except that
+    /// nothing expires while that clock may be wrong.</summary>
     public Func<long> ExpiryClockMs { get => field ?? WallClockMs; init; }
 
     /// <summary>Returns the time of the monotonic clock, for the age of reports.</summary>

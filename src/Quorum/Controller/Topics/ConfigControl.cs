@@ -252,7 +252,8 @@ internal sealed class ConfigControl(ControllerState state)
         foreach ((string name, string? value) in changes)
         {
             current.TryGetValue(name, out string? old);
-            // Brokers reload files named by a config when it is set again.
+            // A broker's config gets a record even if its value is unchanged, because setting a key again makes the
+            // brokers reload the file that it names.
             if (old != value || (resource.Type == ConfigResourceType.Broker && value is not null))
             {
                 records.Add(new VersionedRecord(

@@ -53,7 +53,7 @@ public static partial class JavaNumbers
             && (char.IsAsciiDigit(unsigned[0]) || unsigned[0] == '.');
     }
 
-    // Digits after the sixteenth exceed the precision of a double.
+    // The digits are added up in a double, so any digits beyond its precision have no effect.
     private static double ReadHexadecimal(Match match)
     {
         double value = 0, scale = 1;

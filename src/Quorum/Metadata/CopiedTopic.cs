@@ -25,7 +25,8 @@ public sealed record CopiedTopic(Uuid TopicId, CopyOwner Owner, Uuid SourceTopic
     /// <summary>True if the source's compaction passed a partition that lagged for too long.</summary>
     public bool MayLackTombstones { get; init; }
 
-    /// <summary>The ids of the clusters before the source, while the topic is a copy there too.</summary>
+    /// <summary>If the source's topic is itself a copy, the ids of the clusters through which its records have
+    /// come.</summary>
     public IReadOnlyList<string> Upstream { get; init; } = [];
 
     /// <summary>The cause of <see cref="CopyPhase.Stopped"/>.</summary>

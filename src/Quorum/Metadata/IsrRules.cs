@@ -10,7 +10,8 @@ public static class IsrRules
     public static bool CanSpare(IEnumerable<int> members, int replica, int minIsr) =>
         members.Count(member => member != replica) >= minIsr;
 
-    /// <summary>Returns the members that must stay when a replica gives up a wrong copy. If min.insync.replicas asks
-    /// for all replicas, no waiting would help, so acks=all pauses as it does for a new disk.</summary>
+    /// <summary>Returns the number of ISR members that must stay when a replica gives up its damaged log to copy it
+    /// again. That is normally min.insync.replicas. If that setting asks for all replicas, no waiting would help, so
+    /// one fewer is enough, and acks=all pauses as it does for a new disk.</summary>
     public static int NeededForRenewal(int minIsr, int replicaCount) => Math.Min(minIsr, replicaCount - 1);
 }

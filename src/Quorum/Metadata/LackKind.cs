@@ -7,7 +7,8 @@ public enum LackKind : sbyte
     /// <summary>A mirror's source has deleted offsets before they were copied. Only their number is known.</summary>
     Skipped = 0,
 
-    /// <summary>A source has compacted its log while a mirror was away.</summary>
+    /// <summary>A source has compacted its log while a mirror was away, so the copy may lack tombstones and still have
+    /// deleted keys.</summary>
     Tombstones = 1,
 
     /// <summary>An operator has given up damaged offsets.</summary>
@@ -25,7 +26,7 @@ public enum LackKind : sbyte
     /// <summary>A backup has read a compacted log for longer than its tombstones stay.</summary>
     SlowRead = 6,
 
-    /// <summary>The cleaner has overtaken a backup.</summary>
+    /// <summary>Compaction has removed records faster than a backup could read them, so keys can be missing.</summary>
     Keys = 7,
 
     /// <summary>A cluster has not told a backup the configs.</summary>

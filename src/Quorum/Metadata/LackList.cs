@@ -6,10 +6,11 @@ namespace KRaftSharp.Quorum.Metadata;
 /// <summary>The stored form of a topic's <see cref="Lack"/> entries.</summary>
 public static class LackList
 {
-    // So many fit into a config value.
+    // The limit keeps the encoded list small enough for one config value.
     private const int MaxEntries = 64;
 
-    /// <summary>Returns the entries in order, with joined ranges. Too many become fewer and wider ones.</summary>
+    /// <summary>Sorts the entries, and joins those whose ranges touch. If too many remain, it also joins ranges across
+    /// their gaps, and then across partitions, so the result can cover more offsets than are really missing.</summary>
     public static List<Lack> Join(IEnumerable<Lack> lacks)
     {
         List<Lack> joined = Join(lacks, static (last, next) => next.First <= last.End);

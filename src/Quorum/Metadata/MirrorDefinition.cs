@@ -3,7 +3,7 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Quorum.Metadata;
 
-/// <summary>A mirror without its login.</summary>
+/// <summary>A mirror's definition without the credentials for its source, which are stored under other keys.</summary>
 /// <param name="Id">Differs for a later mirror of the same name.</param>
 /// <param name="Servers">The source's bootstrap servers, as HOST:PORT with commas between them.</param>
 public sealed record MirrorDefinition(string Name, Uuid Id, string Servers, string SourceClusterId)
@@ -13,7 +13,8 @@ public sealed record MirrorDefinition(string Name, Uuid Id, string Servers, stri
 
     public bool CopiesAcls { get; init; }
 
-    /// <summary>The number of changes since the creation. It also shows the nodes that the login is new.</summary>
+    /// <summary>The number of changes since the mirror's creation. A change of only the credentials raises it too, so
+    /// that the nodes notice them.</summary>
     public int Revision { get; init; }
 
     /// <summary>The time of the source's bootstrap, if the source told it when the mirror was created.</summary>

@@ -15,7 +15,8 @@ public static class MirrorKeys
     public const string Definition = Prefix + "definition.";
     public const string Topic = Prefix + "topic.";
 
-    /// <summary>A topic's shift of producer ids. An older controller would drop it from the topic's own key.</summary>
+    /// <summary>The prefix of the key with the number that is added to a copied topic's producer ids. That number has a
+    /// key of its own, because an older controller would drop it when it rewrites the topic's state.</summary>
     public const string Shift = Prefix + "shift.";
 
     /// <summary>A topic's <see cref="LackList"/>. Any topic can have one, and it outlasts a mirror.</summary>

@@ -48,8 +48,8 @@ public sealed record MirrorsImage
     public CopiedPartitionData? Partition(Uuid topicId, int index) =>
         MirrorKeys.Decode(Values.GetValueOrDefault(MirrorKeys.Partition(topicId, index)), new CopiedPartitionData());
 
-    /// <summary>Returns the entries that are stored with a topic, besides those in its <see cref="CopiedTopic"/>.
-    /// </summary>
+    /// <summary>Returns the stored notes on records that a topic lacks. They do not include the losses that its
+    /// <see cref="CopiedTopic"/> counts.</summary>
     public List<Lack> StoredLacks(Uuid topicId) =>
         LackList.Decode(MirrorKeys.BytesOf(Values.GetValueOrDefault(MirrorKeys.Lacks + topicId, "")));
 

@@ -11,7 +11,8 @@ public sealed class TopicsDelta
     private readonly SortedDictionary<Uuid, TopicImage> _deleted = [];
     private readonly Dictionary<int, int> _replicaChanges = [];
 
-    // Consecutive records of a topic share one copy of its partitions and of the topics.
+    // The topic whose partitions are being changed. Consecutive records of one topic all change this builder, so that
+    // the immutable maps of partitions and topics are updated once, in Close, and not for each record.
     private (TopicDelta Delta, ImmutableSortedDictionary<int, PartitionRegistration>.Builder Partitions)? _open;
     private TopicsImage _after;
 

@@ -35,7 +35,8 @@ internal sealed class Draft
         Dictionary<string, int[]?> spreads = partitions.CountBy(one => one.Id.Topic)
             .ToDictionary(topic => topic.Key, topic => topic.Value > 1 ? new int[brokers] : null);
 
-        // Equal sizes alternate between the topics, so that the neighbours of a size offer a choice of topics.
+        // Partitions of equal size are ordered by their index first, so their topics alternate. A search near one size
+        // then finds partitions of several topics.
         Partitions = [.. partitions.OrderBy(one => one.SizeBytes).ThenBy(one => one.Id.Partition)
             .ThenBy(one => one.Id.Topic, StringComparer.Ordinal)
             .Select((one, at) => new DraftPartition(one, at, rules.PositionsOf(one.Replicas), spreads[one.Id.Topic]))];

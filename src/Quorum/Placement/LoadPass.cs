@@ -80,7 +80,8 @@ internal sealed class LoadPass
                 continue;
             }
 
-            // The controller rejects an assignment that still names a cordoned broker.
+            // The controller rejects an assignment that still names a cordoned broker. So the partition stays where it
+            // is if there are too few other brokers for all its replicas.
             partition.IsPinned = !draft.Rules.Complete(chosen, now, now.Count, at => LoadOf(partition, at));
             int[] leaving = [.. now.Except(chosen)], arriving = partition.IsPinned ? [] : [.. chosen.Except(now)];
             for (int i = 0; i < arriving.Length; i++)

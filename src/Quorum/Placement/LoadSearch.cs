@@ -18,7 +18,8 @@ internal sealed class LoadSearch
     private const int StepsPerReplica = 500;
     private const int MaxSteps = 50_000;
 
-    // The unit of these prices is a copy of as many bytes as a broker has in the mean.
+    // The prices of uneven bytes, uneven counts, uneven topics and of a move. A price of 1 equals the copying of as
+    // many bytes as an average broker holds.
     private const double BytesPrice = 8;
     private const double CountPrice = 0.3;
     private const double TopicPrice = 0.3;
@@ -26,7 +27,8 @@ internal sealed class LoadSearch
     private const double FirstHeat = 0.2;
     private const double LastHeat = 0.003;
 
-    /// <summary>The distances from the mean to try, in turn.</summary>
+    /// <summary>The distances from the mean, as shares of it, within which the brokers' bytes count as even. The search
+    /// tries the narrower one first.</summary>
     private static readonly double[] Shares = [0.06, 0.09];
 
     private readonly Draft _draft;
@@ -151,7 +153,8 @@ internal sealed class LoadSearch
     private double PriceOf(Change change) => change.Load + (TopicPrice * change.Topics)
         + (change.Bytes / (1 + _bytes.Mean)) + (MovePrice * change.Copies);
 
-    /// <summary>Returns the price of a broker's uneven load after some gains.</summary>
+    /// <summary>Returns the price of a broker's unevenness, if it had the given bytes and replicas in
+    /// addition.</summary>
     private double PriceOf(int broker, long bytes, int count) =>
         (BytesPrice * _bytes.Excess(_draft.Bytes[broker] + bytes) / (1 + _bytes.Mean))
         + (CountPrice * _counts.Excess(_draft.Held[broker].Count + count));

@@ -104,7 +104,8 @@ public static class Planner
         Order[] orders = [.. draft.Partitions.Select(
             one => new Order(one.Source.Id.Topic, one.Current, one.Chosen, one.IsPinned))];
 
-        // A change of leader copies nothing, so a plan that moves replicas evens them out fully.
+        // A change of the preferred leader copies nothing. So if the plan moves replicas anyway, it also evens out the
+        // leaders fully, even if they are within their band.
         bool areEven = Measure.Leaders.IsEven(before);
         if ((cause != BalanceCause.None || !areEven || draft.Topics.Any(topic => IsLedUnevenly(draft, topic)))
             && LevelLeaders(rules, orders))

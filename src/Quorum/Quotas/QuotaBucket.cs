@@ -5,7 +5,8 @@ namespace KRaftSharp.Quorum.Quotas;
 /// <param name="ClientId">The client id, or empty if all client ids share the quota.</param>
 public readonly record struct QuotaBucket(string User, string ClientId)
 {
-    /// <summary>An estimate of the memory for this bucket and its measurements. Clients choose the names.</summary>
+    /// <summary>An estimate of the memory for this bucket and its measurements. It includes the names, because clients
+    /// can choose long ones.</summary>
     public int Bytes => 512 + (sizeof(char) * (User.Length + ClientId.Length));
 
     /// <summary>The one bucket that further clients share when the memory for buckets is used up.</summary>

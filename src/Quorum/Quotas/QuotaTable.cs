@@ -9,7 +9,8 @@ public sealed class QuotaTable
     private const string ClientType = "client-id";
     private const string IpType = "ip";
 
-    // A name, "" for the default of its type, null where the entity has no such part. Names are never empty.
+    // The quotas by user and client id. Each of the two is a name, "" for the default entity, or null if the quota has
+    // no such part. A real name is never empty.
     private readonly Dictionary<(string? User, string? ClientId), double> _bounds = [];
     private readonly Dictionary<string, double> _addresses = new(StringComparer.Ordinal);
 

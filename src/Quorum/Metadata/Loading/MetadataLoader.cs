@@ -161,7 +161,8 @@ public sealed class MetadataLoader(
             return;
         }
 
-        // After a transaction the delta starts where the transaction did, not at the last batch.
+        // Images are not published while a transaction is open. After its end, the subscribers need the changes since
+        // the last published image, and not only those of the last batches.
         MetadataDelta published = ReferenceEquals(delta.Before, _current)
             ? delta
             : MetadataDelta.Between(_current, _loaded);

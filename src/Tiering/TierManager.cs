@@ -213,7 +213,7 @@ internal sealed class TierManager : IDisposable
         }
     }
 
-    // Sorted, so that a simulation repeats.
+    // Jobs are ended in a fixed order, so that a simulation with the same seed runs the same way.
     private static IEnumerable<Partition> Sorted(IEnumerable<Partition> partitions) =>
         partitions.OrderBy(static partition => partition.TopicPartition).ThenBy(static partition => partition.TopicId);
 

@@ -96,8 +96,8 @@ internal sealed class TieringPart : IBrokerPart
             ? new TieringPart(node.Core, broker, store, layout ?? new())
             : null;
 
-    /// <summary>Refuses another cluster's store. One that is down or slow is checked later, before its first use.
-    /// </summary>
+    /// <summary>Refuses to start with a store that another cluster has claimed. A store that is down or slow is checked
+    /// later, before its first use.</summary>
     /// <exception cref="NodeConfigException">Another cluster has claimed the store.</exception>
     public async Task CheckStoreAsync()
     {
@@ -107,7 +107,7 @@ internal sealed class TieringPart : IBrokerPart
         }
         catch (Exception error) when (error is ObjectStoreException or TimeoutException)
         {
-            // The rounds report it.
+            // The node starts anyway. TierManager checks the store in each round, and reports a failure that lasts.
         }
     }
 

@@ -5,8 +5,8 @@ using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Tiering.Catalog;
 
-/// <summary>The current failures of the catalog's topic. Reports only those that outlast an election. Thread-safe.
-/// </summary>
+/// <summary>The current failures of <c>__remote_log_metadata</c>, the topic of the <c>RemoteCatalog</c>. It reports
+/// only those that last for ten seconds, so that a leader election raises no alarm. Thread-safe.</summary>
 internal sealed class CatalogFailures(CatalogServices services)
 {
     private const int LastingMs = 10_000;

@@ -32,7 +32,8 @@ internal sealed class CatalogLoader
 
     public required Action<RemotePartition> OnChanged { private get; init; }
 
-    /// <summary>Receives a partition of the topic that has lost records, with the segments that belong there.</summary>
+    /// <summary>Called for a partition of the catalog's topic that has lost records, with the segments that this node
+    /// knows and whose records belong in that partition.</summary>
     public required Action<int, List<RemoteSegment>> OnLoss { private get; init; }
 
     /// <summary>Adapts to a new image of the topic. One call at a time.</summary>

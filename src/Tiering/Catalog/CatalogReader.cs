@@ -19,7 +19,7 @@ internal sealed class CatalogReader(
     private readonly BrokerRequests _brokers =
         new(services.Peers, "remote-metadata-reads", TimeSpan.FromMilliseconds(2 * WaitMs));
 
-    // The cursors in the last fetch to each broker that has a loop.
+    // For each broker for which FollowAsync runs, the cursors in the last fetch to that broker.
     private readonly Dictionary<int, List<CatalogCursor>> _fetched = [];
     private bool _isStopped;
 
@@ -38,7 +38,8 @@ internal sealed class CatalogReader(
                 }
                 else if (_fetched[broker] is [_, ..] fetched && LedBy(broker, image).Except(fetched).Any())
                 {
-                    // The parked fetch lacks a partition, and nothing else would end it.
+                    // The broker now leads a partition that the parked fetch does not ask for. Close the connection,
+                    // because that fetch would otherwise stay parked until its wait ends.
                     fetched.Clear();
                     _brokers.ChannelTo(broker)?.Disconnect();
                 }
@@ -125,7 +126,8 @@ internal sealed class CatalogReader(
                 return null;
             }
 
-            // A new cursor, and one that has failed, needs a response at once.
+            // Do not let the broker park the fetch if a cursor is new or the last fetch has failed. Only a response
+            // confirms the cursor's position or clears the failure.
             FetchRequest request = NewRequest(image!, cursors, !hasFailed && cursors.SequenceEqual(_fetched[broker]));
             _fetched[broker] = [.. cursors];
             return Tuple.Create(cursors, _brokers.FetchAsync(broker, request));

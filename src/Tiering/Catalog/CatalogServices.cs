@@ -29,7 +29,7 @@ internal sealed record CatalogServices
 
     public required Action<Exception> OnFatalError { get; init; }
 
-    /// <summary>Starts work that no caller awaits, apart from the calling thread.</summary>
+    /// <summary>Starts work that no caller awaits. The calling thread does not run it.</summary>
     public void Start(Func<Task> work) => RunAsync(work).OwnedBy(OnFatalError);
 
     /// <summary>Returns the pauses between the attempts of a call to the catalog's topic.</summary>

@@ -150,7 +150,8 @@ internal sealed class CatalogState(int partitionCount)
                 segment = SegmentRecords.Updated(known, update);
                 break;
             default:
-                // Kafka's brokers write no other record, and none has an effect there.
+                // Kafka's brokers write no other kind of record, and ignore any other kind. So a readable one is
+                // skipped.
                 return record is not null;
         }
 

@@ -16,7 +16,7 @@ internal sealed class CatalogWriter(
 
     private readonly Lock _lock = new();
 
-    // A partition has a queue while its loop runs.
+    // The records to append, by partition. A partition has an entry exactly while DrainAsync runs for it.
     private readonly Dictionary<int, Queue<PendingRecord>> _queues = [];
 
     /// <summary>Completes when the record has been read back. A retry can write it twice.</summary>

@@ -67,7 +67,8 @@ internal sealed class RemoteCatalog : IRemoteCatalog, IMetadataSubscriber
             return null;
         }
 
-        // A cursor that has replaced this one in the meantime replays old states.
+        // If a new cursor has replaced this one in the meantime, it is reading the partition again from the start, and
+        // the list may show an old state. So the list counts only if the cursor is still current.
         RemoteSegmentList list = _state.ListOf(topicId, partition);
         return _state.IsCurrent(cursor) ? list : null;
     }
@@ -134,7 +135,8 @@ internal sealed class RemoteCatalog : IRemoteCatalog, IMetadataSubscriber
                 pauseMs = Math.Max(pauseMs, Math.Min(2 * pauseMs, MaxCreationPauseMs));
             }
 
-            // Leaves the strand of the metadata.
+            // The wait may have ended inside OnMetadataUpdate. Move to another thread, so that this loop does not hold
+            // up the metadata loader.
             await Task.Yield();
         }
     }
@@ -161,8 +163,8 @@ internal sealed class RemoteCatalog : IRemoteCatalog, IMetadataSubscriber
         }
     }
 
-    /// <summary>Writes the known segments into a partition that has lost records. Without them, other nodes would find
-    /// no history, and take its objects for orphans.</summary>
+    /// <summary>Writes the known segments again into a partition of the catalog's topic that has lost records.
+    /// Otherwise other nodes would not find these segments, and would take their objects for orphans.</summary>
     private void RecordAgain(int home, List<RemoteSegment> segments)
     {
         CatalogLogMessages.RecordsLost(_services.Logger, home, segments.Count);

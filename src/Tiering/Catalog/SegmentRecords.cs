@@ -129,7 +129,8 @@ internal static class SegmentRecords
 
     private static bool IsState(sbyte number) => number is >= 0 and <= (sbyte)RemoteSegmentState.DeleteFinished;
 
-    // An epoch without records starts where the next one does.
+    // The epochs must increase strictly. Their start offsets may repeat, because an epoch without records starts where
+    // the next one does.
     private static bool Increase(EpochEntry[] epochs)
     {
         for (int i = 1; i < epochs.Length; i++)

@@ -38,7 +38,7 @@ internal sealed class SnapshotFile(CatalogServices services, CatalogState state)
                     return null;
                 }
 
-                // A short read shows in the checksum.
+                // The number of bytes that Read returns is ignored, because a short read fails the checksum.
                 using IStorageFile file = services.Storage.Open(_path, StorageOpenMode.Read);
                 var snapshot = CatalogSnapshot.Decode(file.Length, (piece, at) => file.Read(piece.Span, at));
                 if (snapshot?.TopicId == topicId && snapshot.Positions.Count == state.PartitionCount)

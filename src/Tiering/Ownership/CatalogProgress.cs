@@ -14,7 +14,7 @@ internal sealed class CatalogProgress(Func<long> read, Func<Task> catchUp)
     private Task _reading = Task.CompletedTask;
     private long _caughtUpFor = -1;
 
-    /// <summary>Any thread.</summary>
+    /// <summary>The number of the catalog's records that this broker has read. Any thread.</summary>
     public long Current => read();
 
     /// <summary>Returns null until the broker has read the catalog to its end. It does not wait for that, because an

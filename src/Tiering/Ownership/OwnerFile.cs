@@ -104,7 +104,7 @@ internal sealed class OwnerFile(IStorage storage, string directory, string place
             }
             catch (StorageException)
             {
-                // The health names a full or failed disk, and the next round writes again.
+                // Ignore the error: the health already reports a full or failed disk, and the next round writes again.
             }
         }
     });

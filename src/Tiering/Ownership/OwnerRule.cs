@@ -54,7 +54,8 @@ internal static class OwnerRule
             return Standing.Unclaimed;
         }
 
-        // After a recovery, the metadata can lack what the cluster's own token was made from.
+        // A token that the broker remembers is its cluster's own, whatever its metadata offset says. After a quorum
+        // recovery, the cluster's metadata can end before the metadata from which that token was made.
         bool isOwn = past.Has(token);
         bool wasTakenOver = past.Tokens is [var last, ..] && token.Term > last.Term;
         return !isOwn && (token.MetadataEnd > broker.Epoch || wasTakenOver) ? Standing.Foreign : Standing.Earlier;

@@ -133,7 +133,8 @@ internal sealed class StoreTenure(TenureServices services)
         }
         catch (ObjectStoreException error)
         {
-            // The owner may have met the same outage, so its silence proves nothing.
+            // The owner may have been unable to reach the store too. An unchanged token then does not show that the
+            // owner has stopped, so the wait begins again.
             (_failure, _quietMs) = (error, 0);
             throw;
         }
@@ -150,7 +151,8 @@ internal sealed class StoreTenure(TenureServices services)
 
     private bool IsQuiet(OwnerToken token, int intervals) => _quietMs / intervals >= token.IntervalMs;
 
-    // The current progress is at least that of each notice which this broker has written since the listing.
+    // Stores the higher of the listed and the current progress. The current value also covers each upload that this
+    // broker has announced since the listing.
     private Task RememberAsync(IReadOnlyList<OwnerToken> tokens, Membership broker, TokenListing listing) =>
         services.File.ChangeAsync(_ => new Recollection(
             false, tokens, Math.Max(listing.Progress, services.Progress.Current),
@@ -285,7 +287,8 @@ internal sealed class StoreTenure(TenureServices services)
 
         (_lastName, _unrenewed) = (next.Name, null);
 
-        // Another cluster may have begun at the same moment.
+        // Another cluster may have written a token at the same moment. So a broker that did not own the store before
+        // lists the tokens again, and owns it only if the newest one names it.
         _isHeld = _isHeld || IsHeldBy((await services.Tokens.ListAsync(services.Stopping)).Newest);
         await services.Tokens.DeleteOlderAsync(listing, services.Stopping);
     }

@@ -16,7 +16,8 @@ namespace KRaftSharp.Tiering.Reading;
 /// <summary>A node's reads from tiered storage, under one memory limit. Thread-safe.</summary>
 internal sealed class RemoteReads : IRemoteReads, IDisposable
 {
-    /// <summary>The pause before a fetch gets an error. Clients repeat such a fetch at once.</summary>
+    /// <summary>The pause before a fetch gets an error. Clients repeat a failed fetch at once, and would otherwise loop
+    /// at full speed.</summary>
     public const int ErrorPauseMs = 200;
 
     private const long MaxMemoryBytes = 256 * 1024 * 1024;

@@ -36,8 +36,8 @@ internal static class ExpiryRule
 
     /// <summary>Returns the first offset that is on the disk or in a finished segment, even one that an unclean
     /// election has replaced.</summary>
-    /// <remarks>It is above the log start if a former leader has expired segments, and this replica did not learn it.
-    /// </remarks>
+    /// <remarks>That offset is above the log start if a former leader has expired segments, and this replica has not
+    /// learned the new log start.</remarks>
     public static long FirstStoredOffset(TieredLogView log)
     {
         RemoteSegment? first = log.Segments.All.FirstOrDefault(
@@ -48,7 +48,8 @@ internal static class ExpiryRule
     /// <summary>Returns the segments that no replica can need again, from the oldest on.</summary>
     public static IEnumerable<RemoteSegment> Unneeded(TieredLogView log)
     {
-        // A log that began empty after a lost disk, or that lost its epoch file, proves nothing about older epochs.
+        // A segment from before the log's first epoch looks obsolete. That is a proof only if the log knows the epoch
+        // at its start. A log that began empty after a lost disk, or that has lost its epoch file, does not.
         bool knowsFirstEpoch = log.StartOffset > 0 && log.Epochs is [var first, ..]
             && first.StartOffset <= log.StartOffset;
         RemoteHistory history = log.History;
@@ -58,9 +59,9 @@ internal static class ExpiryRule
             || (segment.State == RemoteSegmentState.CopyStarted && IsReplaced(segment, log)));
     }
 
-    /// <summary>Tests that finished copies hold all that an unfinished one has of this log.</summary>
-    /// <remarks>Until then it stays: a former leader can still finish it, and a follower then drops its local segment.
-    /// </remarks>
+    /// <summary>Tests that finished copies hold all records of this log that an unfinished copy has.</summary>
+    /// <remarks>Until then the unfinished copy must stay. A former leader can still finish it, and a follower then
+    /// drops its local segment.</remarks>
     private static bool IsReplaced(RemoteSegment segment, TieredLogView log) =>
         segment.Epochs is [.., var last] && log.Epochs is [.., var latest] && last.Epoch <= latest.Epoch
         && log.History.CopiedEnd(Math.Max(segment.StartOffset, log.StartOffset))

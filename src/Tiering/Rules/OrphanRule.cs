@@ -18,7 +18,7 @@ internal static class OrphanRule
 
     /// <summary>Tests that the objects of one segment are the old remains of an upload, which no node can read.
     /// </summary>
-    /// <param name="age">The time since the last of them was written.</param>
+    /// <param name="age">The time since the last of these objects was written.</param>
     public static bool IsFragment(int objectCount, TimeSpan age) =>
         objectCount < ObjectsPerSegment && age > MaxUploadTime;
 
@@ -28,7 +28,8 @@ internal static class OrphanRule
         listed.In(segment.Epochs, segment.EndOffset + 1).ReadableEnd(Math.Max(segment.StartOffset, logStartOffset))
         > segment.EndOffset;
 
-    /// <summary>Tests that the first live offset of an unfinished upload has another copy.</summary>
+    /// <summary>Tests that a finished copy has the first offset of an unfinished upload, or the log start if that is
+    /// higher.</summary>
     public static bool IsReplaced(long startOffset, RemoteSegmentList listed, long logStartOffset)
     {
         long offset = Math.Max(startOffset, logStartOffset);

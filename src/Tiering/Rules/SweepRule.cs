@@ -10,7 +10,7 @@ internal static class SweepRule
 
     public static bool IsRegular(long round) => round % RoundsBetween == FirstRound;
 
-    /// <summary>Tests for the more frequent rounds of a node with a finding, so that the health follows a repair.
-    /// </summary>
+    /// <summary>Tests for the more frequent rounds in which a node looks again if its last comparison has found a
+    /// problem, so that the health report clears soon after a repair.</summary>
     public static bool IsRepeat(long round) => round % FirstRound == 0;
 }

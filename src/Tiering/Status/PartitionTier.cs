@@ -11,7 +11,7 @@ internal sealed record PartitionTier(TopicPartition Partition)
     /// <summary>The size of the finished segments in the store.</summary>
     public long RemoteBytes { get; init; }
 
-    /// <summary>The number of segments that the metadata lists, in any state.</summary>
+    /// <summary>The number of segments that the catalog lists, in any state.</summary>
     public int RemoteSegments { get; init; }
 
     /// <summary>The size of the closed segments that are not copied yet. It grows while the store is down.</summary>

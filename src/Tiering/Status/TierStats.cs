@@ -16,13 +16,13 @@ internal sealed class TierStats
     /// <summary>Returns the tiered partitions that this node leads.</summary>
     public Func<IEnumerable<PartitionTier>> Partitions { get; set; } = static () => [];
 
-    /// <summary>Returns the strays that this node has found in the store.</summary>
+    /// <summary>Returns the topics for which this node has found orphaned objects in the store.</summary>
     public Func<IEnumerable<RemoteStray>> Strays { get; set; } = static () => [];
 
     /// <summary>Returns the share of the allowed copy and expiry tasks that run now, from 0 to 1.</summary>
     public Func<double> TaskLoad { get; set; } = static () => 0;
 
-    /// <summary>Returns the share of the allowed remote reads that run now, from 0 to 1.</summary>
+    /// <summary>Returns the share of the memory for the results of remote reads that is in use, from 0 to 1.</summary>
     public Func<double> ReaderLoad { get; set; } = static () => 0;
 
     /// <summary>Returns the number of remote reads that wait for their turn.</summary>

@@ -27,7 +27,8 @@ internal sealed class DiskForecast(KafkaNode node, long startMs)
         long added = 0;
         foreach (Partition partition in node.Replicas?.Partitions ?? [])
         {
-            // Every topic is noted, so that switching one on does not count its past.
+            // Note the counters of all topics, also of those that are not tiered. If a user then enables tiering for a
+            // topic, its earlier bytes do not count as new writes.
             TopicTraffic traffic = partition.Traffic;
             long bytes = traffic.BytesIn + traffic.ReplicationBytesIn;
             if (appended.TryAdd(traffic, bytes) && partition.Log.Options.Tiering is { IsCopyDisabled: false })

@@ -11,9 +11,9 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Tiering.Stores;
 
 /// <summary>The object store of a node, with its connection test at the start (<c>StoreTrial</c>).</summary>
-/// <remarks>A store that has never passed the trial on this node must pass it before the node joins: its config is
-/// probably wrong. One that has passed is not waited for, so a node restarts and takes writes while it is down.
-/// </remarks>
+/// <remarks>If the store has never passed the test on this node, a failure probably means a wrong config, so the node
+/// joins its cluster only after the test has passed. If the store has passed before, the node does not wait for the
+/// test, so it can restart and take writes while the store is down.</remarks>
 internal sealed class NodeStore : IDisposable
 {
     /// <summary>The file in the metadata directory that names the store which has passed.</summary>
@@ -94,7 +94,8 @@ internal sealed class NodeStore : IDisposable
         StoreLogMessages.Passed(_services.Logger, Store.Name);
     }
 
-    /// <summary>Makes calls whose results <see cref="Store"/> judges: one of every kind, or only a read.</summary>
+    /// <summary>Calls the store, so that <see cref="Store"/> learns whether it works. A full probe makes a call of
+    /// every kind, and any other probe only reads.</summary>
     public async Task ProbeAsync(bool isFull)
     {
         try
@@ -111,7 +112,7 @@ internal sealed class NodeStore : IDisposable
         }
         catch (ObjectStoreException)
         {
-            // The store has noted it.
+            // WatchedStore has recorded the failure, and StoreMonitor reports it.
         }
     }
 

@@ -7,7 +7,7 @@ internal static class PluginAddress
 {
     public const string BackendKey = "storage.backend.class";
 
-    // A part is in memory as a whole.
+    // The limit for one part of a multipart upload, because each part is held in memory as a whole.
     private const int MaxPartBytes = 256 << 20;
 
     /// <summary>Returns the bucket, container or folder, or null if the keys name no kind of store.</summary>

@@ -40,7 +40,7 @@ internal static class PluginLayout
         _ => throw keys.Invalid(FieldsKey, "a list of REMOTE_SIZE, OBJECT_PREFIX and OBJECT_KEY"),
     };
 
-    // Without encryption.enabled, the pairs still read the segments that were encrypted earlier.
+    // Load the key pairs even without encryption.enabled, because segments that were encrypted earlier need them.
     private static RsaKeyRing? KeyRingOf(PluginKeys keys, IStorage files)
     {
         string? active = keys.Flag("encryption.enabled") == true ? keys.Required("encryption.key.pair.id") : null;
@@ -66,7 +66,8 @@ internal static class PluginLayout
             }
             catch (StorageException error)
             {
-                // The value can be the key itself, pasted in place of its path.
+                // The message does not repeat the value, because a user may have pasted the key itself in place of its
+                // path.
                 throw keys.Error(key, $"names no readable file ({error.Kind})");
             }
         }

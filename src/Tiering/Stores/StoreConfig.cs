@@ -76,7 +76,8 @@ internal sealed record StoreConfig(StoreAddress? Address, LayoutOptions Layout, 
     {
         try
         {
-            // Release 0.2 took relative paths, so an existing folder may hold the history.
+            // Release 0.2 accepted a relative path. So one is still allowed if that folder exists, because it may hold
+            // uploaded segments.
             return config.GetString(UrlKey) is { Length: > 0 } url
                 ? StoreUrl.Parse(url, allowsRelativePath: Directory.Exists(url))
                 : null;

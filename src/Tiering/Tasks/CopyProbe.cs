@@ -11,12 +11,12 @@ internal sealed class CopyProbe(TierServices services)
 {
     private readonly ConcurrentDictionary<int, bool> _seenBrokers = new();
 
-    /// <summary>Limits the partitions that look at the same time.</summary>
+    /// <summary>Limits the number of partitions that check their copies in the store at the same time.</summary>
     public TaskSlots Slots { get; } = new(() => services.Options().MaxExpirations, services.Offload);
 
-    /// <summary>Tests that a broker is known to use the same store, because this node has found a copy of it.
-    /// </summary>
-    /// <remarks>Their URLs can lead to different places, such as a folder on each machine.</remarks>
+    /// <summary>Tests that a broker is known to use the same store as this node, because this node has found a segment
+    /// there that the broker has uploaded.</summary>
+    /// <remarks>The URLs of two brokers can lead to different places, such as a local folder on each machine.</remarks>
     public bool SharesStoreWith(int broker) => broker == services.BrokerId || _seenBrokers.ContainsKey(broker);
 
     /// <summary>Notes the brokers whose copies a listing shows.</summary>

@@ -34,7 +34,8 @@ internal sealed class CopyWatch(
 
     private ImmutableDictionary<Uuid, MissingCopy> _missing = ImmutableDictionary<Uuid, MissingCopy>.Empty;
 
-    // The copies that the last round has found, of those that local retention waits for.
+    // The ids of the copies that the last round has found in the store. It has looked only for the copies of the
+    // segments that local retention wants to drop.
     private volatile HashSet<Uuid> _found = [];
     private long _round;
     private bool _isListingDue;
@@ -161,7 +162,7 @@ internal sealed class CopyWatch(
     {
         cancellation.ThrowIfCancellationRequested();
 
-        // A listing does not show every wrong size, so it clears no copy that was found to be bad.
+        // A listing does not reveal every wrong size. So a copy that was found to be bad is checked by reading it.
         bool wasMissing = Volatile.Read(ref _missing).ContainsKey(segment.Id);
         if (await probe.FindFaultAsync(segment, wasMissing ? null : listing) is not { } cause)
         {
@@ -169,7 +170,8 @@ internal sealed class CopyWatch(
             return true;
         }
 
-        // Retention may have deleted it meanwhile.
+        // Remote retention may have deleted the segment in the meantime. So the copy counts as missing only if the
+        // current catalog still lists it as finished.
         if (!wasMissing && (await services.Catalog.CatchUpAsync(partition.TopicId, Index, cancellation))
             .Find(segment.Id)?.State == RemoteSegmentState.CopyFinished)
         {

@@ -30,7 +30,8 @@ internal sealed class DeletedTopics(TierServices services, SegmentRemover remove
     private long _searchedProofs;
     private volatile RemotePartition[] _strays = [];
 
-    /// <summary>The partitions without a proof at the last run. Any thread.</summary>
+    /// <summary>The partitions that the last run has found orphaned, because nothing proves their deletion. Any
+    /// thread.</summary>
     public IReadOnlyList<RemotePartition> Strays => _strays;
 
     public static bool IsGone(RemotePartition partition, MetadataImage image) =>
@@ -49,7 +50,8 @@ internal sealed class DeletedTopics(TierServices services, SegmentRemover remove
         await KeepAsync([.. gone.Except(proven).Where(_goneMs.ContainsKey)]);
         if (!gone.TrueForAll(_goneMs.ContainsKey))
         {
-            // The topic may be newer than this node's image.
+            // A partition is missing for the first time. Its topic may be newer than this node's image, so wait for the
+            // current metadata before the partition counts as gone.
             await services.CurrentImageAsync();
         }
 
@@ -133,7 +135,8 @@ internal sealed class DeletedTopics(TierServices services, SegmentRemover remove
             await remover.RemoveAsync(batch, services.Stopping);
         }
 
-        // The last record keeps the partition on the list of work, so it goes after all objects.
+        // The last segment's entry keeps the partition in the catalog, and so makes a later run continue the cleanup
+        // after a crash. That entry is therefore removed only after all objects are gone.
         await services.Catalog.RecordAsync(last with { State = RemoteSegmentState.DeleteStarted }, services.Stopping);
         await EmptyFolderAsync(partition);
         await remover.RemoveAsync([last with { State = RemoteSegmentState.DeleteStarted }], services.Stopping);

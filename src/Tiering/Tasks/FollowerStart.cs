@@ -57,7 +57,8 @@ internal sealed class FollowerStart(FetchedPartition fetched, TierServices servi
                 return false;
             }
 
-            // After a gap in the store, the leader's disk has the only copy of the records in between.
+            // The store must also have all records from the leader's local start to the end of this segment. If it has
+            // a gap there, the leader's disk has the only copy of those records, and the follower must not skip them.
             if (epochEnd > segment.EndOffset && await ReadPrefixAsync(segment, start) is var prefix
                 && listed.In(prefix.Epochs, prefix.EndOffset).ReadableEnd(localStart) >= prefix.EndOffset)
             {

@@ -39,7 +39,8 @@ internal sealed class LogDescriber(
     /// <summary>True from the first attempt to write a description until its removal.</summary>
     public bool HasDescribed { get; private set; }
 
-    /// <summary>Asks the store once in a leader epoch, and each time while there is a hold.</summary>
+    /// <summary>Tests if the partition has a hold, and puts one on it if the metadata has lost the topic's configs. It
+    /// asks the store once in each leader epoch, and at each call while there is a hold.</summary>
     public async Task<bool> IsHeldAsync()
     {
         int epoch = partition.View.LeaderEpoch;
@@ -74,7 +75,8 @@ internal sealed class LogDescriber(
         HasDescribed = false;
     }
 
-    /// <summary>Writes the description if it is due. Under a hold the old one stays, for its log start.</summary>
+    /// <summary>Writes the description if it is due. Under a hold, the old description stays, because a restore needs
+    /// the log start that it has.</summary>
     public async Task DescribeAsync()
     {
         if (!HasDescribed)

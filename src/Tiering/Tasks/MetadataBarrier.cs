@@ -28,7 +28,8 @@ internal sealed class MetadataBarrier(
     /// <exception cref="ObjectStoreException">The controller did not respond, or this node is behind.</exception>
     public async Task<MetadataImage> PassAsync()
     {
-        // A leader without a majority resigns sooner, so the one that responds has led at some time after this call.
+        // A quorum leader without a majority resigns within this time. So the leader that responds after the wait has
+        // had a majority at some time after this call began.
         await time.DelayAsync(2 * fetchTimeoutMs);
         DescribeQuorumRequest request = new()
         {
@@ -43,7 +44,8 @@ internal sealed class MetadataBarrier(
                 : "the controller does not respond");
         }
 
-        // The high watermark of a new leader can be behind that of the last one.
+        // Wait for the leader's log end and not for its high watermark, because a new leader's high watermark can be
+        // behind that of the former leader.
         long end = quorum.CurrentVoters.Find(voter => voter.ReplicaId == quorum.LeaderId)?.LogEndOffset
             ?? long.MaxValue;
         await loader.WaitForOffsetAsync(end, Timeout);

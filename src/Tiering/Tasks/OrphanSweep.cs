@@ -57,7 +57,8 @@ internal sealed class OrphanSweep(
 
         gone.ToList().ForEach(deleted.Report);
 
-        // A copy is recorded before its first write, so the catalog now has each one that ran during the listing.
+        // A copy is recorded in the catalog before its first write. So after this second catch-up, the catalog has each
+        // upload that was running during the listing.
         await services.Catalog.CatchUpAllAsync(services.Stopping);
         await DeleteOrphansAsync(unlisted.Where(one => IsUnlisted(one.Name))
             .GroupBy(StemOf, StringComparer.Ordinal));
@@ -86,7 +87,8 @@ internal sealed class OrphanSweep(
         (List<string> orphans, List<StoredObject> kept) = ([], []);
         foreach (IEnumerable<StoredObject> objects in segments)
         {
-            // An upload writes the manifest last. With it and the log, a restore can read the records.
+            // An upload writes the manifest last. A segment is whole if it has both its manifest and its log object,
+            // because a restore can then read its records.
             StoredObject last = objects.MinBy(static one => one.Age.Ticks)!;
             bool hasRecords = objects.Any(static one => one.Key.EndsWith(ObjectNames.Log, StringComparison.Ordinal));
             bool isWhole = hasRecords
@@ -118,7 +120,8 @@ internal sealed class OrphanSweep(
     private RemoteSegmentList ListOf(ObjectName name) =>
         services.Catalog.SegmentsOf(name.TopicId, name.Partition) ?? RemoteSegmentList.Empty;
 
-    // Under a hold, a log without its manifest can be the only copy of its records, however old it is.
+    // Tests if the objects of an incomplete segment may be deleted. Under a hold they never may (LogStartAsync returns
+    // null), because a log object without its manifest can be the only copy of its records, however old it is.
     private async Task<bool> IsFailedUploadAsync(StoredObject last, int count) => services.Catalog.IsComplete
         && await LogStartAsync(last.Name) is { } start
         && (OrphanRule.IsFragment(count, last.Age)
@@ -126,13 +129,15 @@ internal sealed class OrphanSweep(
                 && Math.Max(last.Name.StartOffset, start) is var first
                 && await probe.HasCopiesAsync(ListOf(last.Name), first, first)));
 
-    // If this node has missed records, other nodes may use the segment. Then only the log start counts.
+    // Tests if a whole, unlisted segment may be deleted. If this node has missed records of the catalog, other nodes
+    // may list and use the segment. It may then be deleted only if it lies below the log start.
     private async Task<bool> IsReplacedAsync(ObjectName name) => await LogStartAsync(name) is { } start
         && await services.Segments.TryDescribeAsync(name, services.Stopping) is { } segment
         && OrphanRule.IsReplaced(segment, services.Catalog.IsComplete ? ListOf(name) : RemoteSegmentList.Empty, start)
         && await probe.HasCopiesAsync(ListOf(name), Math.Max(segment.StartOffset, start), segment.EndOffset);
 
-    /// <summary>Returns null if the start is unknown, or proves no deletion.</summary>
+    /// <summary>Returns the log start of the segment's partition. Returns null if the start is unknown, or if it does
+    /// not prove that a user wants the earlier records deleted, as under a hold.</summary>
     private async Task<long?> LogStartAsync(ObjectName name)
     {
         MetadataImage image = services.Image();

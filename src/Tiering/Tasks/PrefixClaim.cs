@@ -73,7 +73,8 @@ internal sealed class PrefixClaim(TierServices services)
         return next;
     }
 
-    /// <summary>Asks for a new proof after a failure. An outage then costs a read in each round, and no records in the
+    /// <summary>Makes the next <c>VerifyAsync</c> read the ids from the store again. Tasks call it after a failure.
+    /// During an outage of the store, each task then fails at that read, before it has written records to the
     /// catalog.</summary>
     public void Doubt()
     {
@@ -103,7 +104,8 @@ internal sealed class PrefixClaim(TierServices services)
         (string? stored, string own) = (await ReadAsync(_catalogKey), await CatalogIdAsync());
         if (owner is null || (stored ?? own) != own)
         {
-            // Kept, because the list of a large store is costly.
+            // Once the store was found to have only foreign topics, it is not listed again, because listing a large
+            // store is costly.
             _hasForeignTopics = _hasForeignTopics || await HasOnlyForeignTopicsAsync();
             if (_hasForeignTopics)
             {
@@ -165,7 +167,8 @@ internal sealed class PrefixClaim(TierServices services)
         services.ListSegmentsAsync(services.KeyPrefix, services.Stopping)
             .AnyAsync(one => isWanted(one.Name.TopicId), services.Stopping);
 
-    /// <summary>Returns the owner as the store has it afterwards, because another node may have been faster.</summary>
+    /// <summary>Writes this cluster's id unless the store has one. Returns the id that the store has afterwards,
+    /// because another node may have written first.</summary>
     private async Task<string> ClaimAsync()
     {
         await services.Objects.TryCreateAsync(_key, Encoding.UTF8.GetBytes(services.ClusterId), services.Stopping);

@@ -39,7 +39,8 @@ internal sealed class RemoteExpiry(
             return;
         }
 
-        // A full store takes no description, and only deletions make room.
+        // Go on if the description cannot be written, and throw that error at the end. A full store rejects the
+        // description, and only the deletions below can make room.
         ObjectStoreException? undescribed = await services.AttemptAsync(describer.DescribeAsync);
         if (await LookAsync() is { } log && HasWork(log) && !await describer.IsHeldAsync())
         {
@@ -89,7 +90,8 @@ internal sealed class RemoteExpiry(
 
         List<RemoteSegment> unneeded = await ConfirmAsync(Measure(moved), moved);
 
-        // First the new start, or a restore would take the deleted segments for a loss.
+        // Write the description with the new log start before deleting. Otherwise a restore would take the deleted
+        // segments for lost ones.
         await services.AttemptAsync(describer.DescribeAsync);
         foreach (RemoteSegment[] batch in unneeded.Chunk(SegmentRemover.BatchSize))
         {
@@ -154,7 +156,8 @@ internal sealed class RemoteExpiry(
         return unneeded;
     }
 
-    /// <summary>Keeps the log start if the store has records there that the catalog has forgotten.</summary>
+    /// <summary>Throws if the store has a segment between the log start and an offset that the catalog has forgotten.
+    /// The log start then stays where it is.</summary>
     private async Task RequireNothingUnlistedAsync(TieredLogView log, long endOffset)
     {
         string folder = ObjectNames.FolderOf(
@@ -182,7 +185,8 @@ internal sealed class RemoteExpiry(
             return;
         }
 
-        // Tiering may be on again, and these the copies of a leader that this node has not heard of.
+        // This node's metadata may be outdated. Tiering may be on again, and the listed segments may be the copies of a
+        // newer leader. So confirm with the current metadata before deleting anything.
         MetadataImage image = await services.CurrentImageAsync();
         TieringState state = HoldRule.StateOf(image.Configs, partition.TopicPartition.Topic);
         if (state == TieringState.On || !image.Topics.ById.ContainsKey(partition.TopicId))

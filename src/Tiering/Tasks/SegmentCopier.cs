@@ -14,7 +14,7 @@ namespace KRaftSharp.Tiering.Tasks;
 internal sealed class SegmentCopier(
     TierServices services, StoreGate gate, SegmentRemover remover, DeletionProofs proofs)
 {
-    // A wait for the quota ends this often, because the quota can change.
+    // A wait for the quota is cut into steps of at most this length, because an operator can change the quota.
     private const int MaxQuotaWaitMs = 1000;
 
     private readonly Lock _lock = new();
@@ -54,7 +54,8 @@ internal sealed class SegmentCopier(
         }
         catch (ObjectStoreException)
         {
-            // Also before the upload, so that the count rises for as long as an outage lasts.
+            // Count also a failure before the upload has begun, so that the metric rises for as long as an outage
+            // lasts.
             services.Stats.Add(partition.TopicPartition.Topic, TierCounter.CopyErrors);
             throw;
         }
@@ -88,7 +89,8 @@ internal sealed class SegmentCopier(
             : null;
 
     /// <summary>Counts a copy and returns 0, or returns the time to wait before the next try (KIP-956).</summary>
-    /// <remarks>Kafka forgets a copy after its windows, so large segments exceed its rate. A bucket does not.</remarks>
+    /// <remarks>Kafka measures a rate over a few windows and forgets a copy after them, so large segments exceed its
+    /// limit. A token bucket keeps the debt until it is paid.</remarks>
     private long TakeQuota(int bytes)
     {
         lock (_lock)
@@ -135,7 +137,8 @@ internal sealed class SegmentCopier(
         RemoteSegment segment = Describe(partition, source);
         if (await CopyCheck.FindDamageAsync(source, segment, cancellation) is { } position)
         {
-            // The copy would replace the segments of all replicas, and nothing could repair it.
+            // Do not upload a corrupt segment. All replicas would then drop their own segments in favour of the copy,
+            // and no intact one would be left for a repair.
             throw new ObjectStoreException(
                 ObjectStoreError.Damaged, $"Segment {source.BaseOffset} of {segment.Partition} is corrupt at position "
                 + $"{position} on broker {services.BrokerId}. It is copied after its repair. {DamagedRange.Advice}");
@@ -180,7 +183,8 @@ internal sealed class SegmentCopier(
             throw;
         }
 
-        // After an error the record may still take effect, so only a clear refusal allows deleting the objects.
+        // If RecordAsync throws, the record may still take effect, so the objects must stay. They are deleted only if
+        // it returns false, which shows that the catalog has not accepted the copy as finished.
         segment = segment with { State = RemoteSegmentState.CopyFinished, CustomMetadata = custom };
         if (!await services.Catalog.RecordAsync(segment, services.Stopping))
         {

@@ -52,7 +52,8 @@ internal sealed class SegmentRemover(TierServices services, StoreGate gate)
             select services.Catalog.RecordAsync(segment with { State = state }, cancellation));
     }
 
-    /// <summary>Removes the unlisted parts of cut-off writes, if the login has the right to.</summary>
+    /// <summary>Removes the parts that interrupted uploads have left in the store, and that no listing of objects
+    /// shows. Does nothing if the credentials lack that permission.</summary>
     public async Task AbortWritesAsync(string prefix, DateTimeOffset before, CancellationToken cancellation)
     {
         try
@@ -61,7 +62,8 @@ internal sealed class SegmentRemover(TierServices services, StoreGate gate)
         }
         catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Denied)
         {
-            // Kafka's plugin needs no right to list uploads, so a login can lack it. That must not stop deletions.
+            // Kafka's plugin needs no permission to list uploads, so credentials that were made for it can lack that
+            // permission. That must not stop deletions.
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed class StoreGate(IObjectStore store, PrefixClaim claim, StoreTenu
     /// <inheritdoc cref="StoreTenure.AnnounceAsync"/>
     public Task AnnounceAsync(Uuid segmentId) => tenure.AnnounceAsync(segmentId);
 
-    /// <summary>Renews the proof. One run at a time, in each round.</summary>
+    /// <summary>Renews the proof that this cluster owns the store. One run at a time, in each round.</summary>
     public Task RenewAsync() => tenure.RenewAsync(claim.VerifyAsync);
 
     protected override async Task<T> CallAsync<T>(StoreCall call, string key, long size, Func<Task<T>> run)

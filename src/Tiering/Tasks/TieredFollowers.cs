@@ -13,7 +13,8 @@ internal sealed class TieredFollowers(TierServices services) : ITieredFollowers
     private const int FirstPauseMs = 20;
     private const int MaxPauseMs = 1000;
 
-    // After this time a follower fetches again. If the leader has the records, it gets in sync without the store.
+    // After this time, a follower stops trying to skip ahead, and fetches from its leader again. If the leader still
+    // has the records, the follower gets in sync without the store.
     private const int PatienceMs = 10_000;
 
     public void SkipAhead(FetchedPartition fetched, Action<FetchedPartition> ended) =>

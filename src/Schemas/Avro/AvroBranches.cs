@@ -21,7 +21,8 @@ internal sealed class AvroBranches
         _isAlone = [.. types.Select(type => _byKind[KindOf(type)].Length == 1)];
         HasText = _byKind.ContainsKey(JsonValueKind.String);
 
-        // NaN and the infinities are strings, but a branch for text takes them first.
+        // JSON has no numbers for NaN and the infinities, so they arrive as strings. For a string, therefore try the
+        // float and double branches too, but only after the branches that take text.
         _byKind[JsonValueKind.String] =
             [.. For(JsonValueKind.String), .. For(JsonValueKind.Number).Where(index => types[index].IsReal)];
     }
@@ -80,7 +81,8 @@ internal sealed class AvroBranches
         return [.. indexes.OrderBy(index => FitOf(_types[index], value, number))];
     }
 
-    /// <summary>The order in which branches are tried for a number. Only the last two can change it.</summary>
+    /// <summary>The order in which the branches of a union are tried for a number. Only the last two change the
+    /// number's value, by rounding it.</summary>
     private enum Fit
     {
         Integer,

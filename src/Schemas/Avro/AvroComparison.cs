@@ -129,7 +129,8 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
             }
             else if (field is { HasDefault: false, Type.DefaultSymbol: not null })
             {
-                // An enum's default does not replace the field's. Java then compares the enum with the whole record.
+                // The writer lacks this field, and the default symbol of an enum is no default value for the field.
+                // Avro for Java then compares the enum with the writer's whole record, and so reports a type mismatch.
                 ComparePromotion(field.Type, writer, $"{path}/fields/{index}/type");
             }
             else if (!field.HasDefault)

@@ -11,7 +11,8 @@ internal readonly record struct AvroDecimal(int Precision, int Scale, int? Size)
     private const int MaxDigits = 900;
     private const int MaxBytes = 400;
 
-    /// <summary>Returns null for another type, and for a decimal that is invalid or huge: it stays bytes.</summary>
+    /// <summary>Returns the decimal that a type describes. Returns null for another type, and for a decimal whose
+    /// precision, scale or size is invalid or too large. The caller then treats the value as plain bytes.</summary>
     public static AvroDecimal? Of(AvroType type)
     {
         if (type is not ({ Kind: AvroKind.Bytes } or { Kind: AvroKind.Fixed, Size: > 0 and <= MaxBytes })

@@ -65,7 +65,9 @@ internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit)
         return (ulong)(count < 0 ? -count : count);
     }
 
-    /// <summary>True if a plain value would be read as another branch, or as the name of one.</summary>
+    /// <summary>True if the value at the start of the input must be written with the name of its branch, because the
+    /// encoder would misread the plain value. NaN would be taken for text, and an object whose only key is the name of
+    /// a branch would be taken for that branch.</summary>
     private static bool LooksLikeAnother(AvroBranches branches, AvroType type, ReadOnlySpan<byte> input)
     {
         switch (type.Kind)

@@ -20,7 +20,8 @@ internal sealed class AvroEncoder(WorkLimit limit)
     private readonly ArrayBufferWriter<byte> _output = new();
     private int _heldBytes;
 
-    // The specification spells a default in its own way: no branch is named, and a decimal is its bytes.
+    // True while a field's default value is written. Avro's specification spells a default differently from the input:
+    // a union names no branch, and a decimal is a string of its bytes.
     private bool _isDefault;
 
     public ReadOnlySpan<byte> Encode(AvroType root, JsonElement value)
@@ -113,7 +114,8 @@ internal sealed class AvroEncoder(WorkLimit limit)
         byte[]? bytes;
         if (AvroDecimal.Of(type) is { } number && !(_isDefault && text is not null))
         {
-            // A string could be digits, or the bytes of the specification's JSON encoding.
+            // Accept only a JSON number. A string would be ambiguous: it could hold digits, or the decimal's bytes as
+            // in the JSON encoding of Avro's specification.
             bytes = value.ValueKind == JsonValueKind.Number ? number.ToBytes(value.Exact()) : null;
             limit.Step(StepsPerTrial + ((bytes?.Length ?? 0) / 4));
             if (bytes is null)
@@ -187,7 +189,7 @@ internal sealed class AvroEncoder(WorkLimit limit)
         return null;
     }
 
-    // A count of 0 is the end already.
+    // A block with the count 0 ends an array or map. If it is empty, the caller has written that 0 already.
     private void EndBlocks(int count)
     {
         if (count > 0)
@@ -232,7 +234,8 @@ internal sealed class AvroEncoder(WorkLimit limit)
         return null;
     }
 
-    // A field without a default may be left out if it can be null.
+    // Writes a field that the input leaves out. If the field has no default, this writes null, so the field may be left
+    // out only if its type allows null.
     private string? WriteDefault(AvroField field)
     {
         bool wasDefault = _isDefault;
@@ -294,8 +297,9 @@ internal sealed class AvroEncoder(WorkLimit limit)
         return reason ?? $"{value.Describe()} matches no branch of the union";
     }
 
-    /// <summary>Finds a later record, enum or fixed type that fits as the first does. Their names carry meaning.
-    /// </summary>
+    /// <summary>Finds a later candidate that is a record, enum or fixed type like the first one, and that the value
+    /// fits too. The names of such types carry meaning, so the caller rejects the value instead of choosing
+    /// one.</summary>
     private AvroType? FindTwin(AvroType type, ReadOnlySpan<int> candidates, JsonElement value)
     {
         AvroType first = type.Children[candidates[0]];

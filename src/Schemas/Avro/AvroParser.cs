@@ -8,7 +8,7 @@ namespace KRaftSharp.Schemas.Avro;
 /// <summary>Parses Avro schemas that share one set of names, by the rules of Apache Avro 1.12 for Java.</summary>
 internal sealed class AvroParser(WorkLimit limit)
 {
-    /// <summary>The other word for a record.</summary>
+    /// <summary>The type name "error", which Avro accepts as another kind of record.</summary>
     public const string ErrorRecord = "error";
 
     private const int StepsPerType = 6;
@@ -76,7 +76,8 @@ internal sealed class AvroParser(WorkLimit limit)
     private AvroType ReadText(string text) =>
         Read(limit.ParseJson(Encoding.UTF8.GetBytes(text), number => JsonNumber.Of(number.Value)), "");
 
-    /// <summary>Charges for a full name, which repeats its namespace, and returns the namespace.</summary>
+    /// <summary>Charges the work limit for a full name, which holds its own copy of the namespace. Returns the
+    /// namespace.</summary>
     private string ChargeName(string space)
     {
         limit.Hold(sizeof(char) * (long)limit.Charge(space).Length);
@@ -150,7 +151,8 @@ internal sealed class AvroParser(WorkLimit limit)
             return type;
         }
 
-        // Generators repeat the definition of a type at each use.
+        // Tools that generate schemas repeat the definition of a type at each use. So accept a second definition if it
+        // equals the first.
         return _complete.Contains(type) && type.IsDefinedAs(ReadDefinition(json, kind, new AvroType { Name = name }))
             ? type
             : throw new FormatException($"the type {name.Full} is defined twice, in different ways");

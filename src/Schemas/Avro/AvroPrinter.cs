@@ -8,7 +8,9 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
 {
     private readonly HashSet<AvroType> _printed = [];
 
-    /// <summary>Normalization respells values too, which a comparison of meanings must not do.</summary>
+    /// <summary>True if values are rewritten too: an empty doc is dropped, and the numbers of a default are spelled as
+    /// their type. Normalization does that, but not for the text by which schemas are compared
+    /// (<c>ParsedAvro.Meaning</c>).</summary>
     private bool Respells => normalize && !embedsImports;
 
     public string Print(AvroType root) => JsonText.Print(ToJson(root, "", 0));
@@ -48,7 +50,8 @@ internal sealed class AvroPrinter(bool normalize, bool embedsImports)
             return json.SetAll(PropertiesOf(type)).Count == 1 ? type.Kind.Lower() : json;
         }
 
-        // A type from inside a reference is defined again where it is first used.
+        // Print only the name of a type that is printed already, or that is the outermost type of a referenced schema.
+        // A type that is nested inside a referenced schema gets its definition at its first use.
         if ((type.IsReferenced && !embedsImports) || !_printed.Add(type))
         {
             return Relative(name, space);

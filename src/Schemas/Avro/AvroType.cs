@@ -44,7 +44,7 @@ internal sealed class AvroType
 
     public bool IsImported { get; set; }
 
-    /// <summary>True for the outermost type of a reference.</summary>
+    /// <summary>True for the outermost type of a schema that this schema references.</summary>
     public bool IsReferenced { get; set; }
 
     public string? Doc { get; set; }
@@ -107,7 +107,8 @@ internal sealed record AvroField(
 {
     private object? _defaultJson;
 
-    /// <summary>The default, or null. It is boxed, so that threads never see half of it.</summary>
+    /// <summary>The default as JSON, which is JSON's null if the field has none. The cached element is boxed, so that
+    /// another thread never reads a struct that is half written.</summary>
     public JsonElement DefaultJson => (JsonElement)(_defaultJson ??= JsonInput.Of(Default));
 }
 

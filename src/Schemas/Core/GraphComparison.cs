@@ -55,7 +55,8 @@ internal abstract class GraphComparison<T>(WorkLimit? limit)
         (int errors, int assumed) = (_errors, _assumedOrder.Count);
         _assumedOrder.Push((reader, writer));
 
-        // Each level of a long chain of references keeps its own path.
+        // Count the memory of the path while the types are compared, because each level of a long chain of references
+        // keeps its own copy.
         Limit.Hold(sizeof(char) * (long)path.Length);
         CompareTypes(reader, writer, path);
         Limit.Hold(-sizeof(char) * (long)path.Length);
@@ -64,7 +65,8 @@ internal abstract class GraphComparison<T>(WorkLimit? limit)
             return true;
         }
 
-        // Later results may depend on the assumption that has just proved wrong.
+        // This pair was assumed to be compatible, but is not. The pairs that passed since then may have relied on that
+        // assumption, so forget them too.
         while (_assumedOrder.Count > assumed)
         {
             _assumed.Remove(_assumedOrder.Pop());

@@ -8,7 +8,7 @@ namespace KRaftSharp.Schemas.Core;
 /// <remarks>Only encoding, decoding and checking are thread-safe.</remarks>
 internal abstract class ParsedSchema
 {
-    // The index grows by doubling.
+    // The index of a JsonDocument needs 12 bytes for each token. It grows by doubling, so count twice that.
     private const int IndexBytesPerToken = 24;
     private const int MaxTextBytes = 256 * 1024 * 1024;
 
@@ -26,7 +26,8 @@ internal abstract class ParsedSchema
     /// <summary>Returns the text in a format, or null if the language has no such format.</summary>
     public virtual string? Format(SchemaFormat? format) => null;
 
-    /// <summary>Returns a text that all spellings of this schema share, or null if the spelling counts.</summary>
+    /// <summary>Returns a text that is equal for all ways of writing this schema, so that the registry can recognize a
+    /// schema that it has already. Returns null if the language has no such text.</summary>
     public virtual string? Meaning() => null;
 
     /// <summary>Lists the reasons why this schema cannot read data of a schema in the same language.</summary>
@@ -54,7 +55,8 @@ internal abstract class ParsedSchema
         return output.ToString();
     }
 
-    /// <summary>Validates JSON in UTF-8 and converts it to a payload. After an error the output has a part.</summary>
+    /// <summary>Validates JSON in UTF-8 and converts it to a payload. After an error, the output may hold a part of the
+    /// payload.</summary>
     /// <param name="limit">Default: in proportion to the text.</param>
     /// <param name="omitsDefaults">True to leave out the default values that Protobuf's libraries leave out.</param>
     public void Encode(

@@ -31,8 +31,8 @@ internal readonly record struct SchemaFrame(int Id, Guid? Guid)
     public static SchemaFrame Require(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header) =>
         Read(data, header) ?? throw new FormatException("the data has no schema id, neither in front nor in a header");
 
-    /// <summary>Guesses, without a registry, whether data has a schema id. Ids start at 1 and stay small, which tells
-    /// them from most other binary values.</summary>
+    /// <summary>Guesses, without a registry, whether data has a schema id. Ids start at 1 and stay small, which
+    /// distinguishes them from most other binary values that begin with a zero byte.</summary>
     public static bool IsLikely(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header) =>
         Read(data, header) is { } frame && (!header.IsEmpty || frame.Id is > 0 and < 1 << 24);
 

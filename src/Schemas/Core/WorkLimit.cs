@@ -27,7 +27,8 @@ internal sealed class WorkLimit(
     /// <summary>An estimate of the memory that parsed schemas and unfinished work hold.</summary>
     public long HeldBytes { get; private set; }
 
-    /// <summary>Returns the steps for a payload or document. Avro's values may take no bytes at all.</summary>
+    /// <summary>Returns the number of steps that a payload or document of this size may take. Even an empty one gets
+    /// some, because an Avro value such as null takes no bytes at all.</summary>
     public static long StepsFor(int bytes) => 65_536 + (64L * bytes);
 
     /// <exception cref="FormatException">The depth is beyond the limit.</exception>

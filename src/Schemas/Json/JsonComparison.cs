@@ -96,7 +96,8 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         ReportIf(read > written && reader.Kind == JsonKind.AllOf, "PRODUCT_TYPE_EXTENDED", path);
         ReportIf(read < written && writer.Kind != JsonKind.AllOf, "SUM_TYPE_NARROWED", path);
 
-        // Every branch of the shorter list needs a partner of its own: a bipartite matching by augmenting paths.
+        // Each branch of the shorter list must be compatible with a different branch of the other list. This is a
+        // bipartite matching, which Assign finds by augmenting paths.
         int?[] partners = new int?[read];
         int matched = Enumerable.Range(0, written).Count(branch => Assign(branch, []));
         ReportIf(matched < Math.Min(read, written), "COMBINED_TYPE_SUBSCHEMAS_CHANGED", path);

@@ -5,15 +5,18 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
 
-/// <summary>The equality of JSON Schema: the spelling of numbers and the order of names do not count.</summary>
+/// <summary>Turns JSON values into texts, called keys, that are equal if JSON Schema counts the values as equal: the
+/// spelling of numbers and the order of names do not matter. "enum", "const" and "uniqueItems" compare these
+/// keys.</summary>
 internal static class JsonKeys
 {
     private const int StepsPerValue = 2;
     private const int BytesPerKey = 64;
 
-    /// <summary>Returns a text that only equal values share. The limit holds its memory afterwards.</summary>
-    /// <param name="maxLength">A longer key may lack its end. A caller that has only shorter keys needs no more.
-    /// </param>
+    /// <summary>Returns the key of a value. The key's memory stays charged to the limit until the caller releases
+    /// it.</summary>
+    /// <param name="maxLength">The length of the longest key with which the caller compares the result. A longer key
+    /// cannot match, so it may be returned without its end.</param>
     public static string Of(JsonElement value, WorkLimit limit, int maxLength = int.MaxValue)
     {
         StringBuilder key = new();
@@ -94,7 +97,7 @@ internal static class JsonKeys
         }
     }
 
-    // The length replaces escapes.
+    // The length in front of the text shows where the text ends, so no character needs an escape.
     private static void AppendText(StringBuilder key, char mark, string text, WorkLimit limit)
     {
         limit.Hold(2L * sizeof(char) * (limit.Charge(text).Length + 4));

@@ -49,7 +49,7 @@ internal sealed class JsonResources(WorkLimit limit)
 
     private static string KeyOf(Uri address) => address.AbsoluteUri.Split('#')[0];
 
-    // Confluent also finds the members of "definitions" under the newer name.
+    // If a pointer into "$defs" finds nothing, try "definitions", the older name, as Confluent's registry does.
     private static object? Locate(object? document, string pointer) => Follow(document, pointer)
         ?? (pointer.Split('/', 3) is ["", "$defs", var rest] ? Follow(document, "/definitions/" + rest) : null);
 

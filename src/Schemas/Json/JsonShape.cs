@@ -169,7 +169,8 @@ internal sealed class NumberShape(JsonMap keywords, bool isInteger) : TypeShape(
     }
 }
 
-/// <summary>An array or object, with the schemas of the members that it does not list, unless they are true.</summary>
+/// <summary>The type array or object. <c>Additional</c> and <c>Unevaluated</c> are the schemas for the items or
+/// properties that it does not list. Each is null if its keyword is missing or <c>true</c>.</summary>
 internal abstract class ContainerShape(JsonKind kind, JsonMap keywords) : TypeShape(kind, keywords)
 {
     public JsonShape? Additional { get; init; }

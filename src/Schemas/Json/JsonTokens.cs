@@ -111,7 +111,8 @@ internal sealed class JsonTokens : IDisposable
         return $"{PathOf(parent)}item {position}: ";
     }
 
-    /// <summary>Returns a name that its object has twice, or 0.</summary>
+    /// <summary>Fills the index. Returns the index of a name that occurs twice in its object, or 0 if there is
+    /// none.</summary>
     private int ReadTokens(ref Utf8JsonReader reader, ReadOnlySpan<byte> utf8, bool isAscii, WorkLimit limit)
     {
         _count = 0;

@@ -6,9 +6,9 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Json;
 
 /// <summary>Validates one document. The keywords "format", "content..." and "unevaluated..." are not checked.</summary>
-/// <remarks>The methods take the index of a token, and return false after they have noted the violation. It becomes a
-/// text only at the end, because a valid document also violates the branches of an "anyOf" that it does not take.
-/// </remarks>
+/// <remarks>The methods take the index of a token, and return false after they have noted the violation. The violation
+/// is turned into a message only at the end, because a valid document also violates the branches of an "anyOf" that it
+/// does not take.</remarks>
 internal ref struct JsonValidator
 {
     private const int MaxItemsComparedInPairs = 32;
@@ -144,7 +144,8 @@ internal ref struct JsonValidator
             return true;
         }
 
-        // A violation further inside names the field, which helps more than the keyword.
+        // If no branch accepts the value, prefer a violation inside a branch. It names the wrong field, which helps the
+        // user more than the keyword "anyOf" or "oneOf".
         return Fail(
             (accepted == 0 ? inner : null) ?? new(value, Keyword: shape.Kind == JsonKind.OneOf ? "oneOf" : "anyOf"));
     }

@@ -4,7 +4,8 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Protobuf;
 
-/// <summary>Converts the bytes of a descriptor to the values that options have. Skips unknown fields.</summary>
+/// <summary>Converts the bytes of a descriptor to a tree of maps, lists and scalars, the same form that the values of
+/// parsed options have. Skips unknown fields.</summary>
 internal sealed class DescriptorDecoder(WorkLimit limit)
 {
     private const int BytesPerMessage = 192;
@@ -30,7 +31,7 @@ internal sealed class DescriptorDecoder(WorkLimit limit)
             {
                 limit.Step(StepsPerValue);
 
-                // An option prints its name and its indentation again for each value.
+                // The printed file repeats an option's name and indentation for each value, so count that memory.
                 long printed = optionDepth < 0 ? 0 : key.Length + depth;
                 limit.Hold(BytesPerValue + (ProtoLexer.BytesPerCharacter * printed));
                 return field.IsMessage
@@ -55,7 +56,8 @@ internal sealed class DescriptorDecoder(WorkLimit limit)
             return ProtoStrings.FromBytes(bytes);
         }
 
-        // A client may register descriptor.proto itself. The reader needs the enums of these two types as numbers.
+        // DescriptorReader needs the enum fields of these two message types as numbers, not as names. The built-in
+        // descriptor.proto declares them as integers, but a client may register the real file, where they are enums.
         bool showsNames = owner.FullName is not (DescriptorWriter.FileType or FieldType);
         ulong bits = ProtoScalars.ReadBits(field, bytes);
         switch (field.Kind)

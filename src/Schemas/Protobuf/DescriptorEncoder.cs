@@ -4,7 +4,7 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>Converts a descriptor with the values of its options to bytes.</summary>
-/// <remarks>An option without a definition has no number, and is left out.</remarks>
+/// <remarks>An option whose definition is missing has no field number, so it is left out.</remarks>
 internal sealed class DescriptorEncoder(TagWriter output, WorkLimit limit)
 {
     public void Write(ProtoBlock type, JsonMap message)
@@ -37,7 +37,8 @@ internal sealed class DescriptorEncoder(TagWriter output, WorkLimit limit)
     private static ulong BitsOf(ProtoField field, object? value) =>
         ProtoScalars.FromWord(field, JsonText.ScalarText(value) ?? "") ?? throw Mismatch(field, value);
 
-    /// <summary>Finds a field also by the type of its group, and an extension also by the end of its name.</summary>
+    /// <summary>Finds the field for a key. The key of a group may also be the name of its type, and the key of an
+    /// extension may be only the end of its full name.</summary>
     private ProtoField? Find(ProtoBlock type, string key)
     {
         if (type.FieldNamed(limit.Charge(key)) is { } field)

@@ -16,7 +16,8 @@ internal sealed class DescriptorReader
         ProtoPool pool = new(imports, limit);
         pool.Import(ProtoPool.MetaFile);
 
-        // The file's own options can be read only after the first pass has linked the extensions that define them.
+        // A file can define custom options as extensions, and use them itself. The first pass cannot decode those
+        // options. So add its result to the pool, which links the extensions, and decode the descriptor again.
         string text = Pass(out bool definesOptions);
         if (definesOptions)
         {
@@ -142,7 +143,7 @@ internal sealed class DescriptorReader
             }));
         }
 
-        // The canonical text of a group has a JSON name only where it says something.
+        // For a group, the canonical text leaves out a JSON name that equals the field's name.
         if (json.String("json_name") is { } name && !(kind == FieldKind.Group && name == NameOf(json)))
         {
             options.Add(new ProtoOption("json_name", name));

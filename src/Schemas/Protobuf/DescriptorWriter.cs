@@ -10,7 +10,8 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoPool pool)
     /// <summary>The difference between the year of an edition and its number in a descriptor.</summary>
     public const int EditionOffset = 1023;
 
-    /// <summary>Returns the distance from the last number of a range to its end, which only an enum includes.</summary>
+    /// <summary>Returns the number to add to the last number of a range to get its end in a descriptor. That end is
+    /// inclusive for an enum, and exclusive for a message.</summary>
     public static int EndOffset(ProtoBlock block) => block.Kind == BlockKind.Enum ? 0 : 1;
 
     public string ToBase64()

@@ -57,7 +57,7 @@ internal sealed class ParsedProtobuf : ParsedSchema
 
     /// <summary>Returns all indexes with which a record can name a message. Empty if the schema lacks it.</summary>
     /// <remarks>Some serializers reverse the indexes, or take them from the generated class, which also counts the
-    /// entries of maps. Those are accepted where they cannot mean another message.</remarks>
+    /// entries of maps. Such indexes are included unless they could mean another message.</remarks>
     /// <param name="ownPath">The indexes in the file of the generated class.</param>
     public int[][] PathsOf(string fullName, int[] ownPath)
     {

@@ -157,7 +157,8 @@ internal sealed class ProtoComparison(ComparisonOptions options) : GraphComparis
         }
     }
 
-    /// <summary>Compares names, and the content of imported messages. Local ones are compared where declared.</summary>
+    /// <summary>True if two message types have the same name and are compatible. The content is compared here only for
+    /// groups and imported messages. The file's own messages are compared where they are declared.</summary>
     private bool IsSameMessage(ProtoBlock reader, ProtoBlock writer, string path) =>
         (reader.Kind, reader.LocalName) == (writer.Kind, writer.LocalName)
         && ((reader.Kind == BlockKind.Message && _locals.Contains(reader) && _locals.Contains(writer))

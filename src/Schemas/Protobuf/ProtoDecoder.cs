@@ -52,7 +52,8 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool with
         output.StartObject();
         int start = output.Length;
 
-        // As input, {"fields":{}} is a Struct with one entry, so an empty Struct must stay {}.
+        // Add no defaults to a Struct. An empty one would become {"fields":{}}, which the encoder reads as a Struct
+        // with one entry named "fields".
         ReadOnlySpan<ProtoField> defaults =
             withDefaults && type.FullName != WellKnownTypes.Struct ? type.ImplicitFields : [];
         foreach ((ProtoField field, IEnumerable<ArraySegment<byte>> values, _) in message.Fields())
@@ -66,7 +67,8 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool with
 
         WriteDefaults(ref defaults, before: int.MaxValue);
 
-        // For a Value, {} stands for an empty Struct, so one without a kind needs another form.
+        // Write the unknown fields. A Value with no field set gets an empty "@unknown" too, because the encoder would
+        // read {} as a Value that holds an empty Struct.
         if (message.Unknown.Any() || (output.Length == start && type.FullName == WellKnownTypes.Value))
         {
             ReadUnknown(message.Unknown);
@@ -76,8 +78,8 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool with
         limit.ReleaseTo(held);
     }
 
-    /// <summary>Takes the fields up to a number from the list, and writes those below it, which the bytes lack.
-    /// </summary>
+    /// <summary>Writes the default values of the listed fields whose number is below <c>before</c>: the payload lacks
+    /// them. Removes them from the list, and also the field with that very number, which the payload has.</summary>
     private void WriteDefaults(ref ReadOnlySpan<ProtoField> fields, int before)
     {
         for (; fields is [var field, ..] && field.Number <= before; fields = fields[1..])
@@ -124,7 +126,7 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool with
         }
     }
 
-    /// <summary>Writes the last entry of each key.</summary>
+    /// <summary>Writes a map. If a key occurs more than once, its last entry counts.</summary>
     private void ReadMap(ProtoBlock type, IEnumerable<ArraySegment<byte>> values)
     {
         (ProtoField key, ProtoField content) = (type.Fields[0], type.Fields[1]);

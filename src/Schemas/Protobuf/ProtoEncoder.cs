@@ -46,7 +46,7 @@ internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit, bool keepsDe
         text.AsSpan().Replace((byte)'+', (byte)'-');
         text.AsSpan().Replace((byte)'/', (byte)'_');
 
-        // Base64Url takes % for padding.
+        // Base64Url accepts % as a padding character, but it is not valid in base64, so reject it here.
         return !text.Contains((byte)'%') && Base64Url.IsValid(text)
             ? Base64Url.DecodeFromUtf8(text)
             : throw new FormatException($"{json.Describe()} is not base64");
@@ -142,7 +142,8 @@ internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit, bool keepsDe
                 continue;
             }
 
-            // Confluent's registry stores such schemas.
+            // Confluent's registry stores schemas with invalid or duplicate field numbers, so such a schema loads here
+            // too. But a value of such a field cannot be written.
             if (field.Number is < 1 or > ProtoField.MaxNumber || type.ByNumber[field.Number] != field)
             {
                 throw new FormatException($"field {JsonInput.Brief(name)} cannot be written: it needs a number of "

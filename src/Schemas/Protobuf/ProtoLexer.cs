@@ -123,7 +123,7 @@ internal sealed class ProtoLexer(string text, WorkLimit limit)
             value.Append(ProtoStrings.Unescape(Take(length)[1..^1]));
         }
 
-        // The bytes of one character may be in two literals.
+        // The bytes of one UTF-8 character may be split over two literals, so decode the joined bytes again.
         return ProtoStrings.FromBytes(ProtoStrings.ToBytes(value.ToString()));
     }
 

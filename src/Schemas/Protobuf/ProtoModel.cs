@@ -17,7 +17,8 @@ internal sealed class ProtoFile
 
     public List<(ImportKind Kind, string Path)> Imports { get; } = [];
 
-    /// <summary>The number of type and option names that the normal form writes in full.</summary>
+    /// <summary>How often the file uses the name of a type or a custom option. The normalized text writes each of these
+    /// names in full, so this number serves to estimate its memory.</summary>
     public long NameUses { get; set; }
 
     public ProtoBlock Root { get; } = new(BlockKind.File, "");
@@ -53,7 +54,8 @@ internal sealed class ProtoBlock(BlockKind kind, string name)
     /// <summary>The ranges, statement by statement.</summary>
     public List<(RangeKind Kind, List<ProtoRange> Ranges)> Ranges { get; } = [];
 
-    /// <summary>The fields and known extensions by number; of an enum's aliases the first. Filled by linking.</summary>
+    /// <summary>The fields and known extensions by number. If several values of an enum share a number, this has the
+    /// first. Filled by linking.</summary>
     public Dictionary<int, ProtoField> ByNumber { get; } = [];
 
     /// <summary>True for the message that represents an entry of a map. Set by linking.</summary>

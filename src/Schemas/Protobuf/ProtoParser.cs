@@ -159,7 +159,7 @@ internal sealed class ProtoParser(string text, WorkLimit limit)
         string name = _input.Identifier();
         _input.Expect('=');
 
-        // Confluent's registry stores any number, also those that no tag can hold.
+        // Accept any 32-bit number, because Confluent's registry also stores fields whose number no tag can hold.
         int number = _input.Integer();
         List<ProtoOption> options = FieldOptions();
         ProtoBlock? group = null;
@@ -204,7 +204,7 @@ internal sealed class ProtoParser(string text, WorkLimit limit)
         }
         while (_input.Accept(','));
 
-        // A descriptor and the normal form repeat the options for each range.
+        // A descriptor and the normalized text repeat the options for each range, so count their cost for each.
         (long held, long uses) = (limit.HeldBytes, _file.NameUses);
         List<ProtoOption> options = FieldOptions();
         limit.Hold((limit.HeldBytes - held) * (ranges.Count - 1));
@@ -261,7 +261,7 @@ internal sealed class ProtoParser(string text, WorkLimit limit)
         _input.Expect('=');
         string path = name.ToString();
 
-        // The normal form has a level of braces for each part of the name.
+        // The normalized text has a level of braces for each part of the option's name, so count memory for each.
         int parts = Deeper(path.Count(letter => letter == '.'));
         Hold(BytesPerField * parts, _depth * parts);
         return new ProtoOption(path, Value(0, path));
@@ -274,7 +274,7 @@ internal sealed class ProtoParser(string text, WorkLimit limit)
         return open + word + close;
     }
 
-    /// <param name="option">The name of the statement. The normal form repeats it for each item of a list.</param>
+    /// <param name="option">The name of the option. The normalized text repeats it for each item of a list.</param>
     private object? Value(int depth, string option = "")
     {
         depth = Deeper(depth);

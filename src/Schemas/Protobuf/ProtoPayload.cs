@@ -6,8 +6,9 @@ using static KRaftSharp.Schemas.Core.PayloadBytes;
 namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>Checks that bytes are a Protobuf message of one type.</summary>
-/// <remarks>Fields that the schema lacks pass, because libraries keep them when they copy a message. A known field
-/// with another wire type does not pass: a library would set it aside, and its reader would see the default.</remarks>
+/// <remarks>A field that the schema lacks is accepted, because libraries keep such fields when they copy a message. A
+/// known field with another wire type is rejected: a library would treat it as unknown, and the application would
+/// silently read the default value.</remarks>
 /// <param name="messages">The messages that the indexes of a record can mean, the standard meaning first.</param>
 internal sealed class ProtoPayload(ProtoBlock[] messages) : PayloadType(messages[0].FullName[1..])
 {

@@ -16,7 +16,7 @@ internal sealed class ProtoPool
     private readonly OrderedDictionary<string, string> _sources = [];
     private readonly HashSet<string> _imported = [];
 
-    // By their text, because references can give one file several names.
+    // The texts of the loaded files. The text identifies a file, because references can give it several names.
     private readonly HashSet<string> _loaded = [];
 
     public ProtoPool(IEnumerable<SchemaImport> imports, WorkLimit limit)

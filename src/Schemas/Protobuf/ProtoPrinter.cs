@@ -41,7 +41,8 @@ internal sealed class ProtoPrinter(ProtoPool? normalizer = null, bool omitsExten
     private static string Sections(params IEnumerable<string>[] groups) =>
         string.Concat(groups.Select(group => string.Concat(group) is { Length: > 0 } text ? "\n" + text : ""));
 
-    /// <summary>Spells a number in decimal digits. Confluent keeps three of them after the point.</summary>
+    /// <summary>Spells a number in decimal digits. Like Confluent's registry, it keeps at most three digits after the
+    /// point.</summary>
     private static string NormalNumber(string word) => ProtoLexer.IntegerOf(word) switch
     {
         { } integer => JsonText.ScalarText(integer)!,

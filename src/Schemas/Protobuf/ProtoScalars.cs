@@ -40,7 +40,8 @@ internal static class ProtoScalars
         _ => (int)bits,
     };
 
-    /// <summary>Returns a <see cref="JsonNumber"/>, or a word. Protobuf has only one for all NaNs.</summary>
+    /// <summary>Returns a <see cref="JsonNumber"/>, or a word for an infinity or NaN. Protobuf's JSON has the one word
+    /// "NaN" for all kinds of NaN.</summary>
     public static object RealOf(FieldKind? kind, ulong bits) => RealsOf(kind).ToJson(bits) switch
     {
         string word when word.Contains("NaN", StringComparison.Ordinal) => "NaN",

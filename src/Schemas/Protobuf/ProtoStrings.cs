@@ -13,7 +13,7 @@ internal static class ProtoStrings
     private const string Specials = "\n\r\t\\'\"\a\b\f\v";
     private const string Letters = "nrt\\'\"abfv";
 
-    // A descriptor has octal escapes for the other specials.
+    // In a default value, a descriptor escapes only the first six of Specials by a letter, and the others in octal.
     private const int SpecialsOfDefaults = 6;
 
     public static string FromBytes(ReadOnlySpan<byte> bytes)

@@ -71,7 +71,8 @@ internal sealed class TagWriter(WorkLimit limit) : IBufferWriter<byte>
         prefix.CopyTo(all);
     }
 
-    /// <summary>Takes back the last field, which begins at a position, if its number or its length is 0.</summary>
+    /// <summary>Removes the field that was written last, which begins at <c>start</c>, if its value is zero or
+    /// empty.</summary>
     public void RemoveIfZero(int start)
     {
         ReadOnlySpan<byte> field = Written[start..];

@@ -6,8 +6,9 @@ using System.Text.RegularExpressions;
 namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>The short forms that Protobuf's JSON mapping gives to the types of google.protobuf.</summary>
-/// <remarks>They are input only. Output has ordinary messages, which can hold every value, so input takes those too.
-/// </remarks>
+/// <remarks>For example, a Timestamp is a string such as "2024-01-01T00:00:00Z". Only the encoder's input may have
+/// these forms. The decoder writes such a type as an ordinary message, which can hold every value, so the encoder
+/// accepts ordinary messages too.</remarks>
 internal static partial class WellKnownTypes
 {
     public const string Any = Package + "Any";
@@ -21,13 +22,15 @@ internal static partial class WellKnownTypes
     private const string FieldMask = Package + "FieldMask";
     private const long MaxDurationSeconds = 315_576_000_000;
 
-    /// <summary>True for a type that an Any has under the key "value", not with its fields beside "@type".</summary>
+    /// <summary>True for a type whose JSON stands under the key "value" of an Any. The fields of all other types stand
+    /// directly beside "@type".</summary>
     public static bool HasShortForm(ProtoBlock type) =>
         type.FullName is Any or Value or Struct or ListValue or Timestamp or Duration or FieldMask or Package + "Empty"
         || IsWrapper(type);
 
     /// <summary>Returns the field of a wrapper, Struct, ListValue or Value that a JSON value fills, or null.</summary>
-    /// <param name="isShort">True inside a short form, where no object is an ordinary message.</param>
+    /// <param name="isShort">True inside another short form, where a JSON object is never read as an ordinary
+    /// message.</param>
     public static ProtoField? FieldFor(ProtoBlock type, JsonElement json, bool isShort)
     {
         int? number = (type.FullName, json.ValueKind) switch

@@ -3,14 +3,14 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Protobuf;
 
-/// <summary>An index of the bytes of one message by field. It applies Protobuf's rules for merging: a message is the
-/// sum of its parts, and a member of a oneof clears the others.</summary>
+/// <summary>An index of the bytes of one message by field. It applies Protobuf's rules for merging: a message can
+/// arrive in several parts, whose fields add up, and a member of a oneof clears the members before it.</summary>
 /// <remarks>Neighbouring values of one field share an entry, so the index of ordinary data is small.</remarks>
 internal sealed class WireMessage
 {
     private const int UnknownNumber = 0;
 
-    // The list grows by doubling.
+    // A Run has 12 bytes. The list grows by doubling, so count twice that.
     private const int BytesPerRun = 24;
 
     private readonly ProtoBlock _type;

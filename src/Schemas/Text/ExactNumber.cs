@@ -11,7 +11,7 @@ internal readonly record struct ExactNumber(int Sign, string Digits, long Expone
 
     public bool IsInteger => Exponent >= 0;
 
-    /// <summary>The number of digits before the point.</summary>
+    /// <summary>The number of digits before the decimal point.</summary>
     public long Magnitude => Digits.Length + Exponent;
 
     public static ExactNumber Parse(string text)
@@ -51,7 +51,8 @@ internal readonly record struct ExactNumber(int Sign, string Digits, long Expone
         _ => Sign * Unsigned() * BigInteger.Pow(10, (int)Exponent + scale),
     };
 
-    /// <summary>Takes a time that can grow with the square of the digits.</summary>
+    /// <summary>True if this number is a whole multiple of the divisor. The time for the test can grow with the square
+    /// of the number of digits.</summary>
     public bool IsMultipleOf(ExactNumber divisor)
     {
         if (Sign == 0 || divisor.Sign == 0 || Exponent < divisor.Exponent)

@@ -6,7 +6,8 @@ using System.Text.Unicode;
 
 namespace KRaftSharp.Schemas.Text;
 
-/// <summary>The JSON of a key or value, read in place. An index of 12 bytes for each token replaces the tree.</summary>
+/// <summary>Reads the JSON of a key or value in place, as a <c>JsonDocument</c>. That needs only an index of 12 bytes
+/// for each token, instead of a tree of objects.</summary>
 internal static class JsonInput
 {
     private const int MaxQuotedLength = 40;
@@ -30,7 +31,7 @@ internal static class JsonInput
         return utf8;
     }
 
-    /// <summary>Returns a number that the tokens of a text do not exceed.</summary>
+    /// <summary>Returns an upper bound for the number of tokens in a JSON text.</summary>
     public static long MaxTokens(ReadOnlySpan<byte> utf8) =>
         1L + utf8.Count((byte)',') + utf8.Count((byte)':') + (2L * (utf8.Count((byte)'[') + utf8.Count((byte)'{')));
 

@@ -19,7 +19,7 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
 
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, Length);
 
-    /// <summary>Takes back all after the first bytes. With 0 the buffer is ready for the next value.</summary>
+    /// <summary>Keeps only the first <c>length</c> bytes. With 0, the buffer is ready for the next value.</summary>
     public void Truncate(int length) => Length = length;
 
     public void StartObject() => Raw("{"u8);

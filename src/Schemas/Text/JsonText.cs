@@ -5,7 +5,8 @@ using System.Text.Json;
 
 namespace KRaftSharp.Schemas.Text;
 
-/// <summary>Reads JSON, and writes it with the escapes of Java's Jackson library, on which guids depend.</summary>
+/// <summary>Reads JSON, and writes it with the same escapes as Java's Jackson library. A schema's guid is a hash of its
+/// text, so other escapes would give another guid than Confluent's registry does.</summary>
 internal static class JsonText
 {
     public const int MaxDepth = 256;

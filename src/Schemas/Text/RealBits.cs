@@ -17,7 +17,7 @@ internal sealed class RealBits
     {
         (Size, _sign, _infinity) = (size, 1UL << ((8 * size) - 1), infinity);
 
-        // Java's NaN has no sign. That of .NET has one.
+        // The NaN of Java has the sign bit clear, and that of .NET has it set. So each gets a word of its own.
         ulong quiet = infinity | (infinity >> 1);
         _words = [("NaN", quiet), ("-NaN", _sign | quiet), ("Infinity", infinity), ("-Infinity", _sign | infinity)];
     }
@@ -63,14 +63,16 @@ internal sealed class RealBits
         return IsFinite(bits) && !isLost ? bits : null;
     }
 
-    /// <summary>True if finite bits read as the number, also after a reader widens them to a double.</summary>
+    /// <summary>True if the finite bits stand for exactly this number, even for a reader that widens a float to a
+    /// double. For example, a float holds 0.5, but not 0.1.</summary>
     public bool Holds(ulong bits, ExactNumber number)
     {
         double value = this == Float
             ? BitConverter.UInt32BitsToSingle((uint)bits)
             : BitConverter.UInt64BitsToDouble(bits);
 
-        // The shortest digits of a large integer end in zeros that the bits do not have.
+        // Print an integer with all its digits. The shortest form of a large one ends in zeros that the real value does
+        // not have.
         IFormattable digits = double.IsInteger(value) ? new BigInteger(value) : (IFormattable)value;
         return ExactNumber.Parse(digits.ToString("R", CultureInfo.InvariantCulture)) == number;
     }

@@ -110,7 +110,7 @@ internal sealed class CodePointSet
         return _categories != 0 && (_categories & (1u << (int)CharUnicodeInfo.GetUnicodeCategory(codePoint))) != 0;
     }
 
-    // These names are errors in ECMA-262, but registered schemas use them.
+    // These are Java's property names. ECMA-262 does not allow them, but registered schemas use them.
     private static CodePointSet? OfJavaProperty(string name) => name switch
     {
         "Digit" => Digits,

@@ -4,7 +4,8 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Json.Patterns;
 
 /// <summary>A regular expression of ECMA-262 with the flag u, as JSON Schema defines it. Thread-safe.</summary>
-/// <remarks>.NET's Regex has another meaning, cannot count its work, and cannot be cancelled.</remarks>
+/// <remarks>.NET's Regex is not used, because it reads some patterns differently, cannot count its work, and cannot be
+/// cancelled.</remarks>
 internal sealed class EcmaPattern
 {
     private const int StepsPerCharacter = 5;
@@ -24,7 +25,8 @@ internal sealed class EcmaPattern
         }
         catch (NotSupportedException error)
         {
-            // Confluent's registry takes Java's syntax. Such a schema must load, and can be compared.
+            // Confluent's registry accepts patterns in Java's syntax, so a schema with such a pattern must still load
+            // and be comparable. Keep the error, and throw it only when the pattern is applied to a text.
             _unsupported = $"the pattern {JsonInput.Brief(text)} cannot be applied: {error.Message}";
         }
     }

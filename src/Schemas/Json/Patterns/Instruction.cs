@@ -19,20 +19,25 @@ internal enum Operation
     Capture,
     BackReference,
 
-    /// <summary>Starts a loop. Its register counts the rounds, and the next one has the start of the round.</summary>
+    /// <summary>Starts a loop. Its register counts the rounds, and the register after that one holds the position at
+    /// which the current round began.</summary>
     StartLoop,
 
-    /// <summary>Chooses between another round and the offset.</summary>
+    /// <summary>Chooses between another round of the loop and leaving the loop, which continues at the
+    /// offset.</summary>
     Loop,
 
-    /// <summary>Forgets the groups inside the loop, whose registers are those from Min up to its own.</summary>
+    /// <summary>Starts a round, and clears the captures of the groups inside the loop. Their registers are those from
+    /// Min up to the loop's own register.</summary>
     StartRound,
     EndRound,
 
-    /// <summary>Matches up to the next Accept without moving, and continues at the offset.</summary>
+    /// <summary>A lookahead or lookbehind. Matches up to the next Accept without moving in the text, and continues at
+    /// the offset.</summary>
     Look,
 
-    /// <summary>Matches up to the next Accept, never gives anything back, and continues at the offset.</summary>
+    /// <summary>An atomic group. Matches up to the next Accept, and continues at the offset. A later failure does not
+    /// backtrack into the group.</summary>
     Atomic,
     Accept,
 }

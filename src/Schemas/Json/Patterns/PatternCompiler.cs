@@ -4,8 +4,9 @@ using KRaftSharp.Schemas.Core;
 namespace KRaftSharp.Schemas.Json.Patterns;
 
 /// <summary>Converts one pattern to instructions.</summary>
-/// <remarks>It also takes a few errors of ECMA-262 that have one meaning elsewhere, because registered schemas use
-/// them: <c>(?i)</c>, <c>\A</c>, <c>\z</c>, <c>\Z</c>, <c>\R</c>, atomic groups and possessive quantifiers.</remarks>
+/// <remarks>It also accepts some syntax that ECMA-262 forbids, but that has a clear meaning in other dialects, because
+/// registered schemas use it: <c>(?i)</c>, <c>\A</c>, <c>\z</c>, <c>\Z</c>, <c>\R</c>, atomic groups and possessive
+/// quantifiers.</remarks>
 internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit)
 {
     private static readonly Instruction Accept = new(Operation.Accept);

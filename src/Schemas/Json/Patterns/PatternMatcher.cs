@@ -215,7 +215,8 @@ internal sealed class PatternMatcher
             return instruction.IsNegated;
         }
 
-        // The inner choices are final. The old values of the registers stay, for a later failure.
+        // The matcher never backtracks into a lookaround or an atomic group, so remove the alternatives that the group
+        // has left on the trail. Keep the old values of the registers, which a later failure must restore.
         int kept = floor;
         for (int i = floor; i < _trail.Count; i++)
         {
@@ -278,7 +279,8 @@ internal sealed class PatternMatcher
 
     private void Move() => _limit.Move();
 
-    /// <summary>An instruction to try at the positions from Value to Last, or the old value of a register.</summary>
-    /// <param name="Target">The index of the instruction, or the complement of the register's.</param>
+    /// <summary>One entry of the trail, the stack for backtracking. It is either an instruction to try at the positions
+    /// from Value to Last, or the old Value of a register.</summary>
+    /// <param name="Target">The index of the instruction, or the bitwise complement of the register's number.</param>
     private readonly record struct Entry(int Target, int Value, int Last);
 }

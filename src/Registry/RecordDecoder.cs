@@ -18,7 +18,7 @@ public sealed record DecodedRecord(int Id, string Type, string Subject, int Vers
 /// <summary>Decodes keys and values in the registry's wire format. Thread-safe.</summary>
 public sealed class RecordDecoder
 {
-    // Records without a schema can start with any number of different ids.
+    // Bounds the cache of ids. The first bytes of records without a schema can look like any number of different ids.
     private const int MaxKnownIds = 1024;
 
     private readonly RegistryState _state;

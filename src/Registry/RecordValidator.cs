@@ -20,8 +20,8 @@ public enum VerdictKind
 /// <param name="Reason">For an invalid or unknown key or value: a clause that names its subject and field.</param>
 public readonly record struct Verdict(VerdictKind Kind, string? Reason = null);
 
-/// <summary>Checks either the keys or the values of one topic against the schemas that this node has loaded. A valid
-/// one of a schema that was used before allocates nothing. Thread-safe.</summary>
+/// <summary>Checks either the keys or the values of one topic against the schemas that this node has loaded. If a key
+/// or value is valid, and its schema was used before, the check allocates nothing. Thread-safe.</summary>
 public sealed class RecordValidator
 {
     private const int StepsPerLookup = 20;
@@ -189,7 +189,7 @@ public sealed class RecordValidator
             lookups.LatestJson = latest = new(version, [], new(type));
         }
 
-        // The producer may know a newer version than this node does.
+        // A mismatch is Unknown instead of Invalid, because the producer may know a newer version than this node.
         return CheckPayload(latest, type, data, VerdictKind.Unknown, budget);
     }
 
@@ -204,7 +204,7 @@ public sealed class RecordValidator
                 + Shorten(mismatch))
             : default;
 
-        // The end of a long path has the field and the cause.
+        // Keep the end of a long message, because it names the innermost field and the cause.
         static string Shorten(string text) => text.Length <= 500 ? text : $"...{text[^500..]}";
     }
 

@@ -81,7 +81,9 @@ public sealed class RegistryNode(
                 return attempt;
             }
 
-            // With several contexts, a subject that is new here can change the meaning of an id.
+            // Try the recently loaded state first, which saves a read of the log. Skip that if the query names a
+            // subject that this state lacks: the subject may be new in another context, where the same id stands for
+            // another schema.
             if (route.IsStable && _loader.Recent(options.ReadLease) is { } recent
                 && target.Query["subject"].All(recent.Subjects.ContainsKey)
                 && (await RunAsync(recent)).Response is { Status: 200 } hit)
@@ -123,8 +125,8 @@ public sealed class RegistryNode(
         }
     }
 
-    /// <summary>Returns true if a subject has a version. It serves a warning, so it waits for the log only briefly, and
-    /// then accepts the last known state.</summary>
+    /// <summary>Returns true if a subject has a version. The caller needs this only for a warning, so the method waits
+    /// for the log only briefly, and then accepts the last known state.</summary>
     public async ValueTask<bool> HasSubjectAsync(string subject)
     {
         if (_loader.Recent(options.ReadLease) is null)
@@ -198,7 +200,8 @@ public sealed class RegistryNode(
                 return attempt.Response;
             }
 
-            // Known schemas stay readable during an outage. "Not found" could be wrong, so it is never guessed.
+            // The log cannot be read. Respond from the last known state if that gives a successful read, so that known
+            // schemas stay available. Never respond "not found" from that state, because it could be wrong.
             if (time.GetElapsedTime(start) >= freshWait && _loader.Current is { } stale
                 && await run(stale) is { Change: null, Response.Status: 200 } known)
             {
@@ -226,7 +229,8 @@ public sealed class RegistryNode(
                     if (!again.IsCompleted
                         && await Task.WhenAny(again, Task.Delay(MaxWorkInTurn, time, CancellationToken.None)) != again)
                     {
-                        // Other writers must not wait for a long check, even if they outdate it once more.
+                        // The check on the new state takes long. Let the other writes of this node go ahead meanwhile,
+                        // even though they may change the state and so force another check.
                         turn.SetResult();
                         attempt = await again;
                         turn = await TakeTurnAsync();
@@ -260,7 +264,8 @@ public sealed class RegistryNode(
         }
     }
 
-    // The writes of one node take turns; otherwise all but one would conflict.
+    // Makes the writes of this node run one at a time. Concurrent writes would all expect the same offset, and all but
+    // one would have to start again.
     private async Task<TaskCompletionSource> TakeTurnAsync()
     {
         TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -271,7 +276,8 @@ public sealed class RegistryNode(
     private bool IsOutdated(RegistryState state) =>
         _loader.Current is { } current && (current.TopicId, current.NextOffset) != (state.TopicId, state.NextOffset);
 
-    /// <summary>Appends, and resolves an unknown result by reading the log at the expected offset.</summary>
+    /// <summary>Appends the records at the state's next offset, and returns false if another write came first. If an
+    /// error leaves the result unknown, it reads the log at that offset to see whether the records are there.</summary>
     private async Task<bool> AppendAsync(RegistryState state, List<SchemaRecord> records, long start)
     {
         IOException? unknown = null;

@@ -36,7 +36,9 @@ internal sealed class SchemaCache(long maxBytes)
             return Add(content, Parse(content, imports, check));
         }
 
-        // The threads of a search meet a new schema at the same time, and each copy could be as large as the cache.
+        // The threads of a search meet a new schema at the same time, and each parsed copy could be as large as the
+        // cache. So only one thread at a time parses a large schema. Before waiting for that lock, call the check as a
+        // long parse would, so that a caller that must not block can throw and leave.
         for (long counted = 0; counted < length; counted += LargeLength / 32)
         {
             check?.Invoke(); // lets a caller that must not wait leave first
@@ -52,7 +54,8 @@ internal sealed class SchemaCache(long maxBytes)
     {
         lock (_entries)
         {
-            // An import can replace a referenced version.
+            // A write in IMPORT mode can replace a referenced version. So an entry is valid only while the texts of its
+            // references are the same.
             return _entries.TryGetValue(content, out CachedSchema? known) && known.Imports.SequenceEqual(imports)
                 ? known
                 : null;

@@ -35,7 +35,8 @@ public sealed class ValidationBudget(long maxSteps, long maxBytes)
         return UsedSteps <= maxSteps;
     }
 
-    /// <summary>Charges without an exception. The next record finds the budget spent.</summary>
+    /// <summary>Adds steps, but does not throw if they exceed the budget. <c>TryRead</c> then returns false for the
+    /// next record.</summary>
     internal void Charge(long steps) => _otherSteps += steps;
 
     /// <summary>Runs a parse, which has a limit of its own, and charges for it.</summary>
@@ -44,7 +45,8 @@ public sealed class ValidationBudget(long maxSteps, long maxBytes)
     {
         long steps = 0;
 
-        // The cache would take the exception of the limit for an error in the schema, and keep it.
+        // Stop a long parse with OperationCanceledException. SchemaCache would take a LimitException for an error in
+        // the schema, and would cache that error.
         CachedSchema parsed = parse(() =>
         {
             if ((steps += WorkLimit.StepsPerCheck) > maxSteps && maxSteps < MaxSteps)

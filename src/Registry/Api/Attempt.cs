@@ -12,7 +12,8 @@ namespace KRaftSharp.Registry.Api;
 /// <param name="Bytes">The memory that this result holds in addition to the state.</param>
 internal sealed record Attempt(RegistryResponse Response, RegistryChange? Change, long Bytes)
 {
-    /// <summary>The copies of a record before it is stored: in the state, in a batch and in a request.</summary>
+    /// <summary>The number of copies of a record that exist while it is written: in the state, in a batch and in a
+    /// request. It is a factor for estimating memory.</summary>
     public const int CopiesOfRecords = 4;
 
     public static Attempt Run(RegistryRoute route, string contentType, RegistryCall call)
@@ -22,7 +23,8 @@ internal sealed record Attempt(RegistryResponse Response, RegistryChange? Change
             long storedBefore = call.State.Bytes;
             object? value = route.Handle(call);
 
-            // Errors must come before the status is sent.
+            // A route can return a lazy sequence. Evaluate it now, because an error in it must be known before the HTTP
+            // status is sent.
             value = value is IEnumerable items and not (string or JsonMap) ? ToList(items, call.Change.Limit) : value;
             RequireRoom(call, storedBefore);
             return Succeed(value, contentType, call);

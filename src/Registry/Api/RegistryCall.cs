@@ -85,7 +85,7 @@ internal sealed record RegistryCall(
         return Counted(names).Where(subject => SubjectNames.HasPrefix(subject, prefix));
     }
 
-    /// <summary>Charges for each item of a walk through the state.</summary>
+    /// <summary>Returns the items, and charges the request's work limit one step for each item that is taken.</summary>
     public IEnumerable<T> Counted<T>(IEnumerable<T> items)
     {
         foreach (T item in items)
@@ -101,7 +101,7 @@ internal sealed record RegistryCall(
 
     public string Unalias(string subject) => State.Unalias(subject);
 
-    /// <summary>Parses a version, and returns a JSON value that is made of it.</summary>
+    /// <summary>Parses the schema of a version, and returns the JSON value that <c>make</c> builds from it.</summary>
     public T FromParsed<T>(SchemaVersion version, Func<ParsedSchema, T> make) =>
         Change.Built(RegistryErrors.IfInvalid(() => Change.WithParsed(version.Subject, version.Content, make)));
 

@@ -33,7 +33,8 @@ public sealed record RoutedBody(
 
 public sealed record RegistryResponse(int Status, string ContentType, byte[] Body)
 {
-    /// <summary>Replaces the body of a large response. Each piece is valid until the next is taken.</summary>
+    /// <summary>The body of a large response in pieces, instead of <c>Body</c>. Each piece is valid until the next is
+    /// taken.</summary>
     public IEnumerable<ReadOnlyMemory<byte>>? Pieces { get; init; }
 
     /// <summary>A caveat for the caller, which the body of Confluent's API has no place for.</summary>

@@ -67,7 +67,8 @@ public sealed class RequestWork(IRequestBudget? budget)
 
         void Check()
         {
-            // A parse for the cache has a limit of its own, so only its calls show here.
+            // SchemaCache parses with a WorkLimit of its own, so those steps are missing in UsedSteps. But it calls
+            // this check after about StepsPerCheck steps each time, so count at least that many for each call.
             long steps = Math.Max(limit!.UsedSteps - spent, WorkLimit.StepsPerCheck);
             spent += steps;
             long size = Math.Max(spent, limit.HeldBytes / BytesPerStep);

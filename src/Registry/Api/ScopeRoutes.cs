@@ -48,7 +48,8 @@ internal static class ScopeRoutes
         JsonMap body =
             call.Change.AdmitRules(call.Change.AdmitRules(call.ReadBody(), "defaultRuleSet"), "overrideRuleSet");
 
-        // A response has the level under another name than a request, and callers edit a response and send it back.
+        // A request calls the level "compatibility", and a GET response calls it "compatibilityLevel". Accept both,
+        // because callers edit a response and send it back.
         if (body.Get(Level) is null or "")
         {
             body.Remove(Level);

@@ -5,7 +5,7 @@ namespace KRaftSharp.Registry.Api;
 
 /// <summary>A change of the registry in words. It holds no schema, metadata or rule, which can have secrets.</summary>
 /// <param name="Subject">Null for the whole registry.</param>
-/// <param name="Detail">Follows the verb.</param>
+/// <param name="Detail">The words that follow the verb, such as "version 3 with id 7".</param>
 public sealed record SubjectChange(string? Subject, string Verb, string? Detail)
 {
     private const string Registered = "registered";

@@ -43,7 +43,8 @@ internal static class SubjectRoutes
             .Select(rule => rule.Topic).Distinct(),
     ];
 
-    /// <summary>Returns the change of a deletion.</summary>
+    /// <summary>Adds a warning to the response of a deletion if topics validate their records against the subject.
+    /// Returns the call's change, to which the deletion adds its records.</summary>
     private static RegistryChange WarnIfEnforced(RegistryCall call)
     {
         call.Warning = SubjectRule.WarningOfDeletion(call.Subject, EnforcingTopics(call), call.Flag("permanent"));
@@ -139,7 +140,8 @@ internal static class SubjectRoutes
         return Register(call, body);
     }
 
-    /// <summary>Returns the version in the path. A subject without versions has no latest one to check.</summary>
+    /// <summary>Returns the version in the path. Returns none for "latest" if the subject has no version, so that the
+    /// check passes.</summary>
     private static SchemaVersion[] NamedVersion(RegistryCall call) => call.State.Find(call.VersionKey, false) switch
     {
         { } version => [version],

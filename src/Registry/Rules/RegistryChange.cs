@@ -88,7 +88,9 @@ internal sealed class RegistryChange(RegistryState state, RegistryOptions option
         return ids.Count == 0 ? Records : [.. Records[..^1], Records[^1] with { MaxIds = JsonText.ToBytes(ids) }];
     }
 
-    /// <summary>Returns the nearest config. A subject's own one inherits the top fields, but not the level.</summary>
+    /// <summary>Returns the config that applies to a subject: its own, or else that of its context, or else the global
+    /// one. A subject's own config inherits the fields that it lacks from the default context's config. The
+    /// compatibility level is an exception: if it is missing, the server's default applies.</summary>
     public JsonMap InheritedFields(string subject) => new JsonMap()
         .SetAll(State.Configs.ContainsKey(subject) ? State.Configs.GetValueOrDefault("")?.ToJson() : null)
         .Set(SubjectConfig.LevelKey, options.DefaultLevel.Upper()).SetAll(Nearest(State.Configs, subject)?.ToJson());

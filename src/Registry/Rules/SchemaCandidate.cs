@@ -56,7 +56,8 @@ internal sealed class SchemaCandidate
 
     private bool IsImport => _change.ModeOf(_subject).Known is SubjectMode.Import or SubjectMode.Forward;
 
-    /// <summary>True when the last match was not literal. Confluent then reports the version's status too.</summary>
+    /// <summary>True if the last match was not literal, for example because the Avro properties were in another order.
+    /// Confluent's registry then includes the version's <c>ts</c> and <c>deleted</c> in the response.</summary>
     public bool IsLooseMatch { get; private set; }
 
     /// <summary>Finds the newest equal version: as given, or else with the metadata that it would inherit.</summary>
@@ -139,7 +140,8 @@ internal sealed class SchemaCandidate
     private static string[] ReservedFields(SchemaContent? content) => content?.Property("confluent:reserved")
         ?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    /// <summary>Version -1 matches only the latest version, and any other number only together with its id.</summary>
+    /// <summary>Finds a registered version that equals the request's schema. If the request names version -1, only the
+    /// latest version can match. If it names another version, it must also name that version's id.</summary>
     private SchemaVersion? FindRegistered()
     {
         bool wantsLatest = _version == VersionKey.Latest;
@@ -170,7 +172,8 @@ internal sealed class SchemaCandidate
         return isSimilar;
     }
 
-    /// <summary>Avro also matches with its properties in another order, or with its references embedded.</summary>
+    /// <summary>True if a version has the same schema as the request. An Avro schema also matches if its properties are
+    /// in another order, or if the request embeds the types that the version references.</summary>
     private bool HasSameMeaning(SchemaVersion version)
     {
         (SchemaContent stored, bool isSimilar) = (version.Content, IsSimilar(version));

@@ -45,7 +45,8 @@ internal sealed record RegistryState
 
     private NumberedRecords Numbered { get; init; } = new();
 
-    /// <summary>Returns the further tombstones that remove Redpanda's records of the same thing.</summary>
+    /// <summary>Returns the additional tombstones that a deletion needs in a topic that Redpanda has written. Redpanda
+    /// stores one entry under several keys; see <c>NumberedRecords</c>.</summary>
     public IEnumerable<SchemaRecord> TombstonesLike(SchemaRecord tombstone) =>
         Numbered.KeysLike(ObjectOf(tombstone.Key)).Select(key => new SchemaRecord(key, null));
 
@@ -77,7 +78,8 @@ internal sealed record RegistryState
 
     public IEnumerable<SchemaVersion> ReferrersOf(SchemaVersion version) => Indexed(version.Key);
 
-    /// <summary>Returns a subject and, for a plain name, its namesakes in the other contexts.</summary>
+    /// <summary>Returns the subjects that a name can stand for. A name with a context stands only for itself, and a
+    /// plain name for the subject of that name in each context.</summary>
     public IEnumerable<string> Namesakes(string subject) => SubjectNames.IsQualified(subject)
         ? [subject]
         : Contexts.Select(context => SubjectNames.Qualify(context, subject));

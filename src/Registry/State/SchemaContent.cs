@@ -49,7 +49,8 @@ internal sealed record SchemaContent(
             new JsonMap { ["name"] = one.Name, ["subject"] = one.Subject, ["version"] = one.Version }))
         .Set("metadata", Metadata).Set("ruleSet", RuleSet).Set("schema", Text);
 
-    /// <summary>Computes the guid. The format prescribes MD5; ids are shared only after a full comparison.</summary>
+    /// <summary>Computes the guid, which the format defines as an MD5 hash. MD5 can collide, so the registry gives two
+    /// schemas the same id only after it has compared their whole content.</summary>
     public Guid ComputeGuid()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);

@@ -14,7 +14,8 @@ internal enum RecordType
 }
 
 /// <summary>A record of the topic <c>_schemas</c>. A null value is a tombstone.</summary>
-/// <remarks>The order of the JSON fields is Confluent's: compaction compares the bytes of keys.</remarks>
+/// <remarks>The JSON fields must be in the same order as in Confluent's registry, because compaction compares keys by
+/// their bytes.</remarks>
 public sealed record SchemaRecord(byte[] Key, byte[]? Value)
 {
     public long Offset { get; init; }

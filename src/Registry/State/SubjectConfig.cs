@@ -38,7 +38,8 @@ internal sealed record SubjectConfig(
 {
     public const string LevelKey = "compatibilityLevel";
 
-    /// <summary>The level without _TRANSITIVE. Any but backward and forward checks both ways.</summary>
+    /// <summary>The level without _TRANSITIVE. For every value other than backward and forward, schemas are compared in
+    /// both directions.</summary>
     public CompatibilityLevel? Direction => EnumNames.FromUpper<CompatibilityLevel>(Level?.Text.Split('_')[0]);
 
     public bool HasContracts => (DefaultMetadata ?? OverrideMetadata ?? DefaultRuleSet ?? OverrideRuleSet) is not null;

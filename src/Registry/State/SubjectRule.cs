@@ -17,7 +17,8 @@ public sealed record SubjectRule(string Topic, bool IsKey, SubjectStrategy Strat
 
     internal string Side => IsKey ? "key" : "value";
 
-    /// <summary>Words the effect of deleting versions of a subject. Returns null if no topic enforces it.</summary>
+    /// <summary>Returns a warning that says how deleting versions of a subject affects the topics that validate their
+    /// records against it. Returns null if there are no such topics.</summary>
     public static string? WarningOfDeletion(string subject, IReadOnlyList<string> topics, bool isPermanent)
     {
         string names = string.Join(", ", topics.Take(3)) + (topics.Count > 3 ? $" and {topics.Count - 3} more" : "");

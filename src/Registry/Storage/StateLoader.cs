@@ -6,7 +6,8 @@ namespace KRaftSharp.Registry.Storage;
 /// <param name="onSkipped">Receives the offset of each unreadable record, and the reason.</param>
 internal sealed class StateLoader(ISchemaLog log, TimeProvider time, Action<long, string> onSkipped)
 {
-    // After a long pause, compaction may have removed tombstones that this copy has not seen.
+    // After this time without a read, load the topic again from its start. Compaction may have removed tombstones that
+    // this node has not seen, and it would otherwise keep deleted entries.
     private static readonly TimeSpan MaxPause = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();
@@ -19,8 +20,8 @@ internal sealed class StateLoader(ISchemaLog log, TimeProvider time, Action<long
 
     private TimeSpan Age => _loaded is { } loaded ? time.GetElapsedTime(loaded.Timestamp) : TimeSpan.MaxValue;
 
-    /// <summary>Returns the state if it was current within the lease. Renews it early, so steady readers never wait.
-    /// </summary>
+    /// <summary>Returns the state if it was confirmed as current less than <c>lease</c> ago, otherwise null. After half
+    /// of that time it starts a read in the background, so that frequent callers need not wait.</summary>
     public RegistryState? Recent(TimeSpan lease)
     {
         TimeSpan age = Age;

@@ -25,7 +25,8 @@ internal static class PayloadTranscoder
         using Stream? stream = OpenStream(target, targetLevel, destination);
         using PooledBytes frame = new();
 
-        // Blocks of lz4 and snappy are independent: those of many frames are joined under one header and end mark.
+        // The blocks of lz4 and snappy are independent of each other. So each chunk is compressed as a frame of its
+        // own, and the blocks of all frames are joined under one header and one end mark.
         (int header, int endMark) = target is Lz4Codec
             ? (Lz4Codec.DescriptorBytes, sizeof(uint))
             : (SnappyCodec.HeaderSize, 0);

@@ -55,7 +55,8 @@ internal sealed class SnappyCodec : IPayloadCodec
 
         protected override bool Start(ReadOnlySpan<byte> source)
         {
-            // The Java library checks the version only in later headers.
+            // The Java library checks the version only in the headers of later, concatenated streams. So do not check
+            // it in the first header.
             _position = HasHeader(source) ? HeaderSize : 0;
             return !source.IsEmpty;
         }

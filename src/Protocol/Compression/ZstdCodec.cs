@@ -50,7 +50,8 @@ internal sealed unsafe class ZstdCodec : IPayloadCodec
 
     private sealed class Decoder : PayloadDecoder
     {
-        // A context keeps the window that it has filled, up to 128 MiB outside the heap.
+        // A context keeps the window that it has filled, up to 128 MiB outside the heap. So a context that has produced
+        // more than this is freed instead of being returned to the pool.
         private const long MaxBytesOfReusedContext = 8 * 1024 * 1024;
 
         private readonly IZstdApi _api;

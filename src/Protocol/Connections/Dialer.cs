@@ -8,7 +8,8 @@ namespace KRaftSharp.Protocol.Connections;
 /// packets costs a short delay instead of the whole timeout.</remarks>
 public sealed class Dialer(string host, int port)
 {
-    // Load balancers forget a silent connection after four to six minutes.
+    // Send TCP keepalives after this idle time, because load balancers drop a connection that is idle for four to six
+    // minutes.
     private const int KeepAliveSeconds = 120;
     private const int LinuxSocketLevel = 1;
     private const int LinuxReuseAddress = 2;
@@ -21,8 +22,9 @@ public sealed class Dialer(string host, int port)
     public Func<Socket, IPEndPoint, CancellationToken, ValueTask> Connect { get; init; } =
         static (socket, target, cancellation) => socket.ConnectAsync(target, cancellation);
 
-    /// <summary>The interval at which a connect that hangs gets a fresh lookup and attempt beside it, or null. TCP's
-    /// own retries become rare, and would notice late that the host is back or has another address.</summary>
+    /// <summary>If set, a connect that hangs is joined at this interval by a new name lookup and a new attempt. TCP's
+    /// own retries become rare, so they would notice late that the host is back, and never that it has another
+    /// address.</summary>
     public TimeSpan? RedialInterval { get; init; }
 
     internal Func<string, Task<IPAddress[]>> Resolve { get; init; } = NameLookups.Shared.ResolveAsync;
@@ -114,7 +116,8 @@ public sealed class Dialer(string host, int port)
                     return await (Task<Socket>)ended;
                 }
 
-                // A refused connection says more than the missing route of another address family.
+                // If any address has refused the connection, report that error. It tells the user more than, for
+                // example, a missing route to an IPv6 address.
                 failure = failure?.SocketErrorCode == SocketError.ConnectionRefused ? failure : error;
             }
 
@@ -153,7 +156,8 @@ public sealed class Dialer(string host, int port)
         }
     }
 
-    // Name servers rotate their answers, so only an order of our own gives each address its turn.
+    // Puts the address of the last connection first, or the one after it if SkipAddress was called. Name servers rotate
+    // their answers, so the addresses are sorted here. Otherwise some might never get a turn.
     private IPEndPoint[] InTurn(IPEndPoint[] targets)
     {
         if (_last is not { } last || Array.IndexOf(targets, last) < 0)
@@ -182,7 +186,8 @@ public sealed class Dialer(string host, int port)
 
             await Connect(socket, target, cancellation);
             var local = (IPEndPoint)socket.LocalEndPoint!;
-            // Nodes of scripts/cluster.sh listen on these ports, which Linux also hands to outgoing connections.
+            // Do not keep a local port that ends in 8080, 9092 or 9093. The nodes of scripts/cluster.sh listen on such
+            // ports, and Linux also hands them to outgoing connections.
             isKept = local.Port % 10_000 is not (8080 or 9092 or 9093) && !local.Equals(target);
             if (isKept)
             {

@@ -3,9 +3,10 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Protocol.Connections;
 
 /// <summary>The bytes that a fetcher asks of one partition, unless a setting fixes them. Not thread-safe.</summary>
-/// <remarks>One fetch is in flight, so Kafka's 1 MiB allows only 17 MB/s at a round trip of 60 ms. The size grows while
-/// responses are full and late. Near the broker it stays small, which costs less CPU time. So it does on a slow link,
-/// where a large response would time out.</remarks>
+/// <remarks>Only one fetch is in flight, so Kafka's 1 MiB allows only 17 MB/s at a round trip of 60 ms. So the size
+/// doubles while responses are more than half full and the round trip is long. If the round trip is short, the size
+/// stays small, which costs less CPU time. It also stays small on a slow link, where a large response would time
+/// out.</remarks>
 public sealed class FetchWindow
 {
     public const int MinBytes = 1024 * 1024;

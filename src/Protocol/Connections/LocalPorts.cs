@@ -4,13 +4,14 @@ using System.Net.Sockets;
 namespace KRaftSharp.Protocol.Connections;
 
 /// <summary>The rule for a free port: it can be bound, and no other program accepts connections on it.</summary>
-/// <remarks>Only on Linux does the first imply the second. Windows and macOS let one program bind 127.0.0.1 while
-/// another listens on all addresses, and then give it the local connections of the other.</remarks>
+/// <remarks>Only on Linux does a successful bind prove that no other program listens. Windows and macOS let one program
+/// bind 127.0.0.1 while another listens on all addresses. They then give the first program the local connections that
+/// were meant for the other.</remarks>
 public static class LocalPorts
 {
     private const int SetInitialTimeout = unchecked((int)0x98000011); // SIO_TCP_INITIAL_RTO
 
-    // The kernel completes a local connection at once, however busy the program is.
+    // A short timeout is enough: the kernel completes a local connection at once, even if the listener is busy.
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(250);
 
     /// <summary>True if a node can listen on this port of 127.0.0.1.</summary>
@@ -35,7 +36,7 @@ public static class LocalPorts
     /// <exception cref="SocketException">The address cannot be bound, or its port is in use.</exception>
     public static void Bind(Socket socket, IPEndPoint endpoint)
     {
-        // Before the bind, because on macOS a bound socket hides the other program's listener.
+        // Probe before the bind, because on macOS a bound socket would hide the other program's listener.
         if (!OperatingSystem.IsLinux() && HasListener(endpoint, socket.DualMode))
         {
             throw new SocketException((int)SocketError.AddressAlreadyInUse);
@@ -92,8 +93,8 @@ public static class LocalPorts
             List<Socket> failed = [probe];
             Socket.Select(null, connected, failed, ProbeTimeout);
 
-            // The error comes first, because reading the address clears it. A socket connects to itself if the system
-            // gives it the very port that it calls.
+            // Read the socket's error before its local address, because reading the address clears the error. The
+            // address is compared because a socket connects to itself if the system gives it the target's port.
             return connected.Count > 0 && probe.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is 0
                 && !target.Equals(probe.LocalEndPoint);
         }

@@ -3,8 +3,8 @@ using System.Net;
 namespace KRaftSharp.Protocol.Connections;
 
 /// <summary>Lets all callers that need a name share the lookup in progress. Keeps no results. Thread-safe.</summary>
-/// <remarks>The runtime runs the lookups of one name in turn. With a slow name server, each connection would wait for
-/// those of all others, including the ones that have given up.</remarks>
+/// <remarks>The runtime runs the lookups of one name one after another. With a slow name server, each connection would
+/// wait for the lookups of all other connections, even of those that have given up.</remarks>
 internal sealed class NameLookups(Func<string, Task<IPAddress[]>> resolve)
 {
     private readonly Lock _gate = new();

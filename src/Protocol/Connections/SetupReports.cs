@@ -14,7 +14,8 @@ public sealed class SetupReports(TimeProvider time)
     private readonly Dictionary<(SetupStep Step, bool IsTimeout), long> _failedAtMs = [];
     private long _lastSlowMs;
 
-    /// <summary>Returns the slowest step of a slow setup, once until setups are fast again. Otherwise null.</summary>
+    /// <summary>If a setup was slow, returns its slowest step for a warning. Each step is returned only once, until
+    /// setups are fast again. Otherwise returns null.</summary>
     public SetupStep? TakeSlowStep(SetupProgress setup)
     {
         lock (_gate)
@@ -33,7 +34,8 @@ public sealed class SetupReports(TimeProvider time)
     {
         lock (_gate)
         {
-            // One fast setup says little: it may have joined the end of a slow lookup.
+            // Allow new warnings only after a minute without a slow setup. One fast setup proves little: it may have
+            // shared a slow name lookup that was almost finished.
             if (setup.ElapsedMs < SetupProgress.SlowMs && time.MonotonicMs() - _lastSlowMs >= IntervalMs)
             {
                 _slow.Clear();

@@ -3,17 +3,18 @@ using System.Security.Authentication;
 
 namespace KRaftSharp.Protocol;
 
-/// <summary>Decides whether an error can pass by waiting, so that a retry makes sense, or needs a person. It has the
-/// one rule for each kind of service: clusters, logins, object stores, token services and registries.</summary>
+/// <summary>Decides whether an error can pass, that is, whether it is transient and a retry makes sense, or whether a
+/// person must act. It has the one rule for each kind of service: clusters, logins, object stores, token services and
+/// registries.</summary>
 public static class ErrorJudge
 {
-    /// <summary>Judges the error of a cluster. A failed read of the tier is an UNKNOWN_SERVER_ERROR (KIP-405).
-    /// </summary>
+    /// <summary>True if a cluster's error can be transient. That includes UNKNOWN_SERVER_ERROR, because a broker
+    /// reports a failed read from tiered storage with that code (KIP-405).</summary>
     public static bool CanPass(ErrorCode error) =>
         ErrorCodes.IsRetriable(error) || error is ErrorCode.UnknownServerError or ErrorCode.BrokerNotAvailable;
 
-    /// <summary>Judges a refused login by the broker's text, because Amazon MSK gives the code of a wrong password
-    /// when it is busy.</summary>
+    /// <summary>True if a refused login can succeed later. This is judged by the broker's text, because a busy Amazon
+    /// MSK broker sends the same error code as for a wrong password.</summary>
     public static bool CanLoginPass(string? message) =>
         message?.Contains("Too many connects", StringComparison.OrdinalIgnoreCase) == true;
 
@@ -25,18 +26,20 @@ public static class ErrorJudge
         // MinIO gives 499 for a cut-off request.
         (408 or 429 or >= 499, _) => true,
 
-        // A proxy gives 404 while the store behind it restarts. A success comes here if its body was cut off.
+        // A proxy responds with 404 while the store behind it restarts. A success status is judged here only if the
+        // body of the response was cut off.
         (404 or < 300, HttpService.Store) => true,
 
-        // Azure gives both while it updates the service of a virtual machine.
+        // Azure responds with 404 or 410 while it updates the token service of a virtual machine.
         (404 or 410, HttpService.CloudTokens) => true,
 
-        // Kafka's client repeats these too.
+        // Kafka's client also retries every status outside this range.
         (_, HttpService.OAuth) => status is < 400 or > 415,
         _ => false,
     };
 
-    /// <summary>Judges a failed HTTP call by its causes. One that does not come from the network cannot pass.</summary>
+    /// <summary>True if a failed HTTP call can succeed later, judged by the exception and its causes. An error that
+    /// does not come from the network counts as permanent.</summary>
     public static bool CanPass(Exception error, HttpService service)
     {
         bool isOfNetwork = false;

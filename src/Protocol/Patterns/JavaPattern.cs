@@ -23,7 +23,8 @@ public sealed partial class JavaPattern
         }
         catch (RegexParseException error)
         {
-            // The message would quote the translation, which the user has never seen.
+            // Report only the kind of the error. .NET's message would quote the translated pattern, which the user has
+            // never seen.
             throw new ArgumentException($"{error.Error}", error);
         }
     }

@@ -76,7 +76,8 @@ public static class BytePool
         return GC.AllocateUninitializedArray<byte>(bytes);
     }
 
-    // A few such arrays as garbage fill a small heap, and the collection then pauses all threads.
+    // Reuses an array above MaxRoundedBytes that is at most an eighth larger than needed. Without reuse, a few such
+    // arrays as garbage would fill a small heap, and the garbage collection would pause all threads.
     private static byte[]? TakeHuge(int bytes)
     {
         lock (Huge)

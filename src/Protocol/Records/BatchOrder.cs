@@ -5,8 +5,9 @@ using static KRaftSharp.Protocol.Records.RecordBatchLayout;
 namespace KRaftSharp.Protocol.Records;
 
 /// <summary>Decides whether the offsets of a batch can be believed. No checksum covers a base offset.</summary>
-/// <remarks>Compaction leaves gaps, but only damage makes batches overlap. An offset that has shrunk overlaps the batch
-/// before it. One that has grown looks like a gap, and overlaps the batch after it or passes the end.</remarks>
+/// <remarks>Compaction leaves gaps between batches, but only corruption makes them overlap. If corruption has lowered a
+/// base offset, the batch overlaps the one before it. If it has raised the offset, that looks like a gap, but the batch
+/// overlaps the one after it or passes the end.</remarks>
 public static class BatchOrder
 {
     /// <summary>Judges the batch with the offsets from <paramref name="first"/> to <paramref name="last"/>.</summary>
@@ -36,7 +37,7 @@ public static class BatchOrder
             return OrderVerdict.NeedsNext;
         }
 
-        // If the two overlap, either can be the wrong one.
+        // If this batch overlaps the next one, either of them can have the wrong offset, so this one is not trusted.
         return Overlaps(last, next) ? OrderVerdict.Damaged : OrderVerdict.Sound;
     }
 
@@ -46,7 +47,8 @@ public static class BatchOrder
 
     /// <summary>Returns the base offset of the batch that the bytes begin, or null if they begin none. The first
     /// <see cref="SizeUpToMagic"/> bytes are enough, so the incomplete batch at the end of a response counts.</summary>
-    /// <remarks>An old wrapper shows its last offset, which can hide an overlap but never invents one.</remarks>
+    /// <remarks>For a compressed message of format 0 or 1, the result is its last offset instead. That can hide an
+    /// overlap, but never shows a false one.</remarks>
     public static long? BaseOffsetOf(ReadOnlySpan<byte> bytes) =>
         bytes.Length >= SizeUpToMagic && bytes[MagicAt] <= CurrentMagic
         && BinaryPrimitives.ReadInt32BigEndian(bytes[LengthAt..]) >= MinLength

@@ -96,7 +96,8 @@ internal static class Crc32CWide
             c, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref lanes, 2 * Lane)) ^ joined);
     }
 
-    // The CPU does not foresee four short streams. A prefetch never faults, so the memory need not be pinned.
+    // The CPU's own prefetcher does not predict the four short sequences in which a piece is read. A prefetch never
+    // faults, so the memory need not be pinned.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static unsafe void Prefetch(ref byte at)
     {

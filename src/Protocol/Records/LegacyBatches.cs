@@ -46,8 +46,9 @@ public static class LegacyBatches
         return upgraded.WrittenSpan.ToArray();
     }
 
-    /// <summary>Returns the bytes for a <see cref="RecordBatchView"/> of an intact message, or null. They are an
-    /// uncompressed batch, with the length and the magic of the message.</summary>
+    /// <summary>Converts an intact message of format 0 or 1 to bytes that a <see cref="RecordBatchView"/> can read, or
+    /// returns null. The bytes are an uncompressed batch, but its length and magic fields are those of the
+    /// message.</summary>
     internal static byte[]? ViewOf(ReadOnlySpan<byte> bytes)
     {
         if (!LegacyMessage.TryParse(bytes, out LegacyMessage message) || message.Offset < 0
@@ -75,8 +76,9 @@ public static class LegacyBatches
         return false;
     }
 
-    /// <summary>Returns a batch that lacks its record. A message with a right checksum is no damage, so a log keeps and
-    /// replicates it. Only a reader of its records gets an error.</summary>
+    /// <summary>Stands in for a message that has the right checksum, but whose content cannot be read. Such a message
+    /// is not corruption, so a log keeps and replicates it. The returned batch declares one record and has none, so
+    /// only a reader of its records gets an error.</summary>
     private static byte[] Unreadable(LegacyMessage message)
     {
         using RecordBatchBuilder builder = new(OptionsOf(message, message.Offset));

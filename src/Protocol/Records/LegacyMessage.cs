@@ -36,7 +36,8 @@ public readonly ref struct LegacyMessage
 
     public long Timestamp => Magic > 0 ? BinaryPrimitives.ReadInt64BigEndian(_frame[TimestampAt..]) : NoTimestamp;
 
-    /// <summary>Tests only the magic, which can also be that of a damaged batch.</summary>
+    /// <summary>True if the bytes have the magic of format 0 or 1. Nothing else is tested, so they can also be a batch
+    /// of format 2 whose magic is corrupt.</summary>
     public static bool MayStart(ReadOnlySpan<byte> bytes) => bytes.Length > MagicAt && bytes[MagicAt] < CurrentMagic;
 
     /// <summary>Verifies the checksum of a frame of format 0 or 1.</summary>

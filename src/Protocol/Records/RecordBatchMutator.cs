@@ -48,7 +48,8 @@ public static class RecordBatchMutator
     }
 
     /// <summary>Sets the producer id and corrects the checksum, without reading the records.</summary>
-    /// <remarks>A CRC is linear: it changes by that of the header's difference, shifted over the rest.</remarks>
+    /// <remarks>A CRC is linear. So the new checksum is the old one, combined with the difference that the change makes
+    /// to the header's checksum, shifted over the rest of the batch.</remarks>
     public static void SetProducerId(Span<byte> batch, long producerId)
     {
         Span<byte> head = batch[AttributesAt..ProducerEpochAt];

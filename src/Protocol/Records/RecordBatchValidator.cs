@@ -39,7 +39,8 @@ public sealed class RecordBatchValidator : IDisposable
         }
     }
 
-    /// <summary>Frees the last rewritten batch. Every partition has a validator, so none may keep a buffer.</summary>
+    /// <summary>Frees the buffers of the last rewritten batch. Every partition has its own validator, so buffers that
+    /// were kept would add up.</summary>
     public void ReleaseBuffers()
     {
         _builder?.Dispose();

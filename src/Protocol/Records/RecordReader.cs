@@ -90,7 +90,8 @@ public ref struct RecordReader : IDisposable
     /// <summary>The limit for a decompressed batch whose records a node holds in memory.</summary>
     public static long MaxHeldBytes { get; } = Math.Min(BytePool.HeapLimitBytes / 16, 1 << 30);
 
-    /// <summary>The size above which only the key of a compressed record is read, if that is no larger.</summary>
+    /// <summary>For a record of a compressed batch that is larger than this, the reader returns only the key, and skips
+    /// the value and the headers. It skips the key too if the key itself is larger than this.</summary>
     public long KeyOnlyAboveBytes { get; init; } = long.MaxValue;
 
     /// <summary>The error that stopped the reader, or None.</summary>

@@ -6,7 +6,7 @@ public readonly record struct ResponseResult(ResultPlace Place, ErrorCode Error,
 /// <summary>Lists the results of any response, whatever its shape.</summary>
 public static class ResponseResults
 {
-    /// <summary>Returns them in the order of the response, successes included.</summary>
+    /// <summary>Returns the results in the order of the response, successes included.</summary>
     public static List<ResponseResult> Of(IApiMessage? response)
     {
         Collector collector = new();

@@ -25,7 +25,8 @@ public sealed class SlicePacer(TimeProvider time) : IDisposable
         double rate = Math.Max(MaxBytesPerSecond, 1);
         if (rate != _lastRate)
         {
-            // The rest of a wait that the former limit has caused must not delay the work under the new one.
+            // The limit has changed. Forget the remaining wait that the old limit has caused, so that it does not delay
+            // the work under the new limit.
             (_lastRate, _freeAt) = (rate, now);
         }
 

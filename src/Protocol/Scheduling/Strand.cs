@@ -24,8 +24,9 @@ public sealed class Strand
     private int _started;
     private int _completions;
 
-    /// <summary>True while others wait for the current thread, so that it must not flush: on a socket thread, and in
-    /// every callback that was not posted as one that flushes. The simulated disk enforces this.</summary>
+    /// <summary>True if other work waits for the current thread, so that it must not block in a flush to disk. That is
+    /// the case on a socket thread, and in every callback of a strand, unless <c>MayFlush</c> or <c>PostFlushing</c>
+    /// allows the flush. The simulated disk enforces this.</summary>
     [field: ThreadStatic]
     public static bool IsThreadShared { get; set; }
 
@@ -36,12 +37,13 @@ public sealed class Strand
     /// posting thread runs it.</summary>
     public Action<Action>? Dispatcher { get; init; }
 
-    /// <summary>Takes the strand over from a shared thread before a slow callback. Null where there is only one
-    /// thread.</summary>
+    /// <summary>Moves the strand from a shared thread (see <c>IsThreadShared</c>) to another thread before a slow
+    /// callback runs. Null where there is only one thread.</summary>
     public Action<Action>? Offload { get; init; }
 
-    /// <summary>Takes the strand over from a shared thread that has run 16 queued callbacks in a row. Otherwise other
-    /// posters could keep that thread from its own work for ever. Null where there are no spare cores.</summary>
+    /// <summary>Moves the strand to another thread after a shared thread has run 16 queued callbacks in a row.
+    /// Otherwise other posters could keep the shared thread from its own work for ever. Null where there are no spare
+    /// cores.</summary>
     public Action<Action>? Spread { get; init; }
 
     /// <summary>True if all callbacks may flush. Such a strand needs a <see cref="Dispatcher"/>.</summary>
@@ -137,8 +139,9 @@ public sealed class Strand
         return true;
     }
 
-    /// <summary>Takes a counted item. The queue can look empty for a moment: a poster that is still writing an earlier
-    /// place hides the later ones while another closes the full segment.</summary>
+    /// <summary>Dequeues an item that <c>_pending</c> has counted already. The queue can still look empty for a moment:
+    /// a poster that is still writing its slot hides the later slots while another poster closes the queue's full
+    /// segment. So this spins until the item appears.</summary>
     private static WorkItem Take(ConcurrentQueue<WorkItem> queue)
     {
         SpinWait wait = default;
@@ -181,7 +184,8 @@ public sealed class Strand
         long ran = 0;
         while (pending != 0)
         {
-            // Run only counted items. The poster of an uncounted one may still find the strand idle and run it.
+            // Run only as many items as _pending has counted. A poster enqueues its item before it counts it, and may
+            // then find the strand idle and run that item itself.
             for (int done = 0; done < pending; done++)
             {
                 if (Successor(ran++) is { } offload && IsThreadShared)
@@ -198,7 +202,8 @@ public sealed class Strand
         }
     }
 
-    /// <summary>Returns the way to another thread if a shared one must not run the next callback.</summary>
+    /// <summary>Returns <c>Offload</c> or <c>Spread</c> if a shared thread must hand the strand to another thread
+    /// before the next callback. Otherwise returns null.</summary>
     private Action<Action>? Successor(long ran)
     {
         if (Volatile.Read(ref _pendingSlow) > 0 && Offload is not null)

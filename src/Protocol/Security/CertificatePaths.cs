@@ -6,9 +6,10 @@ namespace KRaftSharp.Protocol.Security;
 
 /// <summary>Searches all paths from a trust store to a certificate by their signatures, with Java's rules: the dates of
 /// an anchor and the extended usages of an authority do not count.</summary>
-/// <remarks>The search starts at the anchors, so it never computes with a key that only the peer vouches for. It
-/// rejects what it cannot check, such as name constraints; those pass only in the chain that the system builds.
-/// </remarks>
+/// <remarks>The search starts at the anchors, which are the certificates of the trust store. So it never verifies a
+/// signature with a key that only the peer vouches for. It rejects a path with anything that it cannot check, such as
+/// name constraints. Such a path is accepted only if the system's TLS library accepts it (see
+/// <c>CertificateTrust</c>).</remarks>
 internal static class CertificatePaths
 {
     // Java's limit for the certificates in a handshake.
@@ -138,7 +139,7 @@ internal static class CertificatePaths
         && one.PublicKey.ExportSubjectPublicKeyInfo().AsSpan()
             .SequenceEqual(other.PublicKey.ExportSubjectPublicKeyInfo());
 
-    /// <param name="Room">The number of authorities that may follow it.</param>
-    /// <param name="Error">The first error on the path to it.</param>
+    /// <param name="Room">The number of further authorities that the path may have below this one.</param>
+    /// <param name="Error">The first error on the path from the anchor to this authority, or null.</param>
     private sealed record Authority(X509Certificate2 Certificate, int Room, string? Error);
 }

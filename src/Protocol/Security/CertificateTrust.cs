@@ -55,11 +55,13 @@ public static class CertificateTrust
             return Describe(certificate, chain, errors);
         }
 
-        // X509Certificate.Equals compares only the issuer and the serial number, which can be forged.
+        // Compare the raw bytes. X509Certificate.Equals compares only the issuer and the serial number, which can be
+        // forged.
         bool endsAtAnchor = (errors & ~NoRoot) == 0 && chain.ChainElements.Any(element =>
             trusted.Any(one => one.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span)));
 
-        // The system tries one chain, which it chooses by names, and also counts errors of the anchor and above it.
+        // The system's library tries only one chain, which it chooses by names. It also counts errors of the trusted
+        // certificate and of those above it, which Java ignores. So search all paths before rejecting.
         return endsAtAnchor ? null : CertificatePaths.Check(certificate, chain.ChainPolicy.ExtraStore, trusted);
     }
 

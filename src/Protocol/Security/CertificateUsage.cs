@@ -22,7 +22,8 @@ public static class CertificateUsage
     {
         try
         {
-            // As in Java: a login is a signature, which the authority may have excluded.
+            // A client authenticates by signing with its key. So, as in Java, reject a certificate whose key usage
+            // excludes signatures.
             if (usage == Client && certificate.Extensions.OfType<X509KeyUsageExtension>()
                 .Any(extension => !extension.KeyUsages.HasFlag(X509KeyUsageFlags.DigitalSignature)))
             {
@@ -43,7 +44,7 @@ public static class CertificateUsage
     /// <summary>Returns the reason why a certificate is not valid now, or null.</summary>
     public static string? CheckDates(X509Certificate2 certificate)
     {
-        // The system's TLS library reads the same clock.
+        // Use the real clock instead of an injected one, because the system's TLS library checks dates by it too.
         DateTime now = TimeProvider.System.GetUtcNow().UtcDateTime;
         (DateTime start, DateTime end) =
             (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());

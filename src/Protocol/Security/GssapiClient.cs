@@ -10,7 +10,7 @@ public sealed class GssapiClient(string serviceName, string host) : ISaslClient,
 
     public string Mechanism => MechanismNames.Gssapi;
 
-    // The library blocks while it contacts the key distribution center.
+    // Runs on the thread pool, because the Kerberos library blocks while it contacts the key distribution center.
     public ValueTask<byte[]> BeginAsync(CancellationToken cancellation) => new(Task.Run(
         () =>
         {

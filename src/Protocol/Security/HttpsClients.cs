@@ -4,7 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace KRaftSharp.Protocol.Security;
 
-/// <summary>The TLS of HTTP clients that take Kafka's stores.</summary>
+/// <summary>Builds the TLS options of HTTP clients that are configured with Kafka's key stores and trust
+/// stores.</summary>
 public static class HttpsClients
 {
     /// <param name="keys">The keys of the key store. The best one is presented.</param>
@@ -16,7 +17,8 @@ public static class HttpsClients
             ClientCertificateContext =
                 TlsIdentity.Rank(keys, CertificateUsage.Client, trusted) is [var own, ..] ? own.NewContext() : null,
 
-            // For a false, .NET names only the callback as the cause.
+            // Throw instead of returning false. For false, .NET's error would only say that the callback has rejected
+            // the certificate, and not why.
             RemoteCertificateValidationCallback = (stream, certificate, chain, errors) =>
                 Check((stream as SslStream)?.TargetHostName ?? "", certificate, chain, errors, trusted) is { } reason
                     ? throw new AuthenticationException(reason)

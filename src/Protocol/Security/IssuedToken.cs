@@ -20,7 +20,8 @@ internal sealed class IssuedToken(string value, double? lifetimeSeconds)
             return null;
         }
 
-        // A claim exp in the past can mean that this machine's clock is ahead, so expires_in overrides it.
+        // Take the shorter of the two lifetimes, but prefer one that is positive. An exp claim in the past can mean
+        // that this machine's clock is ahead, so expires_in then overrides it.
         double? stated = NumberOf(response, "expires_in");
         double? claimed = NumberOf(ClaimsOf(token), "exp") - now.ToUnixTimeSeconds();
         double? seconds = new[] { stated, claimed }.Where(one => one > 0).Min() ?? stated ?? claimed;

@@ -60,7 +60,8 @@ internal static class JavaKeyStore
         return entries;
     }
 
-    /// <summary>Returns a function for each key that reads it, or throws the reason why it cannot.</summary>
+    /// <summary>Returns one function for each key of the store. A function reads its key, or throws the reason why it
+    /// cannot.</summary>
     public static IEnumerable<Func<TlsIdentity>> Keys(byte[] store, string? storePassword, string? keyPassword)
     {
         string password = storePassword ?? throw new CryptographicException("ssl.keystore.password is not set");

@@ -117,7 +117,9 @@ public static partial class Kerberos
         }
     }
 
-    // NegotiateAuthentication cannot name a principal, but the library gets tickets for the owner of an empty cache.
+    // Checks that the key table has a key for the principal. With a cache name, it also creates an empty ticket cache
+    // that this principal owns. NegotiateAuthentication cannot name a principal, but the Kerberos library gets tickets
+    // for the owner of an empty cache.
     private static void SelectPrincipal(string keyTab, string? name, string? cacheName)
     {
         if (name is null or "*")

@@ -17,7 +17,8 @@ internal sealed class KerberosIdentity
     /// <exception cref="SecurityConfigException">The process has another identity.</exception>
     public void ClaimTicketCache(string path) => Claim($"the owner of the ticket cache {path}");
 
-    /// <summary>Records a login. Unless a client has named an identity, it is the user's from now on.</summary>
+    /// <summary>Records that a client has logged in. If no client has claimed an identity yet, the process keeps the
+    /// owner of the user's ticket cache from now on, and a later claim fails.</summary>
     public void Keep() => Interlocked.CompareExchange(ref _current, Default, null);
 
     private void Claim(string identity)

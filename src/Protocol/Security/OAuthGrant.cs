@@ -44,7 +44,8 @@ internal sealed class OAuthGrant
                 $"{OAuthTokenSource.UrlKey} needs {IdKey} and the matching client.secret, or an assertion");
         }
 
-        // RFC 6749, 2.3.1 requires the encoding, but many providers do not decode.
+        // RFC 6749, 2.3.1 requires the id and the secret to be URL-encoded. But many providers do not decode them, so
+        // the encoding is off by default.
         bool encodes = bool.TryParse(config(EncodeKey) ?? "false", out bool isSet)
             ? isSet
             : throw new SecurityConfigException($"{EncodeKey} must be true or false");

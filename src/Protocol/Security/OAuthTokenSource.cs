@@ -82,8 +82,8 @@ public sealed class OAuthTokenSource
                 : throw new SecurityConfigException($"the unsecuredLogin value {text} is not a number");
     }
 
-    /// <summary>Returns the cached token, or a new one if sasl.login.refresh.* says that it is due. While the cached
-    /// token is valid, it replaces a new one that is late or cannot be had.</summary>
+    /// <summary>Returns the cached token, or a new one if sasl.login.refresh.* says that a refresh is due. If the
+    /// request for the new token is slow or fails, the cached token is returned as long as it is valid.</summary>
     /// <exception cref="SaslException">The provider rejects the request.</exception>
     /// <exception cref="TokenUnavailableException">The provider has failed for sasl.login.retry.backoff.max.ms.
     /// </exception>
@@ -131,7 +131,8 @@ public sealed class OAuthTokenSource
         }
         catch (SecurityConfigException error)
         {
-            // The program that renews the file can leave it empty or missing for a moment.
+            // Once the file has been read, count an error as transient: the program that renews the file can leave it
+            // empty or missing for a moment.
             throw ExceptionOf(new ProviderError(error.Message, IsFinal: !_wasFileRead));
         }
     }

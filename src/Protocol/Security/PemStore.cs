@@ -17,7 +17,8 @@ internal static partial class PemStore
     public static X509Certificate2Collection Certificates(string text) =>
         [.. Blocks(text, "CERTIFICATE").Select(block => X509CertificateLoader.LoadCertificate(Bytes(block)))];
 
-    /// <summary>Returns a function for each key that reads it, or throws the reason why it cannot.</summary>
+    /// <summary>Returns one function for each key in the text. A function reads its key, or throws the reason why it
+    /// cannot.</summary>
     public static IEnumerable<Func<TlsIdentity>> Keys(string text, string? password)
     {
         X509Certificate2Collection certificates = Certificates(text);
@@ -51,7 +52,7 @@ internal static partial class PemStore
             cipher.Key = key[..(cipher.KeySize / 8)];
             byte[] plain = cipher.DecryptCbc(encrypted, vector);
 
-            // One wrong password in 256 gives a valid padding.
+            // One wrong password in 256 gives a valid padding, so also check that the result is an ASN.1 sequence.
             AsnDecoder.ReadSequence(plain, AsnEncodingRules.BER, out _, out _, out _);
             return plain;
         }

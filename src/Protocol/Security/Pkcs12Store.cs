@@ -15,7 +15,8 @@ internal static class Pkcs12Store
     public static X509Certificate2Collection Certificates(byte[] store, string? password) =>
         Load(store, password, ignoresKeys: true);
 
-    /// <summary>Returns a function for each key that reads it, or throws the reason why it cannot.</summary>
+    /// <summary>Returns one function for each key of the store. A function reads its key, or throws the reason why it
+    /// cannot.</summary>
     public static IEnumerable<Func<TlsIdentity>> Keys(byte[] store, string? password, string? keyPassword)
     {
         if (LoadWithKeys(store, password) is { } all && all.Any(IsUsable))
@@ -63,7 +64,8 @@ internal static class Pkcs12Store
 
     private static AsnReader Open(byte[] bytes) => new AsnReader(bytes, AsnEncodingRules.BER).ReadSequence();
 
-    // .NET fails the whole store for one key that it cannot decrypt, does not know, or finds at two certificates.
+    // Returns null if the store cannot be loaded with its keys, so that the caller reads them one by one. .NET fails
+    // the whole store for one key that it cannot decrypt, does not know, or finds at two certificates.
     private static X509Certificate2Collection? LoadWithKeys(byte[] store, string? password)
     {
         try

@@ -57,7 +57,7 @@ internal sealed class PrivateKey(string label, byte[] bytes)
 
     private string DescribeMismatch(X509Certificate2Collection certificates)
     {
-        // The algorithm of an issuer does not matter.
+        // Look only at certificates that have issued no other one here, because an issuer's algorithm does not matter.
         if (certificates.FirstOrDefault(one => UnusableAlgorithm(one) is not null
             && !certificates.Any(other => other.Issuer == one.Subject && other.Subject != one.Subject)) is { } unusable)
         {

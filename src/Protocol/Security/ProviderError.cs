@@ -9,7 +9,7 @@ public sealed partial record ProviderError(string Text, bool IsFinal = false)
 {
     private const int MaxQuotedLength = 600;
 
-    // Hiding a shorter secret would remove common words, and so reveal it.
+    // A shorter secret is not hidden. It could be a common word, and the gaps in the message would reveal it.
     private const int MinHiddenLength = 8;
 
     public static ProviderError Of(Exception error) =>
@@ -21,7 +21,8 @@ public sealed partial record ProviderError(string Text, bool IsFinal = false)
         new($"HTTP status {status}{Quote(TextIn(ProviderJson.MembersOf(body)) ?? body, secrets)}",
             IsFinal: !ErrorJudge.CanPass(status, HttpService.OAuth));
 
-    /// <summary>Describes a successful response that has no token. Its other members can be secret.</summary>
+    /// <summary>Describes a successful response that has no token. Only its error fields are quoted, because the other
+    /// members can be secret.</summary>
     internal static ProviderError OfMissingToken(Dictionary<string, string> members, IEnumerable<string> secrets) =>
         new($"the response has no access_token or id_token{Quote(TextIn(members) ?? "", secrets)}",
             members.GetValueOrDefault("error") is "invalid_request" or "invalid_client" or "invalid_grant"

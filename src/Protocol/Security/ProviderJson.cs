@@ -5,8 +5,8 @@ namespace KRaftSharp.Protocol.Security;
 /// <summary>Reads the JSON of an identity provider, in which any member can be missing or of another type.</summary>
 internal static class ProviderJson
 {
-    /// <summary>Returns the strings and numbers of an object that are not blank, as text. Any other input has none.
-    /// </summary>
+    /// <summary>Returns the members of a JSON object that are numbers or strings and not blank, as text. The result is
+    /// empty if the input is not a JSON object.</summary>
     public static Dictionary<string, string> MembersOf(string json)
     {
         Dictionary<string, string> members = [];

@@ -38,8 +38,8 @@ public sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate2C
         return path;
     }
 
-    /// <summary>Returns the reason why a current TLS library would not use this key or its chain, or null. Java does.
-    /// </summary>
+    /// <summary>Returns the reason why a current TLS library would reject this key or its chain, or null. Java accepts
+    /// such keys, so they can be in a store that has worked with Kafka.</summary>
     public string? FindWeakness() => Path().Select(WeaknessOf).FirstOrDefault(one => one is not null);
 
     private static string? WeaknessOf(X509Certificate2 certificate)

@@ -10,8 +10,8 @@ public static class TlsSuites
     public const string NoneUsable = "no suite that the system's TLS library knows belongs to a protocol of "
         + "ssl.enabled.protocols; add TLS_AES_256_GCM_SHA384 for TLSv1.3, or a TLS_ECDHE suite for TLSv1.2";
 
-    /// <summary>Turns off each protocol that has no suite in the list, as Java does. .NET would fail every handshake.
-    /// Returns null if none is left.</summary>
+    /// <summary>Turns off each protocol that has no cipher suite in the list, as Java does. If such a protocol stayed
+    /// on, .NET would fail every handshake. Returns null if no protocol is left.</summary>
     /// <param name="protocols">None for the system's choice.</param>
     public static SslProtocols? Narrow(SslProtocols protocols, CipherSuitesPolicy? suites)
     {

@@ -1,9 +1,7 @@
 namespace KRaftSharp.Protocol.Topics;
 
-/// <summary>
-/// Merges the repeated topics and partitions of a request as Kafka does: first position, last value, and no topic
-/// without partitions.
-/// </summary>
+/// <summary>Merges the repeated topics and partitions of a request as Kafka does. A repeated partition keeps the
+/// position of its first occurrence and the data of its last. A topic without partitions is dropped.</summary>
 public static class RequestTopics
 {
     /// <param name="topics">Their lists of partitions are changed in place.</param>
@@ -24,7 +22,8 @@ public static class RequestTopics
         List<TTopic> merged = new(topics.Count);
         Dictionary<TKey, int> ordinalOf = [];
 
-        // The keys hold no references. Young garbage collections would scan a large table for them, even a dead one.
+        // The key has the topic's ordinal instead of its name, so that the table holds no object references. Otherwise
+        // each collection of the young generation would scan a large table, even one that is garbage.
         Dictionary<(int Topic, int Partition), int> placeOf = [];
         foreach (TTopic topic in topics)
         {

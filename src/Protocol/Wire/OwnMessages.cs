@@ -22,7 +22,8 @@ public static class OwnMessages
     public static readonly OwnMessage<bool?> Amnesia =
         new(ApiKey.Vote, 10_000, OwnRight.OfCarrier, Flag);
 
-    /// <summary>One for each carrier. The response has the same field, if the request has it.</summary>
+    /// <summary>One message for each Kafka API that can carry an introduction. If a request has the field, its response
+    /// has it too.</summary>
     public static readonly IReadOnlyList<OwnMessage<IntroductionData>> Introductions =
     [
         .. from carrier in (ApiKey[])

@@ -13,7 +13,8 @@ namespace KRaftSharp.Protocol;
 /// <param name="strings">An optional cache for repeated strings.</param>
 public ref struct WireReader(ReadOnlyMemory<byte> buffer, StringCache? strings = null)
 {
-    /// <summary>The memory counted for an array element: its object, and its part of a response.</summary>
+    /// <summary>The memory that is counted for each element of an array. It covers the decoded object, and the entry
+    /// that the response will have for it.</summary>
     public const int ElementBytes = 256;
 
     private const int FewElements = 4;
@@ -155,8 +156,9 @@ public ref struct WireReader(ReadOnlyMemory<byte> buffer, StringCache? strings =
         ReadOnlySpan<byte> utf8 = _bytes.Slice(at, length);
         string text = _strings is null ? Encoding.UTF8.GetString(utf8) : _strings.Get(utf8);
 
-        // An invalid byte becomes U+FFFD, which takes three. The string must still fit when a node writes it again, or
-        // it would fail a record or a request that it shares with other clients.
+        // An invalid byte is decoded as U+FFFD, which takes three bytes in UTF-8. Reject a string that would then be
+        // too long to write again. Otherwise it could later make a record or a request fail that also carries the data
+        // of other clients.
         if (length > short.MaxValue / 3 && Encoding.UTF8.GetByteCount(text) > short.MaxValue)
         {
             Fail(WireErrorKind.InvalidLength);

@@ -47,7 +47,7 @@ internal static class JavaClasses
 
     private static string? Category(string name) => Categories.Split(' ').Contains(name) ? $@"\p{{{name}}}" : null;
 
-    // .NET calls a block IsGreek, where Java means the script by that name.
+    // .NET writes a Unicode block with the prefix Is, as in IsGreek. In Java, that prefix names a script.
     private static string? Block(string name) =>
         name.All(char.IsAsciiLetterOrDigit) ? $@"\p{{Is{name}}}" : null;
 

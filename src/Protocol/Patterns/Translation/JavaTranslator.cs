@@ -100,7 +100,7 @@ internal sealed partial class JavaTranslator
         }
         else
         {
-            // .NET would number a named group after all others.
+            // Emit every group without a name, because .NET would number the named groups after all others.
             GroupCount++;
             if (Take(GroupName()) is { } named && !Names.TryAdd(named.Groups["name"].Value, GroupCount))
             {

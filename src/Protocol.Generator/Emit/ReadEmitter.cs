@@ -103,7 +103,8 @@ internal static class ReadEmitter
             return;
         }
 
-        // In a tagged field the marker is one higher than elsewhere: 0 for null.
+        // In a tagged field, the marker of a nullable struct is an unsigned varint that is 0 for null. In other fields
+        // it is a signed byte that is negative for null.
         code.Open(field.Tag is null ? "if (reader.ReadPresence())" : "if (reader.ReadUnsignedVarint() > 0)");
         code.Line($"({field.Name} ??= new()).Read(ref reader, version);");
         code.Close();

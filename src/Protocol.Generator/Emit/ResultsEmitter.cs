@@ -2,9 +2,10 @@ using KRaftSharp.Protocol.Generator.Model;
 
 namespace KRaftSharp.Protocol.Generator.Emit;
 
-/// <summary>Emits the walk over the error codes of a response, and the names that a request has for all of them.
-/// </summary>
-/// <remarks>Kafka's schemas use the same few field names for the subject of a result, so no API needs a list.</remarks>
+/// <summary>Emits the method that visits the error codes of a response. For a request, it emits the group id or the
+/// transactional id to which all those codes belong.</summary>
+/// <remarks>Kafka's schemas use the same few field names, such as Topic and PartitionIndex, for the thing that an error
+/// code is about. So these fields are recognized by name, and no API needs a list of its own.</remarks>
 internal static class ResultsEmitter
 {
     private const string ErrorSuffix = "ErrorCode";
@@ -59,7 +60,8 @@ internal static class ResultsEmitter
         code.Close();
     }
 
-    // TopicConfigErrorCode belongs to a topic that was created.
+    // TopicConfigErrorCode is not the result of the request: the topic was created, and only its configs could not be
+    // returned.
     private static bool IsResult(FieldModel field) => field is { Scalar: ScalarType.Short, IsList: false }
         && field.Name.EndsWith(ErrorSuffix, StringComparison.Ordinal) && field.Name != "TopicConfigErrorCode";
 

@@ -52,7 +52,8 @@ internal sealed class EventsCommand
         await using KafkaAdmin admin = context.Admin();
         bool follows = context.Value(_follow);
 
-        // The events that the limit leaves out must not come later as new ones.
+        // With --follow, fetch all events and apply the limit here. Otherwise the next poll could return the events
+        // that the limit has left out as new ones.
         EventsData data = await AskAsync(admin, follows ? query with { Limit = 0 } : query, cancellation);
         NodeEvent[] shown = [.. data.Events.TakeLast(query.Limit > 0 ? query.Limit : int.MaxValue)];
         if (context.Screen.IsJson && !follows)
@@ -121,7 +122,7 @@ internal sealed class EventsCommand
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            // That is how following ends.
+            // Ctrl+C is the normal way to end --follow.
         }
     }
 

@@ -108,7 +108,10 @@ internal sealed class BackupCreateCommand
         });
     }
 
-    /// <summary>Returns the step that lets a new backup begin, if one is known to exist; otherwise null.</summary>
+    /// <summary>
+    /// If a backup is known to exist at the URL already, returns what the user must do to begin a new one instead. That
+    /// goes into the error if the backup is not found. Otherwise returns null.
+    /// </summary>
     private string? WayToNewBackup(ToolContext context, BackupSession session, bool hasAdded)
     {
         if (context.Value(_existing))
@@ -124,7 +127,9 @@ internal sealed class BackupCreateCommand
         return hasAdded ? "start this command again" : null;
     }
 
-    /// <summary>Repeats until a signal. A wrong address or login ends the first round; later failures can pass.
+    /// <summary>
+    /// Adds restore points until a signal arrives. A failure of the cluster or the store in the first round ends the
+    /// command, because the address or the credentials may be wrong. In later rounds it is only printed.
     /// </summary>
     private static async Task RepeatAsync(
         ToolContext context, TimeSpan interval, Func<Task> add, CancellationToken cancellation)

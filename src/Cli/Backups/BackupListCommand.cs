@@ -45,7 +45,7 @@ internal static class BackupListCommand
         List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
         context.Screen.Show(BackupCommand.Table(summaries));
 
-        // Release 0.2 added points without a topic, which protect nothing.
+        // Release 0.2 could add restore points without any topic. They protect nothing, so the metrics skip them.
         MetricsFile.Write(metrics, archive.Name, summaries.FindLast(point => point.Topics > 0));
         return summaries.Count == points.Numbers.Count ? 0 : CommandErrors.Failed;
     }

@@ -86,7 +86,7 @@ internal sealed class BackupSession
         return new ClusterLink(options, Archive.Services with { RetryMs = retryMs });
     }
 
-    /// <summary>Prints a line with the output, or beside it if that has a fixed format.</summary>
+    /// <summary>Prints a line to standard output, or to standard error if the output is JSON or TSV.</summary>
     public void Note(string text)
     {
         if (_context.Screen is { IsJson: false, IsTsv: false } screen)

@@ -32,7 +32,8 @@ internal static class KnownLosses
         }
         catch (KafkaException)
         {
-            // The user of a backup need not have the right to see the health.
+            // The user who runs a backup may lack the permission to read the health, and the backup must not fail for
+            // that.
         }
     }
 }

@@ -80,7 +80,7 @@ internal static class MetricsFile
         BusyFiles.Replace(temporary, file.FullName);
     }
 
-    // A text that is no URL can hold a secret.
+    // An invalid URL is not written to the file, because it can hold a secret.
     private static string NameOf(string url)
     {
         try

@@ -81,7 +81,8 @@ internal sealed class RestoreCommand
             {
                 if (!options.IsFromTier)
                 {
-                    // A download of the whole backup would make the plan as slow as the restore.
+                    // The dry run does not read the records, because a download of the whole backup would make it as
+                    // slow as the restore.
                     context.Warn("not checked: the checksums of the records. Each file exists and has its size; "
                         + "'kraftsharp backup verify URL' reads them whole");
                 }
@@ -177,7 +178,8 @@ internal sealed class RestoreCommand
     private static string RightsOf(RestorePlan plan) =>
         $"{Amounts.Of(plan.Copy.Acls.Count, "ACL")} and {Amounts.Of(plan.Quotas.Length, "quota")}";
 
-    /// <param name="withPlan">True to give each topic its items. The first also gets those of no topic.</param>
+    /// <param name="withPlan">True to add a column with each topic's items of the plan. The items that belong to no
+    /// restored topic go into the first row.</param>
     private static Report TopicsOf(RestorePlan plan, bool withPlan)
     {
         var groups = plan.Groups.SelectMany(group => group.Offsets.Select(offset => offset.Topic).Distinct())

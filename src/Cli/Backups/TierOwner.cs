@@ -121,7 +121,7 @@ internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierCo
     {
         try
         {
-            // By name, because a full listing omits our own settings.
+            // Ask for the setting by name, because a broker leaves KRaftSharp's own settings out of a full listing.
             ConfigResource resource = ConfigResource.Broker(broker);
             var found = await admin.Configs.DescribeAsync(
                 [resource], new ConfigDetail { Keys = [OwnConfigs.RemoteStorageUrl] }, cancellation);

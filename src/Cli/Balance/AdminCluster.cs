@@ -29,7 +29,8 @@ internal sealed class AdminCluster(KafkaAdmin admin, CancellationToken cancellat
 
     public async Task<ClusterState> DescribeAsync(IReadOnlyCollection<string>? topics)
     {
-        // The controller is asked first, so that a broker's metadata has more time to show the end of a move.
+        // Ask the controller for the reassignments before asking a broker for the partitions. If a move has just ended,
+        // the broker's metadata then has more time to show that.
         ClusterState state = new([], [], []);
         foreach ((TopicPartition key, Reassignment move) in
             await admin.Partitions.ListReassignmentsAsync(partitions: null, cancellation))
@@ -95,7 +96,8 @@ internal sealed class AdminCluster(KafkaAdmin admin, CancellationToken cancellat
             api => api is { Key: ApiKey.DescribeCluster, Highest: >= FencedBrokersVersion });
         ClusterDescription cluster = await admin.Cluster.DescribeAsync(_listsFenced.Value, cancellation);
 
-        // Before KIP-1073, a broker that restarts looks like one that is unregistered.
+        // A cluster without KIP-1073 does not list fenced brokers, so a broker that restarts looks unregistered. There,
+        // each unlisted broker that was seen with a replica counts as fenced.
         IEnumerable<int> holders = _listsFenced.Value ? [] : _holders;
         return [.. cluster.Brokers
             .Select(broker => new PlacementBroker(broker.Id, broker.Rack, cluster.Fenced.Contains(broker.Id)))

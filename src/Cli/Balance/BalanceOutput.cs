@@ -99,7 +99,8 @@ internal sealed class BalanceOutput(ToolContext context, PlanReport first) : IDi
 
     public void Progressed(RunHead head, long copiedBytes)
     {
-        // Adopted moves are not part of the plan.
+        // A run can take over moves that were already in progress. They are not part of its plan, so more can be left
+        // than the plan has.
         long moves = Math.Max(head.Plan.Moves, head.MovesLeft), bytes = Math.Max(head.Plan.Bytes, head.BytesLeft);
         long done = bytes - head.BytesLeft + copiedBytes;
         string words = $"{moves - head.MovesLeft} of {Amounts.Of(moves, "partition")}, {Amounts.Bytes(done)} of "

@@ -65,7 +65,10 @@ internal static class ClusterCommand
         });
     }
 
-    /// <summary>Returns the brokers that take no new replicas. Only each broker itself tells that.</summary>
+    /// <summary>
+    /// Returns the cordoned brokers, which take no new replicas. Each broker must be asked, because only it reports
+    /// whether its log directories are cordoned.
+    /// </summary>
     private static async Task<int[]> CordonedAsync(
         ToolContext context, KafkaAdmin admin, ClusterDescription cluster, CancellationToken cancellation)
     {

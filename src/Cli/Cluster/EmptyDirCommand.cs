@@ -56,7 +56,8 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
         foreach (LogDirReplica replica in source.Replicas.Where(one => !leaving.Contains(one.Partition))
             .OrderByDescending(one => one.SizeBytes))
         {
-            // A move to the directory that has the replica cancels its move into the source.
+            // A future replica is the copy of a move into the directory that is to be emptied. To cancel that move, ask
+            // for a move to the directory that has the current replica.
             if (replica.IsFuture && dirs.FirstOrDefault(dir => dir.Replicas.Any(
                 one => one.Partition == replica.Partition && !one.IsFuture)) is { } holder)
             {
@@ -67,7 +68,8 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
             (string to, long room) = free.Count > 0 ? free.MaxBy(dir => dir.Value) : throw new ToolException(
                 $"broker {broker} has no other log directory that is online and not cordoned", hint);
 
-            // The extra byte spreads empty replicas over equal disks.
+            // Subtract one extra byte, so that empty replicas do not all go to the same one of several equally free
+            // disks.
             free[to] = replica.SizeBytes <= room ? room - replica.SizeBytes - 1 : throw new ToolException(
                 $"no other log directory of broker {broker} has space for {replica.Partition} "
                 + $"({Amounts.Bytes(replica.SizeBytes)})", hint);
@@ -97,7 +99,8 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
         _ = Plan(broker, source, dirs); // so that an impossible plan changes nothing
         if (!source.IsCordoned)
         {
-            // The dynamic value replaces that of the file, so it repeats the other cordons.
+            // A dynamic value replaces the one in the broker's config file, so it must also list the directories that
+            // are cordoned already.
             string cordoned =
                 string.Join(',', dirs.Where(dir => dir.IsCordoned).Append(source).Select(dir => dir.Path));
             await admin.Configs.AlterAsync(

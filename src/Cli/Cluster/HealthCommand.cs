@@ -139,7 +139,8 @@ internal static class HealthCommand
                 screen.PrintNote(line);
             }
 
-            // Scripts take each line after the headline for a problem.
+            // In a pipe, the lines about scans go to standard error, because scripts take each line after the headline
+            // for a problem.
             PrintScans(context.Configuration.IsOutputTerminal ? screen.PrintNote : context.Warn, health);
         }
 

@@ -117,7 +117,8 @@ internal static class QuorumCommand
         QuorumReplica[] found = [.. among(await admin.Quorum.DescribeAsync(cancellation)).Where(
             replica => replica.Id == id)];
 
-        // After a disk was replaced, the leader lists the old directory for some minutes, but its log stands still.
+        // After a disk was replaced, the leader lists the node with its old directory too, for some minutes. The log of
+        // the old directory no longer grows, so choose the replica with the longest log.
         long end = found.Select(replica => replica.LogEndOffset).DefaultIfEmpty().Max();
         found = Array.FindAll(found, replica => replica.LogEndOffset == end);
         return found.Length == 1

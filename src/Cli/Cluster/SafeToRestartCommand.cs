@@ -112,7 +112,8 @@ internal static class SafeToRestartCommand
         }
     }
 
-    // Each check has a new client. So it notices when the cluster's names are gone, as after a 'helm uninstall'.
+    // Each check creates a new client, which resolves the brokers' host names again. So the command notices when those
+    // names are gone, as after a 'helm uninstall'.
     private static async Task<HealthResult> AskAsync(
         ToolContext context, int id, TimeSpan timeout, CancellationToken cancellation)
     {

@@ -15,7 +15,10 @@ internal sealed record ReplayOptions(
     string Group, string? Target, long MaxRecords, bool FromBeginning, bool IsDryRun, bool RestoresTime,
     string? Partitioner);
 
-/// <summary>Copies dead letters to their origin, and commits them once the copies are acknowledged.</summary>
+/// <summary>
+/// Copies dead letters back to their original topic, or to another one. Once the copies are acknowledged, it commits
+/// the dead letters' offsets in a group, so that the next run does not replay them again.
+/// </summary>
 internal sealed class DeadLetterReplay : IAsyncDisposable
 {
     private const int MaxRecordBytes = 30 * 1024 * 1024;
@@ -73,7 +76,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
             _letters.Assign([partition]);
             _letters.Seek(partition, progress.Next);
 
-            // Fails before the first copy if the group cannot store the progress.
+            // Commit once before the first copy, so that the command fails early if the group cannot store the
+            // progress.
             await CommitAsync(partition, progress.ToStore, cancellation);
             while (progress.Remaining > 0 && Left > 0)
             {
@@ -117,7 +121,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
     private async Task<IReadOnlyList<ConsumerRecord>> PollAsync(
         KafkaConsumer consumer, TopicPartition partition, CancellationToken cancellation)
     {
-        // Markers and aborted records advance the position without ending a poll.
+        // Transaction markers and aborted records advance the position, but a poll returns nothing for them. So an
+        // advanced position also ends the wait.
         long? before = consumer.Position(partition);
         for (TimeSpan waited = TimeSpan.Zero; waited < _timeout; waited += PollTime)
         {
@@ -148,8 +153,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         {
             try
             {
-                // A broker that does not name the invalid record fails its whole batch, so each gets a second chance
-                // alone.
+                // A broker that does not name the invalid record fails the whole batch. So each record of such a batch
+                // is sent once more, alone.
                 bool isAmbiguous = sent.Exception?.InnerException is KafkaException { Code: ErrorCode.InvalidRecord };
                 Task plain = isAmbiguous ? SendAsync(letter, copy, cancellation) : sent;
                 await CompressIfTooLargeAsync(plain, CompressionCodec.None, copy, cancellation);

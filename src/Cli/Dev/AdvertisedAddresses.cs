@@ -4,8 +4,10 @@ using KRaftSharp.Broker.Config;
 
 namespace KRaftSharp.Cli.Dev;
 
-/// <summary>Finds the addresses that a node advertises and does not listen at. It connects to none, because the
-/// program that responds there could be any.</summary>
+/// <summary>
+/// Finds the addresses that a node advertises but does not listen at. It only resolves them and connects to none,
+/// because an unrelated program could be listening there.
+/// </summary>
 internal static class AdvertisedAddresses
 {
     private const string Key = "advertised.listeners";

@@ -7,7 +7,10 @@ namespace KRaftSharp.Cli.Dev;
 /// <summary>Injects, shows and heals the faults of a local cluster.</summary>
 internal sealed class ClusterFaults(DevContext context)
 {
-    /// <summary>Gives the nodes that are about to start a file without faults, unless others run with theirs.</summary>
+    /// <summary>
+    /// Creates an empty fault file for the nodes that are about to start. If any node runs already, the file stays,
+    /// with the faults that are in force.
+    /// </summary>
     public void Prepare()
     {
         if (!Array.Exists(context.Folder.ListNodes(), context.IsUp))
@@ -18,7 +21,8 @@ internal sealed class ClusterFaults(DevContext context)
             }
             catch (IOException)
             {
-                // A cluster on a full disk must still start. 'dev fault' names the nodes that take no faults.
+                // A cluster on a full disk must still start. If a node then runs without the fault file, 'dev fault'
+                // says so.
             }
         }
     }
@@ -72,7 +76,10 @@ internal sealed class ClusterFaults(DevContext context)
         Print([fault.Data], "");
     }
 
-    /// <summary>Fails after the healing if a fault has never hit.</summary>
+    /// <summary>
+    /// Ends one fault or all faults. Afterwards it fails if one of them has never hit, that is, never affected any
+    /// traffic.
+    /// </summary>
     /// <param name="id">Null for all faults.</param>
     public void Heal(int? id)
     {

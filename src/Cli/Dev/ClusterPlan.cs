@@ -1,7 +1,8 @@
 namespace KRaftSharp.Cli.Dev;
 
 /// <summary>The nodes and the ports of a cluster. A port of node I is I times the step plus its base.</summary>
-/// <param name="Nodes">The number of nodes at its creation. Later ones are only brokers.</param>
+/// <param name="Nodes">The number of nodes with which the cluster was created. Nodes that are added later are brokers
+/// only.</param>
 internal sealed record ClusterPlan(int Nodes, int PortBase, int ControllerBase, int AdminBase, int PortStep)
 {
     public const int DefaultNodes = 3;
@@ -38,7 +39,9 @@ internal sealed record ClusterPlan(int Nodes, int PortBase, int ControllerBase, 
     public bool HasPortsOf(NodeFiles node) => node.Ports.All(port => port - (NumberOf(node.Id) * PortStep) is var own
         && (own == PortBase || own == ControllerBase || own == AdminBase));
 
-    /// <summary>Returns a node's config with <see cref="MoreLines"/> in the place of earlier ones.</summary>
+    /// <summary>
+    /// Returns a node's config in which <see cref="MoreLines"/> replace the lines of an earlier <c>--config</c>.
+    /// </summary>
     public string WithMoreLines(string config, int id, ClusterFolder folder) => ConfigBlock.Put(
         config,
         MoreLines.Replace("{id}", $"{id}", StringComparison.Ordinal)
@@ -89,7 +92,8 @@ internal sealed record ClusterPlan(int Nodes, int PortBase, int ControllerBase, 
             return "";
         }
 
-        // With a small step, the next port may belong to another node or cluster.
+        // The schema registry gets the port after the admin port. It is left out if that port may be needed otherwise:
+        // with a small step, the port may belong to another node or cluster.
         string admin = $"{NodeFiles.AdminKey}=http://{At(id, AdminBase)}";
         if (PortStep < 1000 || AdminBase + 1 == PortBase || AdminBase + 1 == ControllerBase)
         {

@@ -70,7 +70,8 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
             _folder.Delete(_plan.NodeIds.Select(id => _plan.WithMoreLines("", id, _folder)));
         }
 
-        // The next --fresh would delete such a folder.
+        // Do not use a directory that has somebody else's files as a node's directory, because the next --fresh would
+        // delete it.
         foreach (NodeFiles node in _plan.NodeIds.Select(_folder.Node))
         {
             DevException.ThrowIf(
@@ -82,7 +83,10 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
         Directory.CreateDirectory(_folder.FullPath);
     }
 
-    /// <summary>Returns the given options if they lead to the ports of the nodes, or else null.</summary>
+    /// <summary>
+    /// Works out the options of a cluster that an older release has created without storing them. Returns the given
+    /// options if they lead to the ports that the nodes have, or else null.
+    /// </summary>
     private PlanOptions? OptionsOfOlderCluster()
     {
         NodeFiles[] nodes = _folder.ListNodes();
@@ -103,7 +107,8 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
             _folder.ListNodes(), node => options.Given.Lines is not null && ConfigOf(node) != node.ReadConfig());
         if (Array.Exists(changed, context.IsUp))
         {
-            // Before the files change, so that an interrupted command leaves no node running on an old config.
+            // Stop the nodes before the files change, so that an interrupted command leaves no node running on an old
+            // config.
             await context.Io.Error.WriteLineAsync("--config has changed: restarting the nodes");
             await new NodeStopper(context).DownAsync();
         }
@@ -144,7 +149,8 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
             $"{_folder.FullPath} holds a cluster with {conflict} {FreshHint}; a second cluster needs another --data");
     }
 
-    // The configs get their names last, because they make the folder a cluster.
+    // The configs are written under draft names and renamed last. A folder with a node's config counts as a cluster, so
+    // all other files must exist by then.
     private void WriteConfigs()
     {
         if (options.IsSecure || _folder.Secure.IsSet)

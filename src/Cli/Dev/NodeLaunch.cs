@@ -28,7 +28,9 @@ internal sealed partial class NodeLaunch
     /// <summary>True once the quorum has a leader and the broker is unfenced.</summary>
     public bool IsReady { get; private set; }
 
-    /// <summary>The warnings about the config and the store. Those about other nodes are usual while all start.
+    /// <summary>
+    /// The node's warnings about its config and its object store. Other warnings are left out, because those about
+    /// unreachable nodes are normal while the whole cluster starts.
     /// </summary>
     public List<string> Warnings { get; } = [];
 
@@ -47,7 +49,7 @@ internal sealed partial class NodeLaunch
         (_position, _tail) = (log.Position, text[Math.Max(0, text.Length - TailLength)..]);
     }
 
-    /// <summary>Finds the warnings in the complete lines of a log output of either format.</summary>
+    /// <summary>Finds the warnings in the complete lines of a node's log output, which can be text or JSON.</summary>
     internal static IEnumerable<string> WarningsIn(string text) =>
         from line in text.Split('\n').SkipLast(1)
         let match = Warning().Match(AsText(line.TrimEnd()))

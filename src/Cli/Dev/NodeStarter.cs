@@ -5,7 +5,7 @@ using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Cli.Dev;
 
-/// <summary>The options that all commands have which start nodes.</summary>
+/// <summary>The options of the commands that start nodes.</summary>
 /// <param name="Release">The release for which new data is formatted; null for the latest.</param>
 internal sealed record StartOptions(TimeSpan Timeout, string? Release, bool UsesKafka);
 
@@ -57,7 +57,8 @@ internal sealed partial class NodeStarter(DevContext context, StartOptions optio
         }
     }
 
-    // Only on Linux is a port without a known owner surely that of a closed connection.
+    // True if another program holds the port. On Linux, a busy port without an owner belongs to a closed connection,
+    // and becomes free by itself. Other systems may not tell the owner, so there every busy port counts.
     private static bool IsKept(int port) =>
         !LocalPorts.IsFree(port) && (!OperatingSystem.IsLinux() || PortOwner.Find(port) is not null);
 
@@ -85,7 +86,10 @@ internal sealed partial class NodeStarter(DevContext context, StartOptions optio
         DevException.ThrowIf(!isOk, $"node {node.Id}: formatting failed: {output.TrimEnd().Split('\n')[^1]}");
     }
 
-    /// <summary>Starts a node again if it fails because an outgoing connection has taken its port.</summary>
+    /// <summary>
+    /// Waits until a node is ready. If the node fails because an outgoing connection of another program has taken its
+    /// port, this starts it again.
+    /// </summary>
     private async Task WaitUntilReadyAsync(NodeLaunch launch, NodeProgram program)
     {
         NodeFiles node = launch.Node;

@@ -39,8 +39,8 @@ internal sealed class NodeStopper(DevContext context)
             !await WaitUntilGoneAsync(node, KillSeconds, asked: []), $"node {node.Id} is still running after SIGKILL");
     }
 
-    /// <param name="asked">The nodes that should stop. On Windows, a node that is starting accepts the request only
-    /// after a while.</param>
+    /// <param name="asked">The nodes to ask to stop. The request is repeated until a node takes it, because on Windows
+    /// a node that is starting takes it only after a while.</param>
     private async Task<bool> WaitUntilGoneAsync(NodeFiles node, int seconds, NodeFiles[] asked)
     {
         bool isGone = await context.WaitAsync(

@@ -104,7 +104,8 @@ internal sealed class ClusterFolder(string given)
         }
     }
 
-    // A shell knows the path by which the user came here. The system knows only the target of its links.
+    // Prefer the shell's PWD, which is the path as the user knows it. The current directory from the system has its
+    // symbolic links resolved.
     private static string WorkingDirectory() =>
         !OperatingSystem.IsWindows() && Environment.GetEnvironmentVariable("PWD") is ['/', ..] shown
             && UnixFiles.AreSame(shown, ".")

@@ -6,7 +6,8 @@ internal static class ConfigBlock
 {
     private const string Start = "# The lines of --config:\n";
 
-    // The empty line ends a last value that has a backslash at its end.
+    // If the block's last value ends with a backslash, it continues in the next line. The empty line ends that value
+    // before the comment.
     private const string End = "\n\n# The end of --config.\n";
 
     /// <summary>Returns the config with these lines as its block. If the block is the same already, the config is

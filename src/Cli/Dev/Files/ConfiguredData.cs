@@ -46,7 +46,8 @@ internal sealed class ConfiguredData(string folder, string clusterId)
         }
     }
 
-    // The folder of a store can also hold other files, such as a backup.
+    // Deletes only the objects of tiered storage, because the store's folder can also hold other files, such as a
+    // backup.
     private static void DeleteObjects(string root, string directory, string prefix)
     {
         Array.ForEach(Directory.GetDirectories(directory, "*", WithoutLinks), one => DeleteObjects(root, one, prefix));

@@ -11,14 +11,15 @@ internal sealed class UnixProcesses : INodeProcesses
     private const char Stopped = 'T';
     private const uint ExitingFlag = 4;
 
-    // An editor can have the config in its command line too.
+    // The path of the config alone does not identify a node, because an editor can have it in its command line too.
     private static readonly string[] WordsBeforeConfig = [" server --config ", " kafka.Kafka "];
 
     public int Start(NodeFiles node, string[] command) => UnixSpawn.Start(command, node.Log);
 
     public bool IsAlive(int pid) => Describe(pid) is { State: not Zombie };
 
-    // On Linux, an exiting process has lost its command line, but still holds its ports.
+    // On Linux, an exiting process has lost its command line, but still holds its ports. So it still counts as the
+    // running node.
     public NodeProcess? Find(NodeFiles node) =>
         node.ReadPid() is { } pid && Describe(pid) is { State: not Zombie } process
             && (process.IsExiting || Runs(process.CommandLine, node.Config))
@@ -58,7 +59,8 @@ internal sealed class UnixProcesses : INodeProcesses
 
     private static Description? ReadProc(int pid)
     {
-        // In this order, a command line that the exit has emptied is always followed by the flag.
+        // Read the command line before the flags. If the command line is empty because the process is exiting, the
+        // flags that are read afterwards then always show that.
         string commandLine = ProcFiles.Read($"/proc/{pid}/cmdline").TrimEnd('\0').Replace('\0', ' ');
         string status = ProcFiles.Read($"/proc/{pid}/stat");
         return status[(status.LastIndexOf(')') + 1)..].Split(' ') is [_, [var state], _, _, _, _, _, var flags, ..]
@@ -66,7 +68,7 @@ internal sealed class UnixProcesses : INodeProcesses
             : null;
     }
 
-    // Outside a UTF-8 locale, ps would print the other letters of a path as escapes.
+    // Outside a UTF-8 locale, ps would print the non-ASCII letters of a path as escapes.
     private static Description? AskPs(int pid) =>
         Programs.Run("env", "LC_ALL=en_US.UTF-8", "ps", "-ww", "-o", "state=", "-o", "command=", "-p", $"{pid}")
             is (true, var output) && output.Trim().Split(' ', 2) is [[var state, ..], var commandLine]

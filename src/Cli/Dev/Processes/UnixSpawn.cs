@@ -7,7 +7,8 @@ namespace KRaftSharp.Cli.Dev;
 /// </summary>
 internal static unsafe partial class UnixSpawn
 {
-    // More than the opaque structures of glibc, musl and macOS need.
+    // The size of the buffers for posix_spawn's opaque structures, in 8-byte words. It is more than glibc, musl and
+    // macOS need.
     private const int StructureWords = 128;
     private const int ReadOnly = 0;
     private const int ReadableAndWritable = 0b110_110_110;
@@ -58,7 +59,8 @@ internal static unsafe partial class UnixSpawn
         }
     }
 
-    // The caller's shell can have passed on pipes and locks.
+    // The descriptors to close in the new process. The user's shell can have passed on pipes and locks, which the node
+    // would hold for as long as it runs. On macOS, a flag in Detached closes them.
     private static IEnumerable<int> OtherDescriptors() => OperatingSystem.IsLinux()
         ? Directory.GetFileSystemEntries("/proc/self/fd").Select(file => NodeFiles.ParseNumber(Path.GetFileName(file)))
             .OfType<int>().Where(descriptor => descriptor > 2)

@@ -40,7 +40,8 @@ internal sealed class WindowsProcesses : INodeProcesses
         {
             using Process process = Process.GetProcessById(pid);
 
-            // A killed process has its exit code before it has closed its files.
+            // Wait for the process instead of reading its exit code, because a killed process has an exit code before
+            // it has closed its files.
             if (!process.WaitForExit(0))
             {
                 use(process);

@@ -44,7 +44,8 @@ internal static unsafe partial class WindowsSpawn
             ProcessInformation started = default;
             fixed (char* line = (string.Join(' ', command.Select(word => $"\"{word}\"")) + '\0').ToCharArray())
             {
-                // Some terminals end all processes of their job when they close. Not every job may be left.
+                // Some terminals put their processes into a Windows job object, and end them all when they close. So
+                // try to start the node outside that job. If the job forbids that, start the node inside it.
                 Check(CreateProcessW(0, line, 0, 0, true, Detached | BreakAwayFromJob, 0, 0, &startup, &started)
                     || CreateProcessW(0, line, 0, 0, true, Detached, 0, 0, &startup, &started));
             }

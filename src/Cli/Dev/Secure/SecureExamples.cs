@@ -29,7 +29,8 @@ internal sealed class SecureExamples(ClusterFolder folder, TimeSpan timeout, Can
             await File.WriteAllTextAsync(folder.Secure.Path, "complete\n", CancellationToken.None);
         }
 
-        // A step of its own, because the clusters of earlier releases are complete without it.
+        // The ACLs for the schema registry have a marker file of their own. A cluster of an earlier release is marked
+        // as complete above, but still lacks these ACLs.
         Marker registry = new(_secrets.PathOf(".registry"));
         if (!registry.IsSet)
         {

@@ -7,7 +7,7 @@ using Positions = System.Collections.Generic.Dictionary<KRaftSharp.Client.TopicP
 
 namespace KRaftSharp.Cli.Groups;
 
-/// <summary>The place of a group in one partition. An offset that is not known is negative.</summary>
+/// <summary>The offsets and the lag of a group in one partition. An offset that is not known is negative.</summary>
 /// <param name="IsListed">False if the group has neither an offset nor a member there.</param>
 /// <param name="IsDeleted">True for an offset that has outlived its topic.</param>
 internal sealed record LagRow(
@@ -30,7 +30,10 @@ internal static class GroupLags
             .OrderBy(row => row.Partition.Topic, StringComparer.Ordinal).ThenBy(row => row.Partition.Partition)];
     }
 
-    /// <summary>Returns the lag of each group. Without any offset, nothing is counted.</summary>
+    /// <summary>
+    /// Returns the lag of each group whose offsets can be read. For a group without any committed offset,
+    /// <c>Counted</c> is null.
+    /// </summary>
     public static async Task<Dictionary<string, GroupLag>> TotalsAsync(
         KafkaAdmin admin, IEnumerable<GroupListing> groups, Dictionary<string, IReadOnlyList<GroupMember>> members,
         CancellationToken cancellation)
@@ -58,7 +61,10 @@ internal static class GroupLags
         }
     }
 
-    /// <summary>Shows a person the full lag, and a script the lag after the committed offsets.</summary>
+    /// <summary>
+    /// Returns the cell for a lag. For a person it includes the records of partitions without a committed offset. For a
+    /// script it leaves them out, as Kafka's tools do.
+    /// </summary>
     public static Cell CellOf(GroupLag lag, Screen screen) => (screen.IsForPerson ? lag.Full : lag.Counted) is { } count
         ? ((Cell)count).As(count == 0 ? Tone.Plain : Tone.Warning)
         : Cell.None;
@@ -98,7 +104,10 @@ internal static class GroupLags
         return new(id, isShare, await OffsetsAsync(admin, id, isShare, cancellation), owners);
     }
 
-    /// <summary>Asks for each partition once, however many groups read it.</summary>
+    /// <summary>
+    /// Reads the log offsets of the groups' partitions, and returns a function that gives the rows of each group. It
+    /// asks for each partition once, however many groups read it.
+    /// </summary>
     private static async Task<Func<Reader, IEnumerable<LagRow>>> MeasureAsync(
         KafkaAdmin admin, Reader[] readers, CancellationToken cancellation)
     {

@@ -90,7 +90,7 @@ internal sealed class GroupProgress
     {
         try
         {
-            // This fails at an address that leads to another cluster.
+            // Check first that the endpoint belongs to this cluster. This request fails at an endpoint of another one.
             await GetAsync($"/v3/clusters/{Uri.EscapeDataString(cluster)}");
             string filter = detailed is [var only] ? $"&name={Uri.EscapeDataString(only)}" : "";
             for (int offset = 0, total = 1; offset < total; offset += PageRows)

@@ -24,7 +24,7 @@ internal static class GroupsListCommand
                 context.Value(states), context.Value(types), cancellation)).Where(group => filter.Matches(group.Id))];
             await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
 
-            // In an outage, the metadata still names brokers that are gone.
+            // Measure no group during a controller outage, because the metadata then still names brokers that are gone.
             GroupListing[] measured = context.Outage.Current is null ? groups : [];
             Task<GroupProgress> watching = measured is []
                 ? Task.FromResult(new GroupProgress())

@@ -36,7 +36,8 @@ internal static class OffsetFile
                 continue;
             }
 
-            // 'groups describe --output tsv' adds tables of members and rebalances.
+            // 'groups describe --output tsv' prints tables of members and rebalances after the offsets. Skip their
+            // rows.
             isOtherTable |= columns is not null && OtherTables.Any(names => !names.Except(cells).Any());
             if (isOtherTable)
             {
@@ -88,8 +89,9 @@ internal static class OffsetFile
         return cells[..(cells.FindLastIndex(one => one.Length > 0) + 1)];
     }
 
-    // pandas writes 1200.0 in a column with an empty cell. But 1.000 can be a thousand, and a double is exact only up
-    // to 2^53.
+    // Accepts the ending ".0", because pandas writes 1200.0 in a column that has an empty cell. It rejects other
+    // decimals, because 1.000 can mean a thousand. It also rejects that ending from 2^53 on, where a double is not
+    // exact.
     private static long? ParseNumber(string text)
     {
         bool isDouble = text.EndsWith(".0", StringComparison.Ordinal);
@@ -127,7 +129,7 @@ internal static class OffsetFile
         /// <summary>Returns the error of a row, or null.</summary>
         public string? Check(List<string> cells) => cells.Count switch
         {
-            // One of them may hold a number such as 1,234.
+            // A row with too many cells may have a number such as 1,234, which was split at its comma.
             var count when count > Count => $"it has {count} cells, but the first row has {Count}",
             var count when count <= new[] { Group, Topic, Partition, Offset }.Max() => "a cell is missing",
             _ when cells[Topic].Length == 0 => "the topic is empty",

@@ -71,8 +71,10 @@ internal sealed class OffsetTargetOptions
             _ => new(context.Value(_earliest) ? ResetKind.Earliest : ResetKind.Latest),
         };
 
-    /// <summary>Returns the time if it is a number that may be a mistake. The reset judges it, because that depends on
-    /// the timestamps in the topic.</summary>
+    /// <summary>
+    /// Returns the time if it is a number that may be a mistake, such as Unix seconds in place of milliseconds.
+    /// <c>GroupReset</c> decides whether to accept it, because that depends on the timestamps in the topic.
+    /// </summary>
     private long? DoubtfulNumber(ToolContext context) =>
         long.TryParse(context.Value(_time)?.TrimStart('@'), CultureInfo.InvariantCulture, out long ms)
         && UnixTime.Mistake(ms) is not null

@@ -75,7 +75,8 @@ internal static class CsvRow
             return inner.ToString().Replace("\"\"", "\"", StringComparison.Ordinal);
         }
 
-        // A text can begin with a quotation. But if the writer may have meant to quote the cell, its end is a guess.
+        // Text follows the closing quote, as in: "Hello" she said. Such a cell is taken as it is, with its quotes. But
+        // if the writer may have meant to quote the whole cell, its end would be a guess, so the row is malformed.
         return inner.ContainsAny(delimiter, '\n', '\r') || inner is [.., '\\'] || tail.ContainsAny('"', '\n', '\r')
             ? null
             : rest[..length].ToString();

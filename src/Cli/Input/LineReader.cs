@@ -81,7 +81,8 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         _from += length + endBytes;
         if (++Number == 1 && (line.Span is [0, 0, 0xFE, 0xFF, ..] || (_isLittleEndian && line.Span is [0, ..])))
         {
-            // The mark of little-endian UTF-32 is that of UTF-16 and a zero.
+            // The byte order mark of little-endian UTF-32 is that of UTF-16 followed by two zero bytes. So such input
+            // was read as UTF-16 with a first character of zero.
             throw new InvalidDataException("line 1 has the byte order mark of UTF-32; save the input as UTF-8");
         }
 
@@ -125,7 +126,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         }
     }
 
-    // A read from a terminal or a pipe does not end when it is cancelled.
+    // A read from a terminal or a pipe does not end when it is cancelled, so only the wait for it is cancelled.
     private async Task ReceiveAsync(Memory<byte> room, CancellationToken cancellation)
     {
         int read = await Task.Run(() => _source.ReadAsync(room, cancellation).AsTask(), cancellation)

@@ -74,7 +74,7 @@ internal static partial class PropertyWarnings
     [GeneratedRegex(@"[^=\s]\s+#")]
     private static partial Regex Comment();
 
-    // After a drive letter, or before a letter or digit that is no escape.
+    // Matches a backslash after a drive letter, or before a letter or digit with which it forms no escape.
     [GeneratedRegex(@"\b[A-Za-z]:\\.|\\[A-Za-z0-9-[tnrfu]]")]
     private static partial Regex LostBackslash();
 }

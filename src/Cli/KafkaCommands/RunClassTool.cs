@@ -1,7 +1,9 @@
 namespace KRaftSharp.Cli.KafkaCommands;
 
-/// <summary><c>kafka-run-class</c>: maps the main classes of Kafka's tools to our commands. It runs itself only to
-/// reject the other classes.</summary>
+/// <summary>
+/// <c>kafka-run-class</c>: maps the main classes of Kafka's tools to our commands. <c>Resolve</c> chooses the command
+/// before any runs, so <c>RunAsync</c> is reached only to print an error, as for an unknown class.
+/// </summary>
 internal sealed class RunClassTool : KafkaCommand
 {
     public const string Name = "kafka-run-class";
@@ -9,7 +11,8 @@ internal sealed class RunClassTool : KafkaCommand
     private const string Tools = "org.apache.kafka.tools.";
     private const string Server = "kafka-server-start";
 
-    // Where a command has two names, the second is the one before Kafka moved the class. Many scripts still have it.
+    // Where a command has two class names, the second is the one from before Kafka moved the class. Many scripts still
+    // use it.
     private static readonly Dictionary<string, string[]> Classes = new()
     {
         ["kafka-acls"] = [Tools + "AclCommand", "kafka.admin.AclCommand"],

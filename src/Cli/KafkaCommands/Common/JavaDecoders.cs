@@ -8,7 +8,10 @@ namespace KRaftSharp.Cli.KafkaCommands;
 /// <summary>The built-in equivalents of Kafka's deserializer and decoder classes.</summary>
 internal static class JavaDecoders
 {
-    /// <summary>Returns the name of a class without its package; empty if the class is not below a package.</summary>
+    /// <summary>
+    /// Returns the name of a class without its package, or an empty text if the class is neither in the given package
+    /// nor below it.
+    /// </summary>
     public static string SimpleName(string className, string package) =>
         className.StartsWith(package, StringComparison.Ordinal) ? className.Split('.')[^1] : "";
 

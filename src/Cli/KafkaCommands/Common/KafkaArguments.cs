@@ -133,7 +133,10 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
         ? OneOf(names)
         : throw Error($"Command must include exactly one action: --{string.Join(", --", names)}");
 
-    /// <summary>Returns the name by which an option with a deprecated second name is given.</summary>
+    /// <summary>
+    /// Returns the name that the user gave for an option that also has a deprecated name. Without the option, it
+    /// returns the current name.
+    /// </summary>
     public string Spelling(string name, string deprecated)
     {
         RejectIf(Count(name, deprecated) == 2, $"Options --{name} and --{deprecated} cannot be specified together.");
@@ -178,7 +181,7 @@ internal sealed class KafkaArguments(string syntax, bool isArgparse)
 
     private string ReadValue(SyntaxLine option, Queue<string> rest)
     {
-        // JOpt Simple takes even an option as a required value.
+        // If an option requires a value, JOpt Simple takes the next word for it, even a word that looks like an option.
         bool isOptional = option.Value.StartsWith('[');
         bool takesAnyWord = !isArgparse && !isOptional;
         if (option.Value != "" && rest.TryPeek(out string? next) && (takesAnyWord || !IsOption(next)))

@@ -134,7 +134,9 @@ internal abstract class KafkaCommand
 
     protected void Warn(string line) => Io.Error.WriteLine(line);
 
-    /// <summary>Names the part that a list lacks, and makes the command end with 1. Kafka's tools omit it silently.
+    /// <summary>
+    /// Warns that a list of groups or transactions is incomplete because a coordinator is unavailable, and makes the
+    /// command end with 1. Kafka's tools leave out that coordinator's part silently.
     /// </summary>
     protected void ReportGap(Outcome coordinators)
     {

@@ -80,7 +80,8 @@ internal static class KafkaErrors
         }
     }
 
-    // Our client's own texts start in lower case, unlike those of brokers.
+    // Our client's own error texts start in lower case, unlike those of brokers. Explain puts this summary in Kafka's
+    // words before such a text, so that scripts find the words that they search for.
     private static string? ClientSummary(ErrorCode code) => code switch
     {
         ErrorCode.UnknownTopicOrPartition => ErrorCodes.KafkaMessage(code),

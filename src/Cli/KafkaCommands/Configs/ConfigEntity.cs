@@ -2,7 +2,7 @@ using KRaftSharp.Client.Admin;
 
 namespace KRaftSharp.Cli.KafkaCommands;
 
-/// <summary>The subject of <c>kafka-configs</c>.</summary>
+/// <summary>An entity whose configs <c>kafka-configs</c> describes or alters, such as a topic or a user.</summary>
 /// <param name="Type">The plural name of the type, such as <c>topics</c>.</param>
 /// <param name="Name">Empty for the default entity; null for all entities.</param>
 internal sealed record ConfigEntity(string Type, string? Name)
@@ -35,7 +35,10 @@ internal sealed record ConfigEntity(string Type, string? Name)
 
     public bool IsNode => Type is Brokers or Loggers;
 
-    /// <summary>Returns one entity, or a user and a client.</summary>
+    /// <summary>
+    /// Returns the entities that the command line names. There is one, or two for a quota that applies to a user with a
+    /// certain client id.
+    /// </summary>
     public static ConfigEntity[] Read(KafkaArguments args)
     {
         string[] names =

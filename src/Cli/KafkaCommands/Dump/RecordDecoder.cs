@@ -13,7 +13,7 @@ internal sealed class RecordDecoder(KafkaArguments args)
 {
     private const string DefaultClass = "org.apache.kafka.tools.api.StringDecoder";
 
-    // The first one that is given wins.
+    // If the command line has several of these options, the first one in this list is used.
     private static readonly (string Option, Func<RecordView, string> Decode)[] Decoders =
     [
         ("offsets-decoder", record => Coordinator(CoordinatorKind.Group, record)),

@@ -45,7 +45,8 @@ internal sealed record ServerProcesses(string Root, Func<int, int, string?> Sign
         }
     }
 
-    // A process in a nested namespace has one more id. Its container's runtime is the one to stop it.
+    // A process in a container has more than one id in its NSpid line, because its PID namespace is nested. Such a
+    // server is left out, because the container's runtime is the one to stop it.
     private static bool IsInContainer(string folder) =>
         Read(folder, "status").Split('\n').Any(line => line.Split('\t') is ["NSpid:", _, _, ..]);
 

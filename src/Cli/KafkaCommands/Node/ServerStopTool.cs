@@ -20,7 +20,7 @@ internal sealed class ServerStopTool(ServerProcesses processes, string? signal) 
 
     protected override Task RunAsync()
     {
-        // Kafka's script ignores a mistyped or empty filter, and so stops all servers.
+        // Reject stray words. Kafka's script ignores a mistyped or empty filter, and so stops all servers by accident.
         Check(Args.Words.Count == 0, $"Found non argument parameters: {Args.Words.Joined()}");
         (Func<NodeMark, bool> isWanted, int number) = (ReadFilter(), SignalNumber());
         FailIf(!Directory.Exists(processes.Root), "This command needs /proc. Send the signal with kill instead.");
@@ -69,7 +69,7 @@ internal sealed class ServerStopTool(ServerProcesses processes, string? signal) 
         return node => node.IsBroker == roles.Contains("broker") && node.IsController == roles.Contains("controller");
     }
 
-    // These names have the same number on every processor.
+    // Only these signals are accepted by name, because their numbers are the same on every CPU architecture.
     private int SignalNumber() => signal?.ToUpperInvariant().Replace("SIG", "", StringComparison.Ordinal) switch
     {
         null or "" or "TERM" => 15,

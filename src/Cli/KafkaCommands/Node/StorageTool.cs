@@ -69,7 +69,8 @@ internal sealed class StorageTool : KafkaCommand
         return Task.CompletedTask;
     }
 
-    // Kafka's line also has the SCRAM keys, which do not belong in a log.
+    // Kafka's tool also prints the SCRAM credentials in this line. They are left out here, because the output can end
+    // up in a log.
     private static string Summary(StorageFormat format, MetadataVersion release)
     {
         string records = format.Bootstrap.Select(one => one.Record).OfType<FeatureLevelRecord>()
@@ -155,7 +156,8 @@ internal sealed class StorageTool : KafkaCommand
         format.Check(config);
         if (clusterId.Length == 0 || clusterId != clusterId.Trim())
         {
-            // Kafka takes such an id. It mostly comes from an unset variable or a Windows line end.
+            // Kafka accepts such an id, so this is only a warning. It mostly comes from an unset variable or a Windows
+            // line end.
             Warn("Warning: the cluster id is empty, or starts or ends with white space.");
         }
 

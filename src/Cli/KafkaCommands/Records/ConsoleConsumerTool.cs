@@ -9,7 +9,8 @@ namespace KRaftSharp.Cli.KafkaCommands;
 /// <summary><c>kafka-console-consumer</c>.</summary>
 internal sealed class ConsoleConsumerTool : ConsoleReader
 {
-    // A slow join must not make --timeout-ms report a topic as empty.
+    // While the consumer waits for its partitions, --timeout-ms does not run for up to this time. Otherwise a slow join
+    // of the group would make a topic look empty.
     private const int JoinGraceMs = 5000;
 
     public override string Syntax => $"""

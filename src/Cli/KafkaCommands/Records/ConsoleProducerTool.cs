@@ -98,7 +98,8 @@ internal sealed class ConsoleProducerTool : KafkaCommand
             properties[key] = $"{Args.Number<long>(option)}";
         }
 
-        // Kafka's tool gives up after 3. This one starts so fast that a new topic may not have its leader by then.
+        // Kafka's tool gives up after 3 retries. This tool starts so fast that a new topic may not have its leader
+        // after so few.
         properties.TryAdd("retries", "10");
         if (Args["request-required-acks"] is { } acks)
         {

@@ -132,7 +132,7 @@ internal abstract class ConsoleReader : KafkaCommand
         }
     }
 
-    // Kafka's consumers create a missing topic; ours do not.
+    // Kafka's consumers have the broker create a missing topic. Our consumers do not, so the tool asks for it here.
     private async Task AutoCreateAsync(Dictionary<string, string> client)
     {
         const string Key = "allow.auto.create.topics";

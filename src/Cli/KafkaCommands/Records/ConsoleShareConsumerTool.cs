@@ -38,7 +38,8 @@ internal sealed class ConsoleShareConsumerTool : ConsoleReader
         while (Remaining > 0)
         {
             IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(PollTime, Stopping);
-            // Closing releases the records after the limit, as in Kafka's tool.
+            // Records beyond --max-messages get no acknowledgement. The consumer releases them when it closes, as in
+            // Kafka's tool.
             AcknowledgeType[] results = [.. records.TakeWhile(_ => Remaining > 0).Select(
                 record => Append(new PrintedRecord(record), record.TimestampType) ? type : AcknowledgeType.Reject)];
             Flush();

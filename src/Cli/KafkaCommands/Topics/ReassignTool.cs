@@ -233,7 +233,8 @@ internal sealed class ReassignTool : KafkaCommand
         FailIf(errors != "", $"{failure}:\n{errors}");
     }
 
-    // A broker rejects the move until it has created the replica.
+    // A broker rejects a move between its log directories until it has created the replica, so this retries until
+    // --timeout.
     private async Task MoveAsync(Dictionary<TopicPartitionReplica, string> pending)
     {
         Stopwatch waited = Stopwatch.StartNew();

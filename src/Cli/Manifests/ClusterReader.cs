@@ -83,7 +83,7 @@ internal sealed class ClusterReader(KafkaAdmin admin, CancellationToken cancella
     private static TopicEntry EntryOf(
         TopicView topic, IReadOnlyList<ConfigEntry> configs, Dictionary<TopicPartition, Reassignment> moves)
     {
-        // A partition that moves has its old and its new replicas.
+        // During a reassignment, a partition lists both its old and its new replicas. Count only those that will stay.
         IEnumerable<int> factors = topic.Partitions.Select(one =>
             moves.TryGetValue(new(topic.Name, one.Index), out Reassignment? move)
                 ? move.Replicas.Count - move.Removing.Count

@@ -10,7 +10,8 @@ namespace KRaftSharp.Cli.Manifests;
 /// <summary>Compares a file with a cluster.</summary>
 internal static class Differences
 {
-    /// <param name="copies">The topics whose configs a mirror sets. Those that the file lacks stay.</param>
+    /// <param name="copies">The topics that a mirror copies. The mirror sets their configs, so a config that the file
+    /// lacks is not deleted.</param>
     public static List<Step> Between(Manifest file, Manifest cluster, IReadOnlySet<string>? copies = null)
     {
         var topics = (cluster.Topics?.Entries ?? []).ToDictionary(topic => topic.Name);

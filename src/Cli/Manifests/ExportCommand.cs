@@ -28,7 +28,8 @@ internal static class ExportCommand
 
             context.Screen.PrintDocument(ManifestWriter.Write(manifest).TrimEnd('\n'));
 
-            // An unread section is left out. As an empty one, it would make apply remove everything.
+            // A section that is not read is left out of the file. If it were written as an empty section, apply would
+            // remove all ACLs or quotas.
             async Task<Section<T>?> ReadAsync<T>(string section, Func<Task<Section<T>>> read)
             {
                 try

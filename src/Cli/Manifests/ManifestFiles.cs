@@ -40,7 +40,7 @@ internal static class ManifestFiles
             $"the directory {path} has no .yaml, .yml or .json file"
             + (isRecursive ? "" : "; -R reads its subdirectories"));
 
-        // The ACLs and quotas of a file that is not read would be removed.
+        // Warn of skipped directories, because apply can remove the ACLs and quotas that only their files list.
         foreach (string folder in isRecursive ? [] : Visible(Directory.GetDirectories(path)))
         {
             context.Warn($"warning: skipped the directory {folder}; -R reads it too");
@@ -49,7 +49,7 @@ internal static class ManifestFiles
         return files;
     }
 
-    // A link to a folder can lead in a circle.
+    // Links to directories are rejected, because they can lead in a circle.
     private static IEnumerable<string> FilesIn(string folder, bool isRecursive) =>
     [
         .. Visible(Directory.GetFiles(folder))
@@ -60,7 +60,7 @@ internal static class ManifestFiles
                 : throw new ArgumentException($"{inner} is a link to a directory; name it with a -f of its own")),
     ];
 
-    // Git, editors and Kubernetes keep their own files under such names.
+    // Skips names that start with a dot. Git, editors and Kubernetes keep their own files under such names.
     private static IEnumerable<string> Visible(string[] paths) =>
         paths.Where(path => !Path.GetFileName(path).StartsWith('.')).Order(StringComparer.Ordinal);
 
@@ -74,7 +74,7 @@ internal static class ManifestFiles
         using MemoryStream bytes = new();
         byte[] chunk = new byte[64 * 1024];
 
-        // A read from a terminal does not end when it is cancelled.
+        // A read from a terminal does not end when it is cancelled, so only the wait for it is cancelled.
         while (await context.Configuration.InputStream.ReadAsync(chunk, cancellation).AsTask().WaitAsync(cancellation)
             is > 0 and int read)
         {

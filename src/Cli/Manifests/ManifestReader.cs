@@ -121,7 +121,8 @@ internal static class ManifestReader
 
         QuotaEntity entity = new(isEntity[true].Select(pair => KeyValuePair.Create(pair.Key, NameOf(pair.Value))));
 
-        // An unknown key gives its value no unit. PlanEffects.OfKeys rejects it.
+        // The key decides which units its value may have, so the value of an unknown key is not parsed.
+        // PlanEffects.OfKeys rejects that key later.
         return isEntity[false].Select(limit => new QuotaEntry(
             entity, limit.Key,
             QuotaEffects.OfKey(entity, limit.Key) is null
@@ -130,7 +131,8 @@ internal static class ManifestReader
             limit.Value.Place));
     }
 
-    // The form {name: default} is for a client that really has this name.
+    // The plain word "default" means the default entity, for which this returns null. The form {name: default} is for a
+    // user or client that really has this name.
     private static string? NameOf(YamlValue entity)
     {
         if (!entity.IsMap)

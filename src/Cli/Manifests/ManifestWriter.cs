@@ -23,7 +23,8 @@ internal sealed partial class ManifestWriter
         return text.ToString();
     }
 
-    // Other programs would read a name such as 007 or no as a number or a flag.
+    // The names that need no quotes. Without quotes, other YAML readers would take a name such as 007 for a number, and
+    // the name "no" for a boolean.
     [GeneratedRegex(@"^(?!(null|true|false|yes|no|on|off|y|n)\z)[a-z_][a-z0-9_.:,=-]*\z", RegexOptions.IgnoreCase)]
     private static partial Regex PlainName();
 

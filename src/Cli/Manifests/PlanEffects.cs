@@ -8,8 +8,11 @@ using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Cli.Manifests;
 
-/// <summary>The effects of a plan. Beyond the rules of the single commands, what a file merely leaves out must not
-/// delete records or end a topic's protection.</summary>
+/// <summary>
+/// Works out the warnings about the plan of <c>apply</c>. It uses the same rules as the commands for single changes,
+/// and adds one: if the file merely leaves out a config, and that deletes records or ends a topic's deletion protection
+/// or schema validation, even a script must consent.
+/// </summary>
 internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts node, CancellationToken cancellation)
 {
     /// <summary>Returns the mistakes that show without a cluster.</summary>
@@ -17,7 +20,10 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
         $"{quota.Place}: quota '{quota.Entity}'",
         QuotaEffects.OfKey(quota.Entity, quota.Key) is { } mistake ? [mistake] : []));
 
-    /// <summary>Returns the effects that last while the cluster matches the file.</summary>
+    /// <summary>
+    /// Returns the warnings about the file's ACLs and quotas themselves. They apply in every run, also if nothing has
+    /// to change.
+    /// </summary>
     public IEnumerable<Effect> OfFile() =>
     [
         .. (file.Acls?.Entries ?? []).SelectMany(

@@ -7,8 +7,8 @@ namespace KRaftSharp.Cli.Manifests;
 /// <summary>Sends the steps of <c>apply</c>'s plan to a cluster, which executes them, or only validates them.</summary>
 internal sealed class StepSender(KafkaAdmin admin, List<Step> steps, bool validateOnly, CancellationToken cancellation)
 {
-    // A controller writes at most 10,000 records for a request. This is half of that, because a batch can exceed it by
-    // the records of its first step.
+    // A controller writes at most 10,000 metadata records for one request. The steps are sent in batches of half that
+    // size, because a batch can exceed its size by the records of its first step.
     private const int MaxRecords = 5000;
     private const int AssumedPartitions = 100;
 
@@ -25,7 +25,8 @@ internal sealed class StepSender(KafkaAdmin admin, List<Step> steps, bool valida
 
         await SendTopicsAsync();
 
-        // One key at a time, so that a refusal belongs to one line.
+        // Send one quota key at a time. The broker gives one result for each entity, so only then does an error belong
+        // to one line of the file.
         foreach (var sameKey in steps.OfType<Step.AlterQuota>().GroupBy(step => step.Key))
         {
             await SendAsync(sameKey, step => step.Entity, batch => admin.Quotas.AlterAsync(
@@ -79,7 +80,7 @@ internal sealed class StepSender(KafkaAdmin admin, List<Step> steps, bool valida
             batch => admin.Acls.DeleteAsync(batch.Select(step => AclFilter.Of(step.Acl)), cancellation));
     }
 
-    // The requests for ACLs have no dry run.
+    // The requests for ACLs have no validate-only mode, so only check that the user may alter the cluster.
     private async Task CheckAclsAsync()
     {
         if (steps.Find(step => step is Step.AddAcl or Step.RemoveAcl) is not { } first)

@@ -35,7 +35,8 @@ internal sealed class YamlTree
         }
         catch (YamlException error)
         {
-            // The scanner's error for a tab has the position of the key above it.
+            // For a syntax error, use the scanner's current position. The error for a tab has only the position of the
+            // key above the tab.
             Mark end = error is SyntaxErrorException ? tree._scanner.CurrentPosition : error.End;
             string since = error.Start.Line < end.Line ? $" between line {error.Start.Line} and here" : "";
             throw tree.Error(end, $"invalid YAML{since}: {error.Message}");

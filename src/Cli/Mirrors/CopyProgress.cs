@@ -3,16 +3,20 @@ using KRaftSharp.Mirror.Commands;
 
 namespace KRaftSharp.Cli.Mirrors;
 
-/// <summary>Estimates from a series of states when a copy catches up. It uses the fall of the lag, so the source's
-/// producers count too.</summary>
+/// <summary>
+/// Estimates from a series of status reports when a mirror will have caught up. It uses the rate at which the lag
+/// falls, so it allows for the records that producers still write to the source.
+/// </summary>
 internal sealed class CopyProgress
 {
     private const int MaxSamples = 15;
 
-    // Under load the lag is seldom 0. The copy has caught up if it was complete a moment ago.
+    // Under load the lag is seldom 0. So a topic also counts as caught up if its copy was complete less than this time
+    // ago.
     private const long CaughtUpMs = 1000;
 
-    // New topics and group offsets arrive within this time, so their absence means nothing before it.
+    // A mirror needs up to this time to copy new topics and group offsets. Its errors can be only about those, so they
+    // do not end the watch before this time is over.
     private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(10);
 
     private readonly Queue<(TimeSpan Time, long Lag)> _samples = [];

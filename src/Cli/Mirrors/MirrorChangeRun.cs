@@ -40,7 +40,8 @@ internal sealed class MirrorChangeRun(ToolContext context)
         });
     }
 
-    // The output for programs is one document at the end, so their early plan goes to standard error.
+    // JSON and TSV output is one document at the end. In those formats, the plan that precedes the change goes to
+    // standard error.
     private void PrintPlan(ChangedMirror change, bool isEarly)
     {
         Action<string> print = isEarly && !IsText ? context.Warn : context.Screen.PrintNote;
@@ -48,7 +49,8 @@ internal sealed class MirrorChangeRun(ToolContext context)
             .ForEach(print);
         change.Warnings.FindAll(_printed.Add).ForEach(warning => context.Warn($"warning: {warning}"));
 
-        // The free space differs from one moment to the next.
+        // The item about the cluster is printed only once. It names the free space, which changes all the time, so it
+        // would always look new.
         bool IsNew(PlanItem item) => _printed.Add(item.Kind == PlanKinds.Cluster ? item.Kind : $"{item}");
     }
 

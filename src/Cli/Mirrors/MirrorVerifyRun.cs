@@ -32,7 +32,10 @@ internal sealed class MirrorVerifyRun(ToolContext context, string mirror, string
         static Cell NumberOf(long value) => value < 0 ? Cell.None : value;
     }
 
-    /// <summary>Compares before a promotion, whose output stays the same.</summary>
+    /// <summary>
+    /// Compares the copy with its source before a promotion. The findings go to standard error, so that the promotion's
+    /// standard output is the same as without the comparison.
+    /// </summary>
     /// <exception cref="ToolException">The copy is not known to be equal, and the user has not accepted that.
     /// </exception>
     public async Task RequireEqualAsync(bool acceptsLoss, CancellationToken cancellation)

@@ -19,7 +19,8 @@ internal sealed class ListTable(Report report, int width, Func<Tone, Style> styl
         List<int> kept = [.. Enumerable.Range(0, widths.Length)];
         int[] expendable = [.. report.Expendable!.SelectMany(name => kept.Where(i => report.Columns[i] == name))];
 
-        // A name that fits in no case must not cost the other rows their columns.
+        // Size the first column for the names that can fit at all. A longer name gets a line of its own, and must not
+        // cause columns to be dropped from the other rows.
         int room = width - AlignedLines.WidthOf(kept.Except(expendable), widths) + widths[0];
         int[] fitting = [.. report.Rows.Select(row => row[0].Text.Width()).Where(length => length <= room)];
         needed[0] = widths[0] = Math.Max(fitting.DefaultIfEmpty().Max(), report.Columns[0].Length);
@@ -35,7 +36,7 @@ internal sealed class ListTable(Report report, int width, Func<Tone, Style> styl
             widths[shortened.MinBy(i => widths[i])]++;
         }
 
-        // The room that is left keeps titles in one line.
+        // Use the width that is left to widen columns whose titles would otherwise be wrapped.
         kept.ForEach(i => widths[i] += Math.Max(0, Math.Min(report.Columns[i].Length - widths[i], Spare())));
         AlignedLines lines = new(report, kept, widths);
         lines.AddTitles();
@@ -75,7 +76,8 @@ internal sealed class ListTable(Report report, int width, Func<Tone, Style> styl
             return TextWidth.Start(cell.Text, room - Cut.Length) + Cut;
         }
 
-        // Long names tend to differ at their end.
+        // A list of names shows its first name and the number of the others. Cut that name at its start, because long
+        // names tend to differ at their end.
         string first = VisibleText.Line(names[0]) + (names.Count > 1 ? $" +{names.Count - 1}" : "");
         return first.Width() <= room ? first : Cut + TextWidth.End(first, room - Cut.Length);
     }

@@ -18,13 +18,17 @@ internal sealed class Page(string kind, Cell name)
 
     public IEnumerable<KeyValuePair<string, string?>> Pairs => _pairs.SelectMany(pairs => pairs.Pairs);
 
-    /// <summary>The start of the summary line, where the kind and the name are meant only for programs.</summary>
+    /// <summary>
+    /// Replaces the kind and the name at the start of the summary line, if those are meant only for programs.
+    /// </summary>
     public string? Title { get; init; }
 
     /// <summary>The facts that a terminal leaves out if they are empty.</summary>
     public string[] Optional { get; init; } = [];
 
-    /// <summary>The fact that is a phrase, and so gets a line of its own on a terminal.</summary>
+    /// <summary>
+    /// The name of a fact whose value is a phrase, and which therefore gets a line of its own on a terminal.
+    /// </summary>
     public string? Verdict { get; init; }
 
     /// <summary>All facts in one line.</summary>

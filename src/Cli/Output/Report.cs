@@ -21,13 +21,21 @@ internal sealed class Report(params string[] columns)
     /// </summary>
     public string[] Heading { get; init; } = [];
 
-    /// <summary>The lines that a terminal shows in a page instead, for rows with sentences that fit no table.</summary>
+    /// <summary>
+    /// If set, a terminal shows these lines in a page in place of the table. They are for rows with sentences, which
+    /// fit no table.
+    /// </summary>
     public IReadOnlyList<string>? Prose { get; init; }
 
-    /// <summary>Its heading in a page on a terminal, where its name in JSON is no word.</summary>
+    /// <summary>
+    /// The heading of this table in a page on a terminal. Without it, the table's JSON name is used, which can be unfit
+    /// for people, as <c>memberStates</c> is.
+    /// </summary>
     public string? Title { get; init; }
 
-    /// <summary>Makes it a <see cref="ListTable"/> on a terminal, which drops these columns in turn until it fits.
+    /// <summary>
+    /// If set, a terminal shows the report as a <see cref="ListTable"/>, which drops these columns in turn until it
+    /// fits.
     /// </summary>
     public string[]? Expendable { get; init; }
 

@@ -14,7 +14,9 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
 
     public bool IsTerminal => configuration.IsOutputTerminal;
 
-    /// <summary>True for text on a terminal. Scripts read all other output, so its rows and columns must stay.
+    /// <summary>
+    /// True for text on a terminal. Scripts read all other output, so the rows and columns of that output must not
+    /// change between releases.
     /// </summary>
     public bool IsForPerson => IsTerminal && format == OutputFormat.Text;
 
@@ -86,7 +88,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         }
     }
 
-    /// <summary>Prints a document of the admin endpoint, with its own names.</summary>
+    /// <summary>Prints a JSON document from a node, and keeps the names of its fields as they are.</summary>
     public void Show(JsonElement document) => WriteJson(document.WriteTo);
 
     public void Show(ChangeReport changes)
@@ -222,7 +224,8 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
         });
     }
 
-    // A narrower table would break its cells within words and numbers.
+    // Returns the width that a table with borders needs. In less width, the library would break cells within words and
+    // numbers.
     private static int WidthOf(IEnumerable<string> columns, Report report) => 1 + columns.Select(
         (column, i) => 3 + Math.Max(
             column.Split('\n').Max(word => word.Width()), report.Rows.Max(row => row[i].Text.Width()))).Sum();

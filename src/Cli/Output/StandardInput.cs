@@ -17,8 +17,11 @@ internal static partial class StandardInput
         ? Console.OpenStandardInput()
         : Stream.Null;
 
-    /// <summary>Opens a redirected input again. On Unix, the reads of a file stream leave the descriptor's position
-    /// alone.</summary>
+    /// <summary>
+    /// Opens a redirected input a second time, to read it without consuming it. That works on Unix, where the reads of
+    /// a file stream do not move the descriptor's position. Returns null on Windows, and if the input is not
+    /// redirected.
+    /// </summary>
     public static Stream? Peek() => OperatingSystem.IsWindows() || !IsInherited || !Console.IsInputRedirected
         ? null
         : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);

@@ -15,7 +15,9 @@ internal static partial class WindowsConsole
     private const int PipeInformation = 24; // FILE_PIPE_LOCAL_INFORMATION: ten numbers, of which the ninth is the state
     private const int PipeClosing = 4;
 
-    /// <summary>False for an old console, which would print them.</summary>
+    /// <summary>
+    /// False for an old Windows console, which would print escape codes as text instead of obeying them.
+    /// </summary>
     public static bool ShowsEscapeCodes =>
         !OperatingSystem.IsWindows() || (HasEscapeCodes(Output) && HasEscapeCodes(Error));
 

@@ -71,8 +71,10 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
         return 0;
     }
 
-    /// <summary>Returns the damage that is left when the brokers have finished, one after the other, and a line for
-    /// each range that one has given up.</summary>
+    /// <summary>
+    /// Asks one broker after the other, and waits until each has finished. Returns the corrupt ranges that are left,
+    /// and a line for each range of offsets that a broker has given up.
+    /// </summary>
     private static async Task<(List<Finding> Left, List<string> Losses)> AskAsync(
         KafkaAdmin admin, ILookup<(string Topic, int Broker), int> replicas, bool executes,
         CancellationToken cancellation)

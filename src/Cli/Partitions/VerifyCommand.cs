@@ -104,7 +104,8 @@ internal sealed class VerifyCommand(ClusterOptions options)
     private static async Task AskAsync(
         ToolContext context, BrokerVerification broker, double bytesPerSecond, CancellationToken cancellation)
     {
-        // A client of its own, because one that has waited in vain for a broker no longer waits for the others.
+        // Each broker gets an admin client of its own, because a client that has waited in vain for one broker no
+        // longer waits for the others.
         await using KafkaAdmin admin = context.Admin(warns: false);
         long startedAt = Stopwatch.GetTimestamp();
         await broker.RunAsync(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))), async request =>
@@ -118,7 +119,10 @@ internal sealed class VerifyCommand(ClusterOptions options)
         });
     }
 
-    /// <summary>Gives each finding its broker. A replica with another finding needs none for its comparison.</summary>
+    /// <summary>
+    /// Merges the findings of all brokers, and sets the broker of each. If a replica is corrupt or was not verified,
+    /// the finding that it was not compared is left out.
+    /// </summary>
     private static Finding[] Merge(BrokerVerification[] brokers) =>
     [
         .. from broker in brokers
@@ -170,7 +174,7 @@ internal sealed class VerifyCommand(ClusterOptions options)
                     : "remove the cause that the list names, and run the command again");
         }
 
-        // A comparison reads some records again.
+        // Cap the bytes at the total, because the comparison of replicas reads some records a second time.
         long bytes = brokers.Sum(one => Math.Min(one.Progress.DoneBytes, one.Progress.TotalBytes));
         context.Warn($"verified {replicas} ({Amounts.Bytes(bytes)}): "
             + (brokers.Length > 0 ? $"all {what} are intact" : "there is no topic that you may describe"));

@@ -315,7 +315,8 @@ internal sealed class ConsumeCommand
                 + $"starts at the end, which in '{first}' is {ends[first]}");
         }
 
-        // Any offset outside the log is reset to its start, which is right only for those before it.
+        // Clamp the offset to the end of the log. The consumer resets any offset outside the log to the log's start,
+        // which would be wrong for an offset beyond the end.
         partitions.ForEach(partition => consumer.Seek(
             partition, Math.Clamp(number >= 0 ? number : ends[partition] + number, 0, ends[partition])));
     }

@@ -31,8 +31,10 @@ internal sealed class CsvColumns
     /// <summary>The cells of the header row.</summary>
     public List<string> Header { get; }
 
-    /// <summary>Returns the cells of a row with their names. Spreadsheets pad a table with empty columns, so an empty
-    /// cell needs a name in the header to count.</summary>
+    /// <summary>
+    /// Returns the cells of a row with the names of their columns. An empty cell is left out if its column has no name
+    /// in the header, because spreadsheets pad a table with empty columns.
+    /// </summary>
     public IEnumerable<(string Name, string Cell)> Label(List<string> cells)
     {
         for (int i = 0; i < Math.Min(cells.Count, Header.Count); i++)

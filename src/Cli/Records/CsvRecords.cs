@@ -147,7 +147,9 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
             throw Ambiguous(first.Delimiter, second.Delimiter);
         }
 
-        // A title is narrower than its table. With one column, only the number of rows tells them apart.
+        // Rows above the header are skipped as titles, and a title has fewer filled cells than its table. If an earlier
+        // row is as wide as this one, that row may be the real header, so fail. In a table with one column the widths
+        // are always equal, so there one row above the header is accepted.
         if ((Filled(names) > 1 || _titles.Count > 1)
             && _titles.Exists(title => Filled(CsvRow.Split(title, readings[0].Delimiter)) >= Filled(names)))
         {
@@ -160,7 +162,8 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
             warn($"skipped {Amounts.Of(_titles.Count, "row")} above the header in line {Line}");
         }
 
-        // Names and numbers often contain commas, so their majority in the header proves nothing.
+        // Names and numbers often contain commas, so the comma may be the wrong delimiter even if it splits the header
+        // into the most cells. Keep the other candidates (rivals), and test them against the first row of data.
         _rivals = readings[0].Delimiter == ',' ? [.. readings.Skip(1).Where(one => one.Names.Count > 1)] : [];
         (_columns, _key) = (new(names, warn), KeyOf(names));
         _isPadded = CsvRow.Split(row, readings[0].Delimiter) is [_, _, ..] raw
@@ -176,7 +179,8 @@ internal sealed class CsvRecords(CsvLayout layout, Action<string> warn)
     {
         List<string> names = columns.Header;
 
-        // A header of one cell can be a title. A row with any delimiter shows that.
+        // A header with one cell shows no delimiter, and may really be a title. So split the row at whichever delimiter
+        // it contains, and let Check reject the cells that have no column.
         char delimiter = _delimiter ?? Delimiters.MaxBy(one => CsvRow.Split(row, one)?.Count);
         List<string> cells = CsvRow.Split(row, delimiter) ?? throw Malformed();
         cells = _isPadded ? cells.ConvertAll(cell => cell.Trim(' ')) : cells;

@@ -8,7 +8,8 @@ internal sealed class DeliveryWatch(ToolContext context, KafkaProducer producer,
 {
     private const int SilentSeconds = 5;
 
-    // The process ends two seconds after Ctrl+C.
+    // How long the producer may still wait for acknowledgements after Ctrl+C. The process ends two seconds after that
+    // signal.
     private static readonly TimeSpan LastWait = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Runs the sending. After a failure, it also closes the producer.</summary>

@@ -94,7 +94,7 @@ internal sealed class InputRecords(
         using MemoryStream all = new();
         byte[] chunk = new byte[64 * 1024];
 
-        // A read from a terminal or a pipe does not end when it is cancelled.
+        // A read from a terminal or a pipe does not end when it is cancelled, so only the wait for it is cancelled.
         while (await Task.Run(() => input.Read(chunk), cancellation).WaitAsync(cancellation) is > 0 and var read)
         {
             await all.WriteAsync(chunk.AsMemory(0, read), cancellation);

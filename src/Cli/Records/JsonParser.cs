@@ -9,8 +9,9 @@ namespace KRaftSharp.Cli.Records;
 /// <summary>Reads a record from the JSON of <see cref="JsonRecordFormat"/> or of <c>kcat -J</c>.</summary>
 /// <remarks>Any other shape is an error: an unknown field would be lost, and a missing value would become a tombstone.
 /// A key or value that is not a string is sent as its JSON text.</remarks>
-/// <param name="shown">Restores the decoded parts of a line. Null sends them as they are shown.</param>
-/// <param name="warn">Receives a warning once.</param>
+/// <param name="shown">Turns a key or value that was decoded to JSON back into its stored format. With null, it is sent
+/// as that JSON.</param>
+/// <param name="warn">Receives one warning, for the first record whose timestamp is -1.</param>
 internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? warn = null) : RecordParser
 {
     private const string Shape = "a record is an object such as {\"key\": \"a\", \"value\": \"b\"}; "
@@ -64,7 +65,10 @@ internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? war
                 isCopy: !fields.TryGetValue("topic", out JsonProperty origin) || $"{origin.Value}" != record.Topic)
             : record;
 
-    /// <summary>Returns the fields of a record or a header by their meaning.</summary>
+    /// <summary>
+    /// Returns the fields of a record or a header, each under one name for all its spellings. For example,
+    /// <c>valueBase64</c> and kcat's <c>payload</c> are both found under <c>value</c>.
+    /// </summary>
     private static Dictionary<string, JsonProperty> ReadFields(JsonElement owner, bool isHeader)
     {
         string shape = isHeader ? "a header is an object such as {\"key\": \"a\", \"value\": \"b\"}" : Shape;

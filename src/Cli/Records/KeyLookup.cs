@@ -22,7 +22,8 @@ internal sealed record FoundKey(int Partition, byte[] Bytes, byte[] IdHeader, st
 /// partitions, Java puts <c>alice</c> into 3 and librdkafka into 5, and after partitions were added it can be in two.
 /// Nor can the bytes be computed: they begin with the id of the schema that the producer had at the time.</remarks>
 /// <param name="bytes">The key as the user gave it.</param>
-/// <param name="shown">If set, each key that a search finds by it counts too.</param>
+/// <param name="shown">If set, a stored key also matches if a search would show it as this text, for example after
+/// decoding it by its schema.</param>
 internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, ReadOnlyMemory<byte> bytes, ShownKey? shown)
 {
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(100);

@@ -38,7 +38,10 @@ internal sealed class PrintOptions(string description)
                 $"--format must be one of {string.Join(", ", Names)}, or a text such as '%k,%s\\n', not '{text}'");
     }
 
-    /// <summary>Returns the format as the printer takes it: that of a schema prints the decoded value.</summary>
+    /// <summary>
+    /// Returns the format as the printer takes it. A format that names a kind of schema, such as avro, becomes the
+    /// default format, which prints the value after it has been decoded.
+    /// </summary>
     public string LayoutOf(ToolContext context) => NameOf(context) switch
     {
         _ when context.Screen.IsJson => RecordPrinter.Json,

@@ -310,7 +310,10 @@ internal sealed class ProduceCommand
         };
     }
 
-    /// <summary>Returns false for a pipe or a device, which can be read only once.</summary>
+    /// <summary>
+    /// Checks all records before the first is sent, if the input is a file that can be read twice. Returns false
+    /// without a check for other input, such as a pipe or a device.
+    /// </summary>
     private async Task<bool> CheckFileAsync(
         ToolContext context, InputRecords records, ProducedTopic topic, KafkaProducer producer, Stream source,
         CancellationToken cancellation)

@@ -138,7 +138,8 @@ internal sealed class ProduceSchemaOptions
         };
     }
 
-    // As in a search, the key of a schema of the type string needs no quotes.
+    // If the key's schema is of the type string, the user may leave out the JSON quotes, as in a search. So a key that
+    // does not fit is tried again in quotes.
     private static ReadOnlyMemory<byte> EncodeKey(PartEncoder encode, ReadOnlyMemory<byte> text)
     {
         try

@@ -16,7 +16,8 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
 {
     private const long DefaultRetentionMs = 7 * TimeSpan.MillisecondsPerDay;
 
-    // Unix seconds of this century are a day in early 1970 if they are read as milliseconds.
+    // The start of the year 2100 in Unix seconds. A smaller timestamp would be in early 1970 as milliseconds, so the
+    // user has probably given seconds.
     private const long MaxSeconds = 4_102_444_800;
 
     // A broker learns of added partitions a moment after the command that adds them has returned.
@@ -111,8 +112,10 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
         }
     }
 
-    /// <summary>Takes the tombstones for the stored forms of one key. If one of them deletes the form with a schema,
-    /// another one for the plain text needs no warning.</summary>
+    /// <summary>
+    /// Suppresses the warning about keys without a schema if one of the tombstones has a key with a schema. The same
+    /// key is then stored in several forms, and the tombstone for its plain text is no mistake.
+    /// </summary>
     public void NoteTombstones(IEnumerable<ProducerRecord> tombstones) =>
         _hasCheckedKeys |= tombstones.Any(one => !IsPlain(one.Key, one, isKey: true));
 
@@ -140,7 +143,10 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
         }
     }
 
-    /// <summary>Names the missing right where the brokers' error points to another.</summary>
+    /// <summary>
+    /// Explains a denial for a topic that does not exist. The user then lacks the permission to create it, although the
+    /// broker's error would suggest the permission to write.
+    /// </summary>
     public void NoteDenial(KafkaException error)
     {
         if (error.Code == ErrorCode.TopicAuthorizationFailed && _isMissing)

@@ -35,7 +35,10 @@ internal sealed class RecordPrinter : IAsyncDisposable
     /// </summary>
     public Action<string>? OnSkipped { get; init; }
 
-    /// <summary>True if the format is about the stored bytes of a value, so a decoded one would be wrong.</summary>
+    /// <summary>
+    /// True if the format prints the stored bytes of a value, as hex and msgpack do. The caller must then not pass a
+    /// value that was decoded to JSON.
+    /// </summary>
     public bool NeedsStoredValue => _isMessagePack || (_text is not null && _text.HasAny("x") && !_text.HasAny("sv"));
 
     /// <returns>False if the record was skipped.</returns>

@@ -39,7 +39,8 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
 {
     private const int UnknownSubject = 40401;
 
-    // Records without a schema can start with any number of different ids.
+    // The cache needs a limit, because the first bytes of records without a schema can look like any number of
+    // different schema ids.
     private const int MaxKnown = 1000;
     private const int MaxWrongGuesses = 20;
 
@@ -138,7 +139,8 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
             return true;
         }
 
-        // A question for the topic by its name would put a denial into the audit log for most users with a login.
+        // A client that logs in lists the topics instead of asking for the registry's topic by name. Most users may not
+        // describe that topic, so the request by name would put a denial into the audit log.
         await using KafkaAdmin admin = context.SideAdmin(HttpLogin.TimeoutOf(context.Config(warns: false)));
         return context.Config(warns: false).Build(AdminOptions.FromProperties) is { UsesSasl: false, UsesTls: false }
             ? (await admin.Topics.DescribeAsync([SchemasTopic.Name], cancellation))[SchemasTopic.Name].IsOk

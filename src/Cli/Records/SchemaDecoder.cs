@@ -75,7 +75,8 @@ internal sealed class SchemaDecoder(ToolContext context, RemoteSchemas schemas)
         {
             if (error is not FormatException)
             {
-                // Each further schema would wait for the registry again.
+                // The registry has failed, so stop decoding the keys or the values. Otherwise the command would wait
+                // for the registry again for each further schema.
                 (Keys, Values) = isKey ? (Mode.None, Values) : (Keys, Mode.None);
             }
 

@@ -22,8 +22,8 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
 
     /// <summary>Returns the record with the part in its stored format.</summary>
     /// <param name="record">Has the part as the plain text of the line.</param>
-    /// <param name="shown">The field of the line: a string with JSON in it, or from the console that JSON itself.
-    /// </param>
+    /// <param name="shown">The key or value in the line. The CLI prints it as a string that contains JSON, and the
+    /// console as that JSON itself.</param>
     /// <param name="isCopy">True if the line is from another topic.</param>
     /// <exception cref="FormatException">The edit does not fit the schema, or the topic needs a missing one.
     /// </exception>

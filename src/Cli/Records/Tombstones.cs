@@ -12,7 +12,8 @@ namespace KRaftSharp.Cli.Records;
 /// <summary>Makes the records of <c>produce --tombstone</c>: one for each stored form of the key, in each partition
 /// that has it.</summary>
 /// <param name="template">Has the key as the user gave it, and the partition if one is given.</param>
-/// <param name="shown">The key as a search takes it; null if the user has given its bytes.</param>
+/// <param name="shown">The key as text, which also matches the stored keys that a search shows as this text. Null if
+/// the user has given the exact bytes.</param>
 internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, ProducerRecord template, ShownKey? shown)
 {
     private const string Hint = "with --partition or --partitioner, the tombstone is sent without reading the topic";

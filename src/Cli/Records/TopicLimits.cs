@@ -26,7 +26,10 @@ internal sealed class TopicLimits(IReadOnlyDictionary<string, string?> configs, 
 
     public bool IsCompacted { get; } = HasPolicy(configs, "compact");
 
-    /// <summary>The age of a producer's timestamp at which its record expires; null if it is unknown.</summary>
+    /// <summary>
+    /// The age at which a record expires, counted from the timestamp that the producer gives it. It is
+    /// <c>long.MaxValue</c> if that timestamp never expires the record, and null if the retention is unknown.
+    /// </summary>
     public long? RetentionMs =>
         _retentionMs is null || (_retentionMs >= 0 && _deletes && _keepsTimestamps) ? _retentionMs : long.MaxValue;
 

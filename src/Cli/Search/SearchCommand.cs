@@ -85,7 +85,8 @@ internal sealed class SearchCommand
         await using KafkaAdmin? admin = given.Length > 0 ? null : context.Admin(warns: false);
         if (admin is not null)
         {
-            // With the id, an address that leads to another cluster is rejected.
+            // Send the topic's id, so that an endpoint of another cluster rejects the search, even if it has a topic of
+            // that name.
             query += $"&topic_id={(await TopicLookup.FindAsync(admin, [topic], cancellation))[0].Id}";
         }
 

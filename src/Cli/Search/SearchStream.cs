@@ -167,7 +167,7 @@ internal sealed class SearchStream(
 
     private void PrintWarnings(JsonElement progress, ProgressLine bar)
     {
-        // A node of an older release sends none.
+        // A node of an older release does not send this field.
         if (progress.TryGetProperty("warnings", out JsonElement warnings))
         {
             foreach (string warning in warnings.EnumerateArray().Select(one => one.ToString()).Where(_warned.Add))

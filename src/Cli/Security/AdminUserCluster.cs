@@ -26,7 +26,8 @@ internal sealed class AdminUserCluster(KafkaAdmin admin, CancellationToken cance
     public Task<T> CallControllerAsync<TResponse, T>(IApiMessage request, Func<TResponse, Outcome<T>> read)
         where TResponse : class, IApiMessage => Calls.AnyAsync(request, read, cancellation);
 
-    // The admin client's own calls know no fenced broker, and retry at a dead one until the command's timeout.
+    // Sends one request directly to the broker's address. The admin client's own calls cannot reach a fenced broker,
+    // and would retry at a dead broker until the command's timeout.
     public async Task<Outcome<T>> CallBrokerAsync<TResponse, T>(
         int broker, IApiMessage request, Func<TResponse, Outcome<T>> read)
         where TResponse : class, IApiMessage

@@ -74,7 +74,8 @@ internal static class UsersCommand
             string password = await PasswordAsync(context, cancellation);
             ScramMechanism[] wanted = Mechanisms(context.Value(mechanisms));
             await using KafkaAdmin admin = context.Admin();
-            // The old password must not stay valid for the other mechanism.
+            // Without --mechanism, also change the password of each mechanism that the user already has, so that the
+            // old password does not stay valid there.
             if (context.Value(mechanisms) is not { Length: > 0 }
                 && (await admin.Users.DescribeAsync([user], cancellation))[user] is { Error: ErrorCode.None } known)
             {

@@ -10,7 +10,8 @@ namespace KRaftSharp.Cli.Server;
 /// <summary>Formats a new node at its start, as the apache/kafka image does.</summary>
 internal static class FirstStart
 {
-    // The image's default. The nodes of a cluster must agree on the id, so they cannot each draw one.
+    // The default cluster id of the apache/kafka image. The nodes of a cluster must agree on the id, so they cannot
+    // each choose a random one.
     private const string SharedClusterId = "5L6g3nShT-eMCtK--X86sw";
 
     public static bool IsSingleNode(NodeConfig config) =>

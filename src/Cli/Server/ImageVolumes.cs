@@ -4,8 +4,11 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Cli.Server;
 
-/// <summary>The folders at which users of a container image mount their data. The default of <c>log.dirs</c> differs
-/// between images, so a node that formats itself looks there first.</summary>
+/// <summary>
+/// The folders at which users of a container image mount their data. The default of <c>log.dirs</c> differs between
+/// images, so after a switch of images a node could start empty beside its old data. A node therefore looks in these
+/// folders before it formats itself.
+/// </summary>
 /// <param name="list">The value of <see cref="Variable"/>: paths separated by colons, or null outside an image.</param>
 internal sealed class ImageVolumes(IStorage storage, string? list)
 {
@@ -46,7 +49,8 @@ internal sealed class ImageVolumes(IStorage storage, string? list)
         }
     }
 
-    // Several nodes can share a volume. A file that this user cannot read may still be this node's.
+    // Several nodes can share a volume, so compare the node id. A meta.properties that cannot be read counts as this
+    // node's, because it may be.
     private bool HoldsNode(string folder, int nodeId)
     {
         try

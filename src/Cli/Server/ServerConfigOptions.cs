@@ -60,7 +60,10 @@ internal sealed class ServerConfigOptions
         return ReadForCheck(arguments, static _ => { });
     }
 
-    /// <summary>Adds all sources. After an error, the input has those before it.</summary>
+    /// <summary>
+    /// Adds the file, the environment and the overrides to the input. If one of them fails, the input keeps those that
+    /// were added before it.
+    /// </summary>
     /// <exception cref="NodeConfigException">A source cannot be read.</exception>
     public NodeInput ReadInto(NodeInput input, ParseResult arguments, Action<string> warn, bool namesRepeats = false)
     {

@@ -4,7 +4,10 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Cli;
 
-/// <summary>Compares the addresses that a command could use with those that the brokers advertise. Thread-safe.
+/// <summary>
+/// Records the addresses to which a command could and could not connect, and compares them with those that the brokers
+/// advertise. With a wrong advertised.listeners, for example, the bootstrap address responds and later requests only
+/// time out. This class names that cause. Thread-safe.
 /// </summary>
 internal sealed class AddressFindings(TimeProvider time)
 {
@@ -49,7 +52,7 @@ internal sealed class AddressFindings(TimeProvider time)
     public bool IsUnreachable(BrokerAddress address) =>
         Read(() => _contacts.GetValueOrDefault(address) is { HasResponded: false } one && FailureOf(one) is not null);
 
-    /// <summary>Returns the address behind an error, or null.</summary>
+    /// <summary>Returns the problem with an address that explains an error, or null if none is known.</summary>
     public Diagnosis? Explain(ErrorCode error) => Read(() => error switch
     {
         ErrorCode.NetworkException or ErrorCode.RequestTimedOut => FindUnreachable(onlyIfAll: false) ?? FindShared(),

@@ -55,8 +55,10 @@ internal sealed class AdminEndpoints
         }
     }
 
-    /// <summary>Returns the HTTP listeners of each broker, as soon as it responds. They are null if the broker does not
-    /// know or show the keys.</summary>
+    /// <summary>
+    /// Returns the URLs of each broker's HTTP listeners, as soon as that broker responds. The URLs are null if the
+    /// broker does not know the config keys, or does not show them to this user.
+    /// </summary>
     public static async IAsyncEnumerable<(BrokerNode Broker, ErrorCode Error, Uri[]? Urls)> ReadListenersAsync(
         KafkaAdmin admin, string[] keys, [EnumeratorCancellation] CancellationToken cancellation)
     {

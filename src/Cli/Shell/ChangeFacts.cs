@@ -33,11 +33,15 @@ internal sealed class ChangeFacts(ToolContext context, KafkaAdmin admin, Cancell
     public async Task<NodeFacts> NodeAsync(params string[] keys) =>
         await AskNodeAsync(admin, keys, cancellation) ?? new NodeFacts(OwnPrincipal());
 
-    /// <summary>Returns null for Apache Kafka and older releases.</summary>
+    /// <summary>
+    /// Asks a broker for its facts about the caller and the keys. Returns null if the broker does not tell them, as
+    /// with Apache Kafka and older releases.
+    /// </summary>
     /// <param name="keys">The broker keys that the command sets.</param>
     public static async Task<NodeFacts?> AskNodeAsync(KafkaAdmin admin, string[] keys, CancellationToken cancellation)
     {
-        // An older release takes this for a question about events, and finds none.
+        // An older release ignores FactsWithKeys, and takes the query for one about events. With this SinceMs it finds
+        // none.
         ActivityQuery query = new(SinceMs: long.MaxValue) { FactsWithKeys = keys };
         DescribeClusterRequest request = new()
         {
@@ -63,7 +67,9 @@ internal sealed class ChangeFacts(ToolContext context, KafkaAdmin admin, Cancell
     public async Task<string[]> GroupsAsync() =>
         [.. (await admin.Groups.ListAvailableAsync(cancellation: cancellation)).Select(group => group.Id)];
 
-    /// <summary>Says so if a group in which a request has found nothing does not exist.</summary>
+    /// <summary>
+    /// For a request that has found nothing in a group: warns the user if the group does not exist at all.
+    /// </summary>
     public async Task ExplainMissAsync(string group) =>
         Confirmation.Tell(context, GroupEffects.OfMiss(group, await GroupsAsync()));
 

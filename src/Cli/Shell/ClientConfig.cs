@@ -36,7 +36,10 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
         }
     }
 
-    /// <summary>Takes a key from an option, unless only the file gives it.</summary>
+    /// <summary>
+    /// Sets a key to the value of an option. The option's default is used only if <c>--command-config</c> lacks the
+    /// key.
+    /// </summary>
     public ClientConfig Bind<T>(string key, Option<T> option)
     {
         if ((arguments.GetResult(option) is { Implicit: false } || this[key] is null)

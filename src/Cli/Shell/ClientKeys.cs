@@ -8,7 +8,9 @@ namespace KRaftSharp.Cli;
 
 /// <summary>The keys that belong to producers or to consumers. One <c>--command-config</c> serves all commands, so
 /// <c>topics list</c> must not warn of its <c>acks</c>.</summary>
-/// <remarks>The keys are those that each client asks for while it reads a minimal config, so no list can fall behind.
+/// <remarks>
+/// The sets are built by letting each kind of client read a minimal config, and recording the keys that it asks for. So
+/// a new key of a client needs no entry here.
 /// </remarks>
 internal static class ClientKeys
 {

@@ -89,8 +89,10 @@ internal sealed class ClusterOptions
         return command;
     }
 
-    /// <summary>Returns the first three nodes of the local cluster, and with its default ports also a single
-    /// server.</summary>
+    /// <summary>
+    /// Returns the bootstrap servers of a command that names none. Without KRAFTSHARP_BOOTSTRAP, these are the first
+    /// three nodes of the cluster of <c>dev up</c>. With the default ports, a single server on port 9092 follows them.
+    /// </summary>
     public static string DefaultServers(Func<string, string?> environment)
     {
         if (environment(ServersVariable) is { Length: > 0 } servers)
@@ -127,8 +129,11 @@ internal sealed class ClusterOptions
 
     public bool HasTimeout(ParseResult arguments) => arguments.GetResult(_timeout) is { Implicit: false };
 
-    /// <summary>Returns the profile of a command. There is none if a source of higher rank names a cluster, which must
-    /// not get the profile's login or registry. Options rank above variables, and these above the default.</summary>
+    /// <summary>
+    /// Returns the profile of a command, or null. Options rank above environment variables, and variables above the
+    /// default profile. A profile is not used if something of higher rank names a cluster, because that cluster must
+    /// not get the profile's credentials or registry.
+    /// </summary>
     public Profile? ProfileOf(ParseResult arguments)
     {
         string? name = arguments.GetValue(_profile);
@@ -167,7 +172,8 @@ internal sealed class ClusterOptions
         properties.TryAdd("client.id", "kraftsharp-cli");
         if (!HasTimeout(arguments) && !properties.Keys.Any(key => key is ClientConfig.TimeoutKey or "max.block.ms"))
         {
-            // The default of --timeout-ms must not make the client wait for a closed port.
+            // Unless the user has chosen a timeout, fail quickly if no broker listens. Otherwise the client would retry
+            // a closed port for the whole default of --timeout-ms.
             properties.TryAdd("bootstrap.resolve.timeout.ms", "250");
         }
 

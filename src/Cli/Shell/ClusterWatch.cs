@@ -4,7 +4,11 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Cli;
 
-/// <summary>Follows the clients of a command, and keeps them with the cluster that the first one has met.</summary>
+/// <summary>
+/// Observes all clients of one command, and collects what they see of addresses, denials and quotas for the error
+/// messages. It also rejects a connection to any other cluster than the first one that responded, so that a command
+/// never changes two clusters.
+/// </summary>
 /// <param name="onFound">Receives the id and the address of that cluster, before any other request is sent.</param>
 internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action<string> warn) : IClientObserver
 {
@@ -30,7 +34,10 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
     /// <summary>True if a quota has delayed the command noticeably.</summary>
     public bool IsThrottled => Volatile.Read(ref _throttles) > 0;
 
-    /// <summary>Completes with a message when only another cluster responds.</summary>
+    /// <summary>
+    /// Completes with an error message when the command's cluster no longer responds, and another cluster does at one
+    /// of its addresses.
+    /// </summary>
     public Task<string> Replaced => _replaced.Task;
 
     public void OnConnecting(BrokerAddress address) => Addresses.OnConnecting(address);

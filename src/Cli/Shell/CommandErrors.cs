@@ -66,7 +66,10 @@ internal static class CommandErrors
         PrintCause(context, cause, hint);
     }
 
-    /// <summary>Prefers what the command's clients have seen to the hint for the error's code.</summary>
+    /// <summary>
+    /// Returns the cause and the hint to print for an error. What the command's clients have seen, such as a denial or
+    /// an unreachable address, comes before the general hint for the error's code.
+    /// </summary>
     private static (string? Cause, string? Hint) Explain(
         ToolContext context, string message, ErrorCode error, string? hint)
     {
@@ -98,7 +101,10 @@ internal static class CommandErrors
         }
     }
 
-    /// <summary>Runs the action, and stops it if another cluster takes the place of its own.</summary>
+    /// <summary>
+    /// Runs the action. Cancels it and fails if the cluster with which it began is gone, and another cluster responds
+    /// instead.
+    /// </summary>
     private static async Task<int> StayAsync(
         ToolContext context, Func<ToolContext, CancellationToken, Task<int>> action, CancellationToken cancellation)
     {

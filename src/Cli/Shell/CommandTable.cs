@@ -28,8 +28,10 @@ internal static class CommandTable
         ("This CLI", ["profiles", "completion", "help", "version"]),
     ];
 
-    /// <summary>Lines for a shell. Each belongs to the command that follows <c>kraftsharp</c>, and fits into 80
-    /// columns.</summary>
+    /// <summary>
+    /// The example command lines of the help. Each is shown for the command that follows <c>kraftsharp</c> in it, and
+    /// fits into 80 columns.
+    /// </summary>
     public static IReadOnlyList<string> Examples { get; } =
     [
         "kraftsharp dev up",
@@ -129,7 +131,9 @@ internal static class CommandTable
         "kraftsharp completion bash > ~/.kraftsharp-completion",
     ];
 
-    /// <summary>Returns the examples of a command. One with subcommands gets the first example of some of them.
+    /// <summary>
+    /// Returns the examples of a command. If a command has too many, as one with subcommands can, only the first
+    /// example of each of its first few subcommands is returned.
     /// </summary>
     /// <param name="path">Such as <c>topics create</c>; empty for the tool itself.</param>
     public static string[] ExamplesOf(string path)

@@ -15,7 +15,9 @@ internal sealed class Confirmation
         Description = "Do not ask for confirmation. A script needs this for a dangerous change",
     };
 
-    /// <summary>True if a person reads the warnings, so that they are worth further requests.</summary>
+    /// <summary>
+    /// True if a person is likely to read the warnings. Only then is it worth sending extra requests to work them out.
+    /// </summary>
     public static bool IsWatched(ToolContext context) =>
         context.Configuration.CanAsk || context.Configuration.IsErrorTerminal;
 
@@ -49,7 +51,9 @@ internal sealed class Confirmation
         ToolContext context, IEnumerable<Effect> effects, bool isDryRun, CancellationToken cancellation) =>
         ReviewAsync(context, effects, [], isDryRun, cancellation);
 
-    /// <summary>Reviews a change of topics. The consent is void if one of them is created anew during the question.
+    /// <summary>
+    /// Reviews a change of topics. It fails if one of the topics is created anew while the user is being asked, because
+    /// the user has agreed to a change of the old topic.
     /// </summary>
     public async Task<ChangeReport> ReviewAsync(
         ToolContext context, IEnumerable<Effect> effects, IEnumerable<string> topics, bool isDryRun,
@@ -108,7 +112,7 @@ internal sealed class Confirmation
         await context.Configuration.Error.WriteAsync("Continue? [y/N] ");
         using StreamReader input = new(context.Configuration.InputStream, leaveOpen: true);
 
-        // A read from a terminal does not end when it is cancelled.
+        // A read from a terminal does not end when it is cancelled, so only the wait for it is cancelled.
         string? line = await Task.Run(input.ReadLine, cancellation).WaitAsync(cancellation);
         return line?.Trim().ToLowerInvariant() is "y" or "yes";
     }

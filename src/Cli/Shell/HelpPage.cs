@@ -41,7 +41,8 @@ internal sealed class HelpPage(TextWriter output, int width)
             + DefaultOf(option.HasDefaultValue && !isFlag ? option.GetDefaultValue() : null));
     }
 
-    // A source that asks the cluster comes with a help name, and is not called.
+    // A symbol whose completions come from the cluster always has a help name (see Completions.CompleteWith). So this
+    // method is not called for it, and the help sends no request.
     private static string? ChoicesOf(Symbol symbol) =>
         symbol.GetCompletions(CompletionContext.Empty).Select(item => item.Label).ToArray() is [_, ..] choices
             ? string.Join('|', choices)

@@ -23,7 +23,7 @@ internal static class Hints
                 + "sasl.oauthbearer.* settings in --command-config";
         }
 
-        // A timeout names the error of the last attempt.
+        // The message of a timeout names the error of the last attempt, and the hint for that error helps more.
         foreach (ErrorCode cause in (ErrorCode[])[ErrorCode.NotEnoughReplicas, ErrorCode.KafkaStorageError])
         {
             if (message.Contains(ErrorCodes.KafkaName(cause), StringComparison.Ordinal))
@@ -37,7 +37,7 @@ internal static class Hints
             return "check the spelling of the host, and that this machine's DNS knows it";
         }
 
-        // Kafka has no code for a failed handshake, so it shares that of a wrong password.
+        // Kafka has no error code for a failed TLS handshake, so it has the same code as a wrong password.
         if (error == ErrorCode.SaslAuthenticationFailed && message.Contains(KnownCauses.Tls, StringComparison.Ordinal))
         {
             return "check the address, and the ssl.* settings in --command-config";

@@ -26,7 +26,10 @@ internal sealed partial class MissingRights
             new Visitor(this, client, request), (request as IOwnedRequest)?.Owner ?? default);
     }
 
-    /// <summary>Names the right behind an error, where the command knows better than the denied request.</summary>
+    /// <summary>
+    /// Records the permission whose lack has caused an error. A command also calls this if it knows the missing
+    /// permission better than the denied request shows it.
+    /// </summary>
     public void Note(ErrorCode error, AclOperation operation, AclResourceType type, string? name) =>
         _denied[(error, name)] = (new Right(operation, type, name), Interlocked.Increment(ref _order));
 
@@ -62,7 +65,8 @@ internal sealed partial class MissingRights
             ? "only the broker knows the NAME of this user, which 'kraftsharp events' shows with the denial; "
             : "";
 
-        // A denial looks the same with a DENY rule, against which one more ACL would not help.
+        // The broker sends the same error if a DENY rule matches. One more ACL would not help then, so the hint names
+        // that case too.
         return new(
             $"{user ?? "this user"} lacks {JsonNamingPolicy.SnakeCaseUpper.ConvertName($"{operation}")} on {resource}",
             lookup
@@ -71,7 +75,8 @@ internal sealed partial class MissingRights
             + $"--operation {JsonNamingPolicy.KebabCaseLower.ConvertName($"{operation}")} {option}");
     }
 
-    // Of several denied resources, a message names its own. The longest name wins, because it can contain another.
+    // Rates how well the name of a denied resource fits an error message, to choose among several denials. The longest
+    // name that the message contains wins, because one name can be a part of another.
     private static int Fit(string? name, string message) => name switch
     {
         null => -1,
@@ -87,8 +92,10 @@ internal sealed partial class MissingRights
         _ => null,
     };
 
-    /// <summary>Returns null if only the broker knows the name, as for a token. A broker can also map the
-    /// subject of a certificate or a Kerberos principal by its own rules, or not ask for the certificate.</summary>
+    /// <summary>
+    /// Returns the principal of the client, or null if only the broker knows it, as for a token. That includes a
+    /// certificate and a Kerberos principal: the broker can map them by its own rules, or not ask for the certificate.
+    /// </summary>
     private static string? UserOf(ClientOptions? client) => client switch
     {
         null => null,
@@ -120,7 +127,7 @@ internal sealed partial class MissingRights
     {
         public void Visit(in ResultPlace place, ErrorCode errorCode, string? message)
         {
-            // Fetch and Produce name a topic only by its id.
+            // Fetch and Produce name a topic only by its id, so remember the names from the Metadata responses.
             if (request.Key == ApiKey.Metadata && place is { Topic: [_, ..] topic, TopicId.IsZero: false })
             {
                 rights._topics.TryAdd(place.TopicId, topic);
@@ -129,7 +136,8 @@ internal sealed partial class MissingRights
 
             if (errorCode == ErrorCode.ClusterAuthorizationFailed && client is ProducerOptions)
             {
-                // A producer gets its id only with WRITE on some topic (KIP-679), and the broker names the cluster.
+                // A producer needs WRITE on some topic to get its producer id (KIP-679). Without it, the broker reports
+                // a denial on the cluster, but the permission to add is WRITE on the topic.
                 rights.Note(errorCode, AclOperation.Write, AclResourceType.Topic, rights._producedTopic);
             }
             else if (TypeOf(errorCode) is { } type && NeededOperations.Of(client, request, type) is { } operation)

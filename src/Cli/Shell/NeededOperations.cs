@@ -5,13 +5,17 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli;
 
-/// <summary>The operations that Kafka's requests need. A denial names only the type of the resource.</summary>
+/// <summary>
+/// The ACL operation that each of Kafka's requests needs. The tool needs this table to name a missing permission,
+/// because a broker's error names only the type of the resource.
+/// </summary>
 internal static class NeededOperations
 {
     /// <summary>Returns the operation that a denied request lacks, or null if the tool never sends it.</summary>
     public static AclOperation? Of(ClientOptions client, IApiMessage request, AclResourceType denied)
     {
-        // The lookups of a producer or consumer need only DESCRIBE, which comes with the right that it needs next.
+        // For a producer or consumer, name WRITE or READ even if the denied request was a lookup that needs only
+        // DESCRIBE. The client needs that operation next, and it includes DESCRIBE.
         if (client is not AdminOptions)
         {
             return client is ProducerOptions && denied != AclResourceType.Group
@@ -25,8 +29,10 @@ internal static class NeededOperations
             : Of(request.Key, denied);
     }
 
-    /// <summary>Returns the operation that a command needs after a lookup, or DESCRIBE if the lookup is all. Each
-    /// includes DESCRIBE, so that one ACL is enough.</summary>
+    /// <summary>
+    /// Returns the operation to recommend if a command's first lookup was denied: the one that the command needs next,
+    /// or DESCRIBE if it only looks. Each of these operations includes DESCRIBE, so one ACL is enough.
+    /// </summary>
     /// <param name="command">Such as <c>groups delete</c>.</param>
     public static AclOperation AfterLookup(string command, AclResourceType denied) => (command, denied) switch
     {

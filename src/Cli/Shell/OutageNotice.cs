@@ -35,7 +35,9 @@ internal sealed class OutageNotice
         ? "'kraftsharp cluster health' shows the state; the page Emergencies of the manual has the procedures"
         : null;
 
-    /// <summary>Looks for an outage behind the error of a producer or consumer, which do not ask by themselves.
+    /// <summary>
+    /// After a retriable error, asks the cluster whether it has no active controller. Admin clients find that out by
+    /// themselves, but producers and consumers do not.
     /// </summary>
     public async Task LookAsync(ToolContext context, ErrorCode error)
     {

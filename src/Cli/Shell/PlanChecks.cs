@@ -7,8 +7,10 @@ using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Cli;
 
-/// <summary>Fails a dry run as the brokers would fail the real one, for requests that cannot be validated. Brokers
-/// report the caller's rights (KIP-430).</summary>
+/// <summary>
+/// Makes a dry run fail where the brokers would reject the real run, for requests that have no validate-only mode. To
+/// check permissions, it asks the brokers for the caller's authorized operations (KIP-430).
+/// </summary>
 internal sealed class PlanChecks(KafkaAdmin admin, CancellationToken cancellation)
 {
     private const int NotReported = int.MinValue;

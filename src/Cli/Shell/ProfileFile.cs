@@ -36,7 +36,7 @@ internal sealed record ProfileFile(IReadOnlyList<Profile> Profiles, string? Defa
         }
         catch (JsonException error)
         {
-            // The parser's message could quote a password.
+            // Leave out the parser's message, because it could quote a password from the file.
             throw new InvalidDataException(
                 $"{path} is no valid file of profiles (line {(error.LineNumber ?? 0) + 1}); correct or delete it");
         }

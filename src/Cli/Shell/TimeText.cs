@@ -14,7 +14,9 @@ internal static partial class TimeText
 
     private const int MaxLength = 100;
 
-    /// <summary>Returns a time from 1970 on, because a negative timestamp asks a broker for an end of the log.
+    /// <summary>
+    /// Parses a time. One before 1970 becomes the start of 1970, because a broker takes a negative timestamp as a
+    /// request for a special offset, such as the start or the end of the log.
     /// </summary>
     /// <exception cref="FormatException">The text is no time, or is ambiguous.</exception>
     public static DateTimeOffset Parse(string text, DateTimeOffset now, TimeZoneInfo local)
@@ -57,7 +59,10 @@ internal static partial class TimeText
             : ms;
     }
 
-    /// <summary>Reads a day of this machine's calendar. Alone it means its start, as for journalctl.</summary>
+    /// <summary>
+    /// Reads "today" or "yesterday" in this machine's time zone, with an optional time of day. Without a time it means
+    /// the start of that day, as for journalctl. Returns null for any other text.
+    /// </summary>
     private static DateTimeOffset? ParseNamedDay(string text, DateTimeOffset now, TimeZoneInfo local)
     {
         string[] words = text.Split(' ', 2);

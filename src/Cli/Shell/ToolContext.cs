@@ -39,7 +39,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     /// <summary>The bootstrap servers in use.</summary>
     public string Servers => _properties?["bootstrap.servers"] ?? "";
 
-    /// <summary>True if those are the addresses of the local cluster.</summary>
+    /// <summary>True if the bootstrap servers are the default addresses of a cluster on this machine.</summary>
     public bool UsesLocalCluster => Servers == options.LocalServers;
 
     /// <summary>True if <c>--timeout-ms</c> is on the command line.</summary>
@@ -54,7 +54,10 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
 
     public Profile? Profile => _profile.Value;
 
-    /// <summary>Returns an environment variable with an address. A profile replaces all of them.</summary>
+    /// <summary>
+    /// Returns an environment variable that holds an address. Returns null if the command has a profile, because the
+    /// profile replaces all such variables.
+    /// </summary>
     public string? Variable(string name) => Profile is null ? options.Variable(name) : null;
 
     public bool IsGiven(Option option) => Arguments.GetResult(option) is { Implicit: false };
@@ -84,7 +87,8 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     }
 
     /// <summary>Returns the properties for a new client. The file is read once, because it can be a pipe.</summary>
-    /// <param name="warns">False for a command's second client, to which the keys of the first are unknown.</param>
+    /// <param name="warns">False to print no warnings about the config, as for a command's second client, which would
+    /// report the keys of the first client as unknown.</param>
     public ClientConfig Config(bool warns = true) => new(
         Arguments, new(_properties ??= ReadProperties()), warns ? Warn : static _ => { })
     {
@@ -92,7 +96,8 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
         Observer = Cluster,
     };
 
-    /// <param name="warns">False for a helper of a command that prints records and not the cluster's state.</param>
+    /// <param name="warns">False for a client that only assists a command, such as one that prints records. It prints
+    /// no warnings about the config, and an outage that it finds does not make the command fail.</param>
     public KafkaAdmin Admin(bool warns = true)
     {
         AdminOptions admin = Config(warns).Build(AdminOptions.FromProperties);
@@ -103,7 +108,10 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
         });
     }
 
-    /// <summary>Creates a client for a side question, with a timeout of its own. It reports no outage.</summary>
+    /// <summary>
+    /// Creates an admin client for requests beside the command's main work, such as those for a warning or an optional
+    /// column. It has a timeout of its own, and reports no outage.
+    /// </summary>
     public KafkaAdmin SideAdmin(TimeSpan timeout) =>
         KafkaAdmin.Create(Config(warns: false).Build(AdminOptions.FromProperties) with { ApiTimeout = timeout });
 
@@ -137,7 +145,7 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
         ExitCode = CommandErrors.Failed;
     }
 
-    /// <summary>Reports a list of groups or transactions that lacks a coordinator's part.</summary>
+    /// <summary>Reports that a list of groups or transactions is incomplete, if a coordinator is unavailable.</summary>
     public void ReportGap(Outcome coordinators)
     {
         if (!coordinators.IsOk)

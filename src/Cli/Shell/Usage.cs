@@ -53,7 +53,8 @@ internal static class Usage
         }
     }
 
-    // The parser takes an argument such as @15m for the name of a file with more arguments.
+    // Joins a time such as @15m to its option with an equals sign. The parser would take a separate word that starts
+    // with @ for the name of a file with more arguments.
     private static List<string> AttachTimes(IReadOnlyList<string> args)
     {
         List<string> joined = [];
@@ -101,7 +102,10 @@ internal static class Usage
             + (similar.Count > 0 ? $"; did you mean {string.Join(" or ", similar)}?" : "");
     }
 
-    /// <summary>Names the command that has an option which users look for in another.</summary>
+    /// <summary>
+    /// For an option that users often try on the wrong command, names the command that does what they want. Returns
+    /// null for any other option.
+    /// </summary>
     private static string? AdviceFor(string command, string option) => (command, option) switch
     {
         ("kraftsharp consume", "--until") =>

@@ -17,7 +17,9 @@ internal sealed class RegistryCopy(RemoteRegistry target, List<RemoteVersion> he
     private readonly Dictionary<(string, int), RemoteVersion> _byKey = here.ToDictionary(one => one.Key);
     private readonly ILookup<(string, int), RemoteVersion> _byId = here.ToLookup(one => (one.Context, one.Id));
 
-    /// <summary>The changes, without a version for those of a config.</summary>
+    /// <summary>
+    /// The changes that the copy has made, or would make in a dry run. A change of a config has no version.
+    /// </summary>
     public List<(string Subject, RemoteVersion? Version, string Change)> Changes { get; } = [];
 
     /// <exception cref="SchemaRegistryException">The target does not respond, or refuses the login.</exception>
@@ -165,7 +167,8 @@ internal sealed class RegistryCopy(RemoteRegistry target, List<RemoteVersion> he
         }
     }
 
-    // A registry stores a schema in its own spelling, so only it can compare two that differ.
+    // A registry can reformat a schema when it stores it. So if the two texts differ, ask the target to look up the
+    // source's schema, and compare the text that it finds.
     private async Task<bool> IsSameAsync(RemoteVersion version, RemoteVersion twin) =>
         (version.Content.String("schema") == twin.Content.String("schema")
             && version.References.SequenceEqual(twin.References))

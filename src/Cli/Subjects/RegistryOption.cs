@@ -27,7 +27,8 @@ internal sealed class RegistryOption
     public string? GivenUrls(ToolContext context) => context.Value(Url) ?? context.Profile?.Registry
         ?? context.Config(warns: false).ForRegistry()["url"] ?? context.Variable(ClusterOptions.RegistryVariable);
 
-    // An address in a broker's config can lead elsewhere: its port was taken, or the broker runs in a container.
+    // Checks the cluster id of each registry that the brokers' configs name. Such an address can lead to another
+    // program, if that program took the port first, or if the broker runs in a container.
     private static async Task<string> DiscoverAsync(ToolContext context, CancellationToken cancellation)
     {
         await using KafkaAdmin admin = context.Admin(warns: false);

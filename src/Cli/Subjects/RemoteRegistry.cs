@@ -34,10 +34,14 @@ internal sealed record RegistryContents(
     List<RemoteVersion> Versions, OrderedDictionary<string, JsonMap> Configs,
     OrderedDictionary<string, EffectiveRules> Rules);
 
-/// <summary>A registry as JSON, so that a copy keeps the fields that the client's types lack. It uses only the oldest
-/// routes, which other makers have too.</summary>
-/// <remarks>For one call at a time, so that a wait that the registry asks for holds back all. The calls throw
-/// <see cref="SchemaRegistryException"/>.</remarks>
+/// <summary>
+/// Reads and writes a schema registry as plain JSON, so that a copy keeps the fields that the client's types lack. It
+/// uses only the oldest routes, which the registries of other vendors have too.
+/// </summary>
+/// <remarks>
+/// Make one call at a time, so that all requests pause when the registry asks the client to wait. The calls throw
+/// <see cref="SchemaRegistryException"/>.
+/// </remarks>
 internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationToken cancellation)
 {
     public const string LevelKey = "compatibilityLevel";
@@ -46,7 +50,7 @@ internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationTo
 
     private static readonly string[] ContentFields = ["schemaType", "schema", "references", "metadata", "ruleSet"];
 
-    /// <summary>Null for no limit.</summary>
+    /// <summary>Limits the rate of requests; null for no limit.</summary>
     public RequestPace? Pace { get; init; }
 
     /// <summary>Receives each part that the registry refuses to tell, and the cause. Null makes that an error.
@@ -111,7 +115,8 @@ internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationTo
         });
         await EachAsync("the level and the mode", scopes, async scope =>
         {
-            // A registry that does not tell what a subject inherits has only these three places.
+            // If the registry does not tell the level that applies, take the nearest config: that of the subject, of
+            // its context, or of the default context.
             JsonMap? nearest = all.Configs.GetValueOrDefault(scope)
                 ?? all.Configs.GetValueOrDefault(SubjectNames.ScopeOf(scope)) ?? all.Configs.GetValueOrDefault("");
             EffectiveRules told = await RulesAsync(scope);
@@ -120,8 +125,11 @@ internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationTo
         return all;
     }
 
-    /// <summary>Returns a subject's own config, or the one that applies to a context. A context without one of its own
-    /// would show the server's default, even where the config of all contexts decides.</summary>
+    /// <summary>
+    /// Returns a subject's own config, or the config that applies to a context. For a context it asks for the inherited
+    /// config too. Otherwise a context without a config of its own would show the server's default, even where the
+    /// global config for all contexts overrides that.
+    /// </summary>
     public Task<JsonMap?> ConfigAsync(string scope) => scope == SubjectNames.Global
         ? FindOptionalAsync(PathOf("config", scope))
         : FindAsync<JsonMap>(PathOf("config", scope) + (scope == SubjectNames.ScopeOf(scope) ? Inherited : ""));
@@ -130,7 +138,8 @@ internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationTo
         (await FindOptionalAsync(PathOf("config", scope) + Inherited))?.String(LevelKey),
         (await FindOptionalAsync(PathOf("mode", scope) + Inherited))?.String("mode"));
 
-    // Each make has its own error for a route that it lacks or forbids.
+    // Returns null for any permanent error response, because each vendor's registry has its own error for a route that
+    // it lacks or forbids.
     private async Task<JsonMap?> FindOptionalAsync(string path)
     {
         try
@@ -159,7 +168,8 @@ internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationTo
         }
     }
 
-    // A registry without pages sends the same list again.
+    // Reads pages until one adds nothing new. That also ends the loop for a registry without paging, which ignores the
+    // offset and sends the same list again.
     private async Task<HashSet<string>> ListAsync(string path, bool isRequired, HashSet<string>? wanted = null)
     {
         HashSet<string> all = [];
@@ -177,7 +187,8 @@ internal sealed class RemoteRegistry(SchemaRegistryClient client, CancellationTo
 
     private async Task<List<RemoteVersion>> VersionsAsync(string subject)
     {
-        // In this order, a version that is added meanwhile does not look deleted.
+        // List all versions before the live ones. In the other order, a version that is added in between would look
+        // deleted.
         string path = $"{PathOf("subjects", subject)}/versions";
         HashSet<string> all = await ListAsync($"{path}?deleted=true", isRequired: true);
         HashSet<string> live = await ListAsync($"{path}?deleted=false", isRequired: false, wanted: all);

@@ -5,7 +5,7 @@ namespace KRaftSharp.Cli.Subjects;
 /// <param name="perSecond">The highest rate.</param>
 internal sealed class RequestPace(int perSecond, TimeProvider time)
 {
-    // A slowdown fades by half in about 70 requests.
+    // Each request multiplies the slowdown by this factor, so a slowdown fades by half in about 70 requests.
     private const double Recovery = 0.99;
 
     private double _slowdown = 1;

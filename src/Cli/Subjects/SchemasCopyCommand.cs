@@ -31,7 +31,7 @@ internal sealed class SchemasCopyCommand
         HelpName = "file",
     };
 
-    // A third of what Confluent Cloud allows to all clients of a registry together.
+    // The default is a third of the rate that Confluent Cloud allows to all clients of a registry together.
     private readonly Option<int> _rate = new("--source-rate")
     {
         Description = "Most requests per second to the source",
@@ -77,7 +77,7 @@ internal sealed class SchemasCopyCommand
             ? new(rate, TimeProvider.System)
             : throw new ToolException("--source-rate must be at least 1", "give the requests per second, such as 10");
 
-        // The login of this cluster must not go to the source.
+        // The source gets a config of its own, because the credentials for this cluster must not be sent to it.
         Dictionary<string, string> properties = context.Value(_config) is { } file
             ? new(PropertyFile.Parse(PropertyWarnings.Read(file.FullName, context.Warn)))
             : [];

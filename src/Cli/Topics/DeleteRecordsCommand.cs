@@ -94,7 +94,8 @@ internal static class DeleteRecordsCommand
         });
     }
 
-    // If all records are older, the limit is the end before the lookup. Records that arrive later must stay.
+    // Returns the offset before which each partition's records are older than the time. If all are older, that is the
+    // end offset. It is read before the lookup by time, so that records which arrive meanwhile are not deleted.
     private static async Task<Dictionary<TopicPartition, long>> LimitsAsync(
         ToolContext context, KafkaAdmin admin, List<TopicPartition> partitions, DateTimeOffset time,
         CancellationToken cancellation)

@@ -16,7 +16,7 @@ internal sealed class TierCells(IReadOnlyDictionary<TopicPartition, TierSizes> t
     /// <summary>Asks the leaders for a topic, or for all topics for null.</summary>
     public static async Task<TierCells> ReadAsync(ToolContext context, string? topic, CancellationToken cancellation)
     {
-        // In an outage, the metadata still names brokers that are gone.
+        // Ask nothing during a controller outage, because the metadata then still names brokers that are gone.
         if (context.Outage.Current is not null)
         {
             return new TierCells(new Dictionary<TopicPartition, TierSizes>());

@@ -14,7 +14,7 @@ internal sealed class TopicFigures(Numbers starts, Numbers ends, Numbers sizes)
     public static async Task<TopicFigures> ReadAsync(
         ToolContext context, IReadOnlyList<TopicView> topics, CancellationToken cancellation)
     {
-        // In an outage, the metadata still names brokers that are gone.
+        // Ask nothing during a controller outage, because the metadata then still names brokers that are gone.
         if (topics.Count == 0 || context.Outage.Current is not null)
         {
             Dictionary<TopicPartition, long> none = [];

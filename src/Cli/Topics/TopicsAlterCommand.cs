@@ -57,7 +57,8 @@ internal static class TopicsAlterCommand
                 await GrowAsync(validateOnly: false);
             }
 
-            // The one line stands for the first thing that changes, if there is any.
+            // The command prints one line for all its changes. Report it under the first item that really changes, so
+            // that it counts as unchanged only if nothing changes.
             string[] keys = [.. changes.Select(change => change.Name)];
             report.AddFor(
                 count ?? (object)(keys.FirstOrDefault(key => !report.Unchanged.Contains(key)) ?? keys[0]), Outcome.Ok,

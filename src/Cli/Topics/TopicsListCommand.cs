@@ -42,7 +42,8 @@ internal static class TopicsListCommand
             bool isFiltered = filters.Any(filter => context.Value(filter));
             NameFilter words = name.Read(context);
 
-            // On the wire, the registry's topic is an ordinary one, and scripts get it as such.
+            // The brokers do not mark the schema registry's topic as internal. It is hidden from a person like the
+            // internal topics, but a script gets it as an ordinary topic.
             bool hidesInternal = context.Screen.IsForPerson && !context.Value(isInternal);
             TopicView[] all = [.. (await admin.Topics.ListAsync(context.Value(isInternal), cancellation))
                 .Where(topic => !hidesInternal || !InternalTopics.Contains(topic.Name))];
@@ -79,7 +80,8 @@ internal static class TopicsListCommand
         TopicFigures figures = await TopicFigures.ReadAsync(context, topics, cancellation);
         TierCells tiers = await asked;
 
-        // The size is the local one, so a tiered topic adds the other two columns.
+        // The column "size" already shows the local size. If any topic is tiered, add only the remote size and the
+        // upload lag.
         Range remote = tiers.IsEmpty ? ..0 : 1..;
         Report report = new(
         [
@@ -114,7 +116,10 @@ internal static class TopicsListCommand
         return report;
     }
 
-    /// <summary>Returns each partition's in-sync replicas above the minimum, which is capped at its replicas.</summary>
+    /// <summary>
+    /// Returns for each partition how many in-sync replicas it has above min.insync.replicas. That minimum is capped at
+    /// the partition's number of replicas.
+    /// </summary>
     private static int[] SpareReplicas(TopicView topic, Outcome<IReadOnlyList<ConfigEntry>> configs)
     {
         if (configs.Error == ErrorCode.UnknownTopicOrPartition)

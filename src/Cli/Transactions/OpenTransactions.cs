@@ -30,7 +30,8 @@ internal static class OpenTransactions
         IReadOnlyList<TransactionListing> listed = await admin.Transactions.ListAsync(filter, cancellation);
         var described = await admin.Transactions.DescribeAsync(listed.Select(one => one.TransactionalId), cancellation);
 
-        // A transaction that cannot be read would look hanging, and its abort would break a commit.
+        // Fail if a coordinator is unavailable. Its transactions would look hanging, and aborting one of them could
+        // break a commit.
         (await admin.Transactions.CheckCoordinatorsAsync(cancellation)).ThrowIfFailed();
         var tracked = (
             from result in described.Values

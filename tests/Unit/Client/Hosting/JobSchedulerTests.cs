@@ -378,6 +378,7 @@ public sealed class JobSchedulerTests
     [Theory]
     [InlineData(61)]
     [InlineData(5000)]
+    [Trait("Category", "Slow")]
     public void Outage_OneNewJobSucceedsWithoutTheServer_CostsNoJob(int jobs)
     {
         int successes = 0;
@@ -392,6 +393,7 @@ public sealed class JobSchedulerTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void BadJobs_TimeOutInTheWindowAndAtTheEnd_DoNotStopTheQueue()
     {
         ModelQueue queue = new(8) { End = 3000, Call = (job, _) => Fails(job is < 2100 or >= 2980, isTimeout: true) };

@@ -5,8 +5,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Archive;
 
-/// <summary>Reads and writes the files of one backup in an object store. A call that fails with a passing error is
-/// repeated for a while. Thread-safe.</summary>
+/// <summary>Reads and writes the files of one backup in an object store. A call that fails with a transient error is
+/// retried for a while. Thread-safe.</summary>
 /// <remarks><see cref="BackupPoint"/> explains these files. A read throws <see cref="DamagedFileException"/> for a file
 /// that is missing or damaged.</remarks>
 internal sealed class BackupArchive(IObjectStore store, BackupServices services)
@@ -26,7 +26,8 @@ internal sealed class BackupArchive(IObjectStore store, BackupServices services)
 
     public BackupServices Services => services;
 
-    /// <summary>A number that rises while the store lists, reads or deletes files.</summary>
+    /// <summary>A counter that rises while the store lists, reads or deletes files. <c>StallWatch</c> reads it to see
+    /// that a command still makes progress.</summary>
     public long Responses => Volatile.Read(ref _responses);
 
     public Task<List<ObjectEntry>> ListAsync(string prefix, CancellationToken cancellation) =>

@@ -14,7 +14,8 @@ internal sealed record IndexView(string Key, BackupIndex Index)
     public TopicPartition PartitionOf(Piece piece) =>
         new(Index.Partitions[piece.Partition].Topic, Index.Partitions[piece.Partition].Partition);
 
-    /// <summary>Keeps some pieces, and the files that have them. It asks once for each piece, in order.</summary>
+    /// <summary>Returns a view with only the chosen pieces, and the files that have them. It calls the function once
+    /// for each piece, in order, so the function may keep state.</summary>
     public IndexView Where(Func<TopicPartition, Piece, bool> keeps) => this with
     {
         Index = Index with

@@ -65,7 +65,8 @@ internal sealed class PointList
         return before ?? after;
     }
 
-    /// <summary>Hands on some points in order, and warns of those that cannot be read.</summary>
+    /// <summary>Reads the restore points with these numbers in order, and passes each to the handler. It warns of each
+    /// point that cannot be read, and continues with the next.</summary>
     /// <returns>True if all were read.</returns>
     public static async Task<bool> ReadEachAsync(
         BackupArchive archive, IReadOnlyList<int> numbers, Action<BackupPoint> handle, CancellationToken cancellation)

@@ -38,7 +38,8 @@ internal static class RunClaim
         }
     }
 
-    /// <summary>Deletes the marks of a run that has written its point, if the store allows that.</summary>
+    /// <summary>Deletes the files <c>started</c> and <c>claim</c> of a run that has written its point, if the store
+    /// allows that.</summary>
     public static async Task ReleaseAsync(BackupArchive archive, string run)
     {
         try
@@ -47,7 +48,8 @@ internal static class RunClaim
         }
         catch (ObjectStoreException error) when (error.Error is ObjectStoreError.Denied or ObjectStoreError.Locked)
         {
-            // A well-protected backup denies deletions to the job that adds points. A prune removes the marks later.
+            // A well-protected backup denies deletions to the job that adds points. A prune removes the two files
+            // later.
         }
     }
 
@@ -68,8 +70,8 @@ internal static class RunClaim
             await RemoveFilesAsync(archive, run, cancellation);
         }
 
-        // The claim can go now. A run keeps its files only while its file "started" exists, and that of a dead run is
-        // gone.
+        // The claim can be deleted now. If a run that was taken for dead is only slow and then wins a new claim, it
+        // still gives up, because TryKeepAsync also needs the file "started", which has just been removed.
         await archive.DeleteAsync([claim], cancellation);
         return isDead;
     }

@@ -93,7 +93,8 @@ internal sealed class BatchFetch(
     private async Task<FetchedBatches> ExplainEmptyAsync(long highWatermark)
     {
         // A high watermark at or below the offset can come from a new leader that is still catching up. But such a
-        // leader gives no result for ListOffsets. So if that end is as low, the log was truncated.
+        // leader gives no result for ListOffsets. So if ListOffsets also returns an end at or below the offset, the log
+        // was truncated.
         if (highWatermark <= offset && (await link.Admin.Logs.ListOffsetsAsync(
             [_partition], OffsetSpec.Latest, cancellation: cancellation))[_partition].Value.Offset <= offset)
         {

@@ -12,7 +12,7 @@ namespace KRaftSharp.Backup.Clusters;
 /// Thread-safe.</summary>
 internal sealed class ClusterLink : IAsyncDisposable
 {
-    // A request can wait for 30 seconds in a broker.
+    // A request can wait for 30 seconds in a broker, so the client must wait longer than that for the response.
     private static readonly TimeSpan MinRequestTimeout = TimeSpan.FromSeconds(40);
 
     private readonly ClusterClient _cluster;
@@ -51,7 +51,8 @@ internal sealed class ClusterLink : IAsyncDisposable
 
     public Task RetryAsync(Func<Task> call, CancellationToken cancellation) => _retries.RunAsync(call, cancellation);
 
-    /// <summary>Repeats a call that the cluster may lack or forbid, and returns such a refusal at once.</summary>
+    /// <summary>Retries a call during an outage. If the cluster does not support the request or forbids it, that
+    /// refusal is returned at once as the result, and is not thrown.</summary>
     public Task<Outcome<T>> TryAsync<T>(Func<Task<T>> call, CancellationToken cancellation) =>
         RetryAsync(() => Refusals.CatchAsync(call()), cancellation);
 
@@ -59,7 +60,8 @@ internal sealed class ClusterLink : IAsyncDisposable
         RetryAsync(() => Admin.Topics.ListAsync(includeInternal: true, cancellation), cancellation);
 
     /// <summary>Repeats an exchange with a partition's leader, each time with new metadata.</summary>
-    /// <param name="exchange">Receives the way to send a request. It throws a retriable error to be repeated.</param>
+    /// <param name="exchange">Sends its requests through the given leader. If it throws a retriable error, it is called
+    /// again.</param>
     public Task<T> WithLeaderAsync<T>(
         TopicPartition partition, Func<Leader, Task<T>> exchange, CancellationToken cancellation, bool isWrite = false)
     {

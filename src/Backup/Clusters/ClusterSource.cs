@@ -125,7 +125,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
                 continue;
             }
 
-            // The leader's replica is the one that a new copy reads.
+            // Only the size of the leader's replica counts, because a new copy of the log would read that replica.
             foreach (LogDirReplica replica in dirs.Value.SelectMany(dir => dir.Replicas))
             {
                 (string topic, int index) = replica.Partition;
@@ -162,8 +162,10 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
     private Task<ClusterDescription> DescribeAsync(CancellationToken cancellation) =>
         link.RetryAsync(() => Admin.Cluster.DescribeAsync(cancellation: cancellation), cancellation);
 
-    /// <summary>Repeats a call with several items until each has a value, or belongs to a deleted topic.</summary>
-    /// <param name="ifRefused">Gives the value of an item that the backup can do without.</param>
+    /// <summary>Repeats a request for several topics or partitions until each has a value, or belongs to a deleted
+    /// topic.</summary>
+    /// <param name="ifRefused">Returns the value to use if the cluster refuses the request for an item. If it is null,
+    /// such a refusal fails the backup.</param>
     private Task<Dictionary<TKey, TValue>> EachAsync<TKey, TValue>(
         Func<Task<IReadOnlyDictionary<TKey, Outcome<TValue>>>> call, Func<TKey, TopicPartition> partitionOf,
         CancellationToken cancellation, Func<Outcome, TValue>? ifRefused = null)
@@ -200,7 +202,8 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
             },
             cancellation);
 
-    /// <summary>Fails while some groups have no coordinator, because no broker would list them.</summary>
+    /// <summary>Lists the groups with their offsets. It fails while some groups have no coordinator, because no broker
+    /// would list those groups, and the restore point would silently lack them.</summary>
     private async Task<SourceGroups> ListGroupsAsync(
         TopicPattern topics, IEnumerable<string> known, CancellationToken cancellation)
     {

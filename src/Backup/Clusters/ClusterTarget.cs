@@ -144,7 +144,8 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
         int records = MaxRecords;
         foreach (NewTopic topic in topics.Where(topic => !created.Contains(topic.Name)))
         {
-            // The spare records are for the topic, and for its mark or its configs during the restore.
+            // Creating a topic takes one metadata record for each partition and each config. The eight spare records
+            // are for the topic itself, and for the mark or the temporary configs that it has during the restore.
             int needed = topic.Partitions + topic.Configs.Count + 8;
             if (records + needed > MaxRecords)
             {

@@ -21,7 +21,8 @@ internal sealed class ConfigTrials(ClusterLink link, HashSet<string> existing, C
             return refused;
         }
 
-        // Some keys are valid only together with a later one, so each gets a second turn.
+        // Some configs are valid only together with one that comes later in the list, so each rejected config is tried
+        // a second time.
         Dictionary<string, string> accepted = [];
         foreach (var config in topic.Configs.Concat(topic.Configs).Where(one => !accepted.ContainsKey(one.Key)))
         {

@@ -222,8 +222,8 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
 
     private NewTopic Opened(NewTopic topic) => topic with { Configs = _openConfigs[topic.Name] };
 
-    // Compaction is paused by setting the policy "delete". That is safe only with the very long retention of the mark,
-    // because it would otherwise remove old records.
+    // Compaction is paused by setting cleanup.policy to "delete". That is safe only if the topic has the very long
+    // retention.ms that marks it as unfinished. A shorter retention would then delete the old records.
     private bool CanPauseCompaction(string topic) =>
         _hasMark && _openConfigs[topic].GetValueOrDefault(PolicyKey, "delete") != "delete";
 
@@ -250,7 +250,8 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
     {
         var results = await Link.Admin.Topics.CreateAsync(topics.Select(Opened), false, cancellation);
 
-        // A topic that exists with the mark is from a request whose response was lost.
+        // If a topic exists and has this restore's mark, an earlier attempt has created it, and only the response was
+        // lost.
         HashSet<string> own = results.Values.Any(result => result.Error == ErrorCode.TopicAlreadyExists)
             ? [.. (await ReadMarksAsync(cancellation))[MarkOf(id)]]
             : [];

@@ -80,7 +80,8 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
                 .ToDictionary(entry => entry.Name, entry => entry.Value!));
     }
 
-    // Only a trial shows the cordoned brokers and the cluster's policy.
+    // Finds the highest replication factor that the cluster accepts, by trying to create a topic with validateOnly. The
+    // number of brokers is not enough, because some can be cordoned, and a policy can set a limit.
     private async Task<int> MaxReplicasAsync(NewTopic topic, int byDefault, int wanted)
     {
         int most = byDefault > 0 ? Math.Min(wanted, (await link.RetryAsync(BrokersAsync, cancellation)).Length) : 0;

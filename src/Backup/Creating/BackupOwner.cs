@@ -44,18 +44,20 @@ internal sealed class BackupOwner(BackupPoint? previous, string[] brokers, bool 
         }
         catch (ObjectStoreException error) when (error.Error is ObjectStoreError.NoStore or ObjectStoreError.Denied)
         {
-            // A backup needs neither an existing folder nor the right to read other files.
+            // A new backup's folder need not exist yet, and its user need not have the right to read other files. So
+            // neither error may stop the backup.
             return false;
         }
     }
 
-    /// <summary>Checks the ends and the epochs, so that a clone is mostly refused before it has copied anything.
-    /// </summary>
+    /// <summary>Checks the plans before the copy. They show from the logs' ends and leader epochs whether the cluster
+    /// still has the saved records, so most clones are refused before they have copied anything.</summary>
     /// <exception cref="BackupException">The backup has records of another cluster with this id.</exception>
     public void Check(List<PartitionPlan> plans, string store) => Check(
         plans.ToLookup(plan => plan.Topic.Name, plan => (plan.Partition.Partition, plan.Previous?.Series)), store);
 
-    /// <summary>Checks the new point, for which the last saved batches were compared too.</summary>
+    /// <summary>Checks the new point after the copy. By then, the copy has also compared the last saved batches with
+    /// the cluster's, which can reveal a clone that the plans did not.</summary>
     /// <exception cref="BackupException">The backup has records of another cluster with this id.</exception>
     public void Check(BackupPoint point, string store) => Check(
         point.Topics.SelectMany(topic => topic.Partitions.Select((one, index) => (topic.Name, index, one.Series)))

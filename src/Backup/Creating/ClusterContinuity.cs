@@ -53,14 +53,17 @@ internal sealed class ClusterContinuity(BackupPoint previous, string store, bool
 
     private string SavedAt() => PointTime.TextOf(previous.Time);
 
-    /// <summary>Returns null if there is no evidence either way.</summary>
+    /// <summary>Returns true if this is the cluster of the previous point, false if it is another one, and null if
+    /// there is no evidence either way.</summary>
     private bool? IsSame(SourceIdentity cluster) => (previous.FoundedMs, cluster.FoundedMs) switch
     {
-        // Topic ids are random, and neither a restore nor a mirror copies them.
+        // One shared topic id proves the same cluster, because ids are random, and neither a restore nor a mirror
+        // copies them.
         _ when SavedIds.Intersect(cluster.TopicIds).Any() => true,
         ({ } saved, { } founded) => saved == founded,
 
-        // A point of an earlier release lacks the time, but it cannot be older than its own cluster.
+        // A point of an earlier release does not have the time of the bootstrap. But a cluster that was bootstrapped
+        // after the point was made cannot be the cluster of that point.
         (null, { } founded) when founded > previous.Time => false,
 
         // Apache Kafka does not tell the time of its bootstrap. But its offsets topic outlasts the deletion of all

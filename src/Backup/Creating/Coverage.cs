@@ -7,7 +7,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Backup.Creating;
 
-/// <summary>The failure of a run that finds no topic, or not its backup. A later run can find them.</summary>
+/// <summary>The failure of a run of <c>backup create</c> that finds no topic to save, or does not find the existing
+/// backup in the store. A later run can succeed.</summary>
 internal sealed class NoPointException(string cause, string hint)
     : BackupException($"{cause}, so no restore point was added", hint);
 
@@ -19,7 +20,7 @@ internal sealed class NoPointException(string cause, string hint)
 internal static class Coverage
 {
     /// <summary>Refuses to begin a new backup in the place of one that is known to exist.</summary>
-    /// <param name="way">The step with which the user can begin one.</param>
+    /// <param name="way">The end of the hint, which tells the user how to begin a new backup on purpose.</param>
     public static async Task RequireBackupAsync(BackupArchive archive, string way, CancellationToken cancellation)
     {
         try
@@ -94,7 +95,8 @@ internal static class Coverage
             return null;
         }
 
-        // A chosen topic that the cluster hides has probably been deleted together with its ACLs.
+        // The cluster does not say whether a topic exists if the user may not describe it. If --topics still matches
+        // such a topic, it has probably been deleted together with its ACLs, so its absence counts as accepted.
         HashSet<string> deleted = await source.FindDeletedAsync([.. absent.Select(one => one.Topic)], cancellation);
         return
         [

@@ -38,7 +38,8 @@ internal interface IBackupSource
         IReadOnlyCollection<string> topics, CancellationToken cancellation);
 
     /// <summary>Reads from the batch that has an offset, or from the next one, up to the high watermark.</summary>
-    /// <returns>No bytes only if compaction has removed all from there on.</returns>
+    /// <returns>The batches. Without an error, they are empty only if compaction has removed all batches from that
+    /// offset on.</returns>
     Task<FetchedBatches> FetchAsync(SourceTopic topic, int partition, long offset, CancellationToken cancellation);
 }
 

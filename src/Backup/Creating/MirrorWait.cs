@@ -16,7 +16,8 @@ internal sealed class MirrorWait(IBackupSource source, BackupServices services)
     private const int MaxWaitMs = 5000;
     private const int PauseMs = 200;
 
-    // A mirror's newest records are readable only when its followers have them.
+    // A mirror's newest records are readable only once the followers have replicated them. This margin leaves time for
+    // that.
     private const int MarginMs = 100;
 
     private Dictionary<string, SavedOrigin> _origins = [];

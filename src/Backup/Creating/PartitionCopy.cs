@@ -99,7 +99,7 @@ internal sealed class PartitionCopy
 
     public async Task<CopyEnd> RunAsync(CancellationToken cancellation)
     {
-        // Another leader may have an intact copy of a damaged batch.
+        // A corrupt batch is retried too, because another replica may become the leader and have an intact copy.
         Retries retries = new(_services, _services.RetryMs);
         CopyEnd? end = null;
         while (end is null && (Position < Plan.TailEnd || _read.RepeatsLastBatch))
@@ -143,7 +143,8 @@ internal sealed class PartitionCopy
         }
     }
 
-    /// <summary>Takes one response. Returns null to continue.</summary>
+    /// <summary>Fetches once, and copies the batches of the response. Returns null if the copy continues, and otherwise
+    /// the reason why it ends.</summary>
     private async Task<CopyEnd?> FetchAsync(CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();

@@ -80,7 +80,8 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
     /// <param name="index">The result of <see cref="WriteIndexAsync"/>, or null before it.</param>
     public SavedTopic[] Describe(string? index)
     {
-        // Only a producer with an unfinished transaction can need the parts before the end.
+        // A restore needs the transactions that ended before the point's end only to match them with a transaction that
+        // continues after it. So the point stores them only for producers that have such a transaction.
         HashSet<long> unfinished =
         [
             .. Newest.SelectMany(copy => copy.Transactions.Where(part => part.ReachesPast(copy.End)))
@@ -131,7 +132,8 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
 
     private static bool HasEntry(PartitionCopy[] chain) => chain[^1].End > chain[0].Plan.From;
 
-    // All values that are not built in, so that a later release can choose other configs to restore.
+    // The point saves every config that is not at its built-in default, and not only those that a restore sets today,
+    // so that a later release can choose other configs to restore.
     private static SavedTopic Saved(SourceTopic topic, SavedPartition[] partitions)
     {
         SavedConfig[] configs =

@@ -71,8 +71,9 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         return point.Summary;
     }
 
-    /// <summary>Keeps the run's files after a failure, because a call that fails can still have made the point. A
-    /// signal does not interrupt these few small writes.</summary>
+    /// <summary>Writes the file of the restore point, and then its summary. If the store fails, the run's data files
+    /// are kept, because the failed call can still have created the point. A signal does not interrupt these few small
+    /// writes.</summary>
     private async Task WritePointAsync(BackupPoint point)
     {
         byte[] file = SealedFile.Write(point, BackupJson.Default.BackupPoint);
@@ -103,7 +104,8 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         }
         catch (ObjectStoreException error) when (error.Error == ObjectStoreError.NoStore)
         {
-            // The first write creates a folder, and reports a bucket that is missing.
+            // A store that does not exist yet counts as empty. The first write creates a missing folder, or reports a
+            // missing bucket.
             return new PointList([]);
         }
     }

@@ -45,8 +45,9 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
     {
         var starts = await source.ReadOffsetsAsync(ends.Keys, LogOffset.Start, cancellation);
 
-        // All records of a transaction precede its markers. So if one marker lies before the ends, all its records lie
-        // before these later ends.
+        // All records of a transaction are written before its markers. So if one marker lies before the point's ends,
+        // all records of that transaction lie before the ends that are read now. The copy reads up to these later ends
+        // to learn how the transactions continue.
         var tails = await ReadSettledEndsAsync(ends.Keys, cancellation);
         Dictionary<string, SavedTopic> saved = (previous?.Topics ?? []).ToDictionary(topic => topic.Name);
         List<PartitionPlan> plans = [];
@@ -126,8 +127,9 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
                 ? ForeignLog.CompareEpochs(previous.Epoch, previous.End, end.LeaderEpoch, end.Offset)
                 : EpochVerdict.Kept;
 
-            // A log that starts earlier than before can be that of a new leader, or of a new topic. Without topic ids
-            // only the last saved batch could tell, and a log that was empty has none. So it counts as new.
+            // A log that starts earlier than in the previous point can be that of a new leader, or of a topic that was
+            // created again. Without topic ids, only the last saved batch could tell which, and a log that was empty
+            // has no such batch. So that log counts as a new one.
             bool mayBeNew = plan.IsInDoubt && plan.Start < previous.Start && previous.Start == previous.End;
             return plan.End < previous.End || verdict == EpochVerdict.Lost || mayBeNew ? Truncated(plan) : plan with
             {

@@ -32,7 +32,8 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
         BackupPoint? point = previous;
         for (int round = 1; ; round++)
         {
-            // The group offsets come before the ends, so that no group is ahead of the records.
+            // The group offsets are read before the ends of the logs, so that no saved offset lies beyond the saved
+            // records.
             SourceState state = await source.ReadStateAsync(pattern, point?.Groups ?? [], cancellation);
             MirrorWait mirrors = new(source, archive.Services);
             await mirrors.BeforeEndsAsync(state.Topics, cancellation);

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Backup.Format;
 
-/// <summary>A reason not to continue that a retry does not remove.</summary>
+/// <summary>An error that ends a backup or restore command, and that a retry of the same call would not
+/// remove.</summary>
 /// <param name="hint">The remedy.</param>
 internal class BackupException(string message, string hint) : Exception(message)
 {

@@ -81,7 +81,8 @@ internal static class BackupFiles
         RecordBatchEnumerator batches = new(bytes);
         while (batches.MoveNext())
         {
-            // Only the log start can lie inside a batch.
+            // Each batch must begin at or after the end of the previous one. The first batch is the exception: a piece
+            // can begin at the log start, which can lie inside a batch.
             RecordBatchView batch = batches.Current;
             ThrowUnless(
                 batch is { BaseOffset: >= 0, LastOffsetDelta: >= 0 } && batch.NextOffset > next
@@ -105,7 +106,7 @@ internal static class BackupFiles
     private static bool IsIndexUpTo(string key, int number) =>
         BackupKeys.IsIndex(key) && BackupKeys.NumberOf(BackupKeys.RunOf(key)!) <= number;
 
-    // The JSON reader lets null into an array.
+    // Also checks each item for null, because the JSON reader accepts null in an array of a non-nullable type.
     private static bool All<T>(T[] items, Func<T, bool> isValid)
         where T : class => Array.TrueForAll(items, item => item is not null && isValid(item));
 }

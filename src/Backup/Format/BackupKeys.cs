@@ -52,7 +52,8 @@ internal static partial class BackupKeys
             ? number
             : null;
 
-    /// <summary>Tells the mark of a run or a prune from a file with contents.</summary>
+    /// <summary>True for a file that only marks the state of a run or a prune (<c>started</c>, <c>claim</c> or
+    /// <c>.pruned</c>), and holds no data of the backup.</summary>
     public static bool IsMark(string key) =>
         RunOf(key) is { } run ? key == Started(run) || key == Claim(run) : key == Pruned(PointOf(key));
 

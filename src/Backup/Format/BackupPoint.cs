@@ -4,7 +4,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Backup.Format;
 
-// The records of this room are stored data: docs/internals/backup-format.md describes them. Add only optional members.
+// The record types in this folder are the stored format, which docs/internals/backup-format.md describes. Add only
+// optional members, so that existing backups stay readable.
 
 /// <summary>A restore point, or point for short: the topics, group offsets, ACLs and quotas of a cluster at one time.
 /// Each run of <c>backup create</c> adds one.</summary>
@@ -61,10 +62,11 @@ internal sealed record BrokerChange(long Time, string[] Brokers, bool IsFinal);
 /// <param name="Lost">The number of offsets that the source had deleted before this point could save them.</param>
 internal sealed record PointSummary(int Number, long Time, string ClusterId, int Topics, long Bytes, long Lost)
 {
-    /// <summary>The number of topics that it lacks, although they were asked for or in the previous point.</summary>
+    /// <summary>The number of topics that the point lacks, although <c>--topics</c> asked for them, or the previous
+    /// point has them.</summary>
     public int MissingTopics { get; init; }
 
-    /// <summary>The number of parts of the choice of topics that matched nothing.</summary>
+    /// <summary>The number of names or patterns in <c>--topics</c> that matched no topic.</summary>
     public int Unmatched { get; init; }
 
     /// <summary>The number of topics whose restore would name a loss.</summary>
@@ -96,7 +98,8 @@ internal sealed record SavedTopic(
 /// <param name="IsBehind">True if the mirror did not keep up with the run, so that transactions can be split.</param>
 /// <param name="Lost">The number of offsets that the mirror's source deleted before they were copied.</param>
 /// <param name="IsAccepted">True if an operator has accepted these holes, or has made the topic writable.</param>
-/// <param name="Lacks">The entries that the other members do not tell.</param>
+/// <param name="Lacks">Further notes on missing records (see <c>PointLack</c>), besides those that the other members
+/// express.</param>
 internal sealed record SavedOrigin(
     string Mirror, string ClusterId, long CompleteUntil, bool IsBehind, long Lost, bool MayLackTombstones,
     bool IsAccepted = false, Lack[]? Lacks = null);

@@ -15,8 +15,8 @@ internal sealed record PointLack(string Topic, Lack Lack)
     [JsonIgnore]
     public bool IsLoss => !Lack.IsAccepted;
 
-    /// <summary>Returns the entries of the topics that a point has.</summary>
-    /// <param name="next">The later point, if the records up to the time continue in it.</param>
+    /// <summary>Returns the notes on missing records for all topics of a restore point.</summary>
+    /// <param name="next">The following point, if the restore takes records from it too; otherwise null.</param>
     public static IEnumerable<PointLack> Of(BackupPoint point, BackupPoint? next, long until)
     {
         Dictionary<string, SavedTopic> later = (next?.Topics ?? []).ToDictionary(topic => topic.Name);

@@ -61,9 +61,9 @@ internal sealed record Cut(Dictionary<TopicPartition, long> Ends, AbortRule Rule
             && (isRestored(source.Topic) || transactional.Contains(source)) && search.Needs(piece));
         List<PlacedPart> parts = [.. searches.Values.SelectMany(search => search.Parts)];
 
-        // A producer that keeps its epoch leaves only the times of its markers to match them by. The first scan has
-        // kept the parts near each partition's end, which can be far from such a time. So a second scan keeps those
-        // around it.
+        // If a producer keeps its epoch from one transaction to the next, the markers of one transaction can be matched
+        // only by their times. The first scan has kept only the transactions near each partition's end, and those can
+        // be far from the time of the marker to match. So a second scan collects the transactions around that time.
         Dictionary<long, long> times = parts.GroupBy(one => one.Part.Producer).Select(AbortRule.FirstOutside)
             .Where(first => first is { NeedsMatching: true })
             .ToDictionary(first => first!.Part.Producer, first => first!.Part.Marker!.Time);

@@ -56,7 +56,8 @@ internal sealed class CutSearch
     /// <summary>The offset after the last batch before the first one with a timestamp after the time.</summary>
     public long End { get; private set; }
 
-    /// <summary>The parts that decide about transactions, after all needed pieces were added.</summary>
+    /// <summary>The transactions around this partition's end, from which <c>AbortRule</c> decides which commits to
+    /// abort. It is complete only after all needed pieces were added.</summary>
     public IEnumerable<PlacedPart> Parts
     {
         get
@@ -107,8 +108,8 @@ internal sealed class CutSearch
         return searches;
     }
 
-    /// <summary>Tells if a batch of the later point comes after the earlier one. The end of an empty log is its start,
-    /// which can lie inside a batch.</summary>
+    /// <summary>True if a batch of the later point lies after the records of the earlier point. If the earlier log was
+    /// empty, its end is its start, which can lie inside a batch. That batch counts as a later one too.</summary>
     public static bool Follows(RecordBatchView batch, SavedPartition saved) =>
         batch.BaseOffset >= saved.End || (saved.Start == saved.End && batch.NextOffset > saved.End);
 
@@ -147,7 +148,8 @@ internal sealed class CutSearch
 
             position = batch.NextOffset;
 
-            // A topic that the later point has for the first time can have a long history.
+            // If the partition does not continue the earlier point, the later point has its whole history. Transactions
+            // that ended before the time of the earlier point cannot cross the cut, so they are left out.
             if (_open.Add(batch) is { } part && (Continues || part.Marker!.Time >= _pointTime))
             {
                 _window.Add(part);

@@ -36,7 +36,7 @@ internal sealed class JoinedPieces(RestoredPartition[] partitions, BatchHandler 
         held.Length += batches.Length;
     }
 
-    /// <summary>Hands on all that is still held.</summary>
+    /// <summary>Passes the batches that are still buffered to the handler.</summary>
     public Task FinishAsync(CancellationToken cancellation) =>
         TaskGroup.ForEachAsync(partitions, Width, FlushAsync, cancellation);
 

@@ -35,7 +35,8 @@ internal static class RestoredApplications
                 _ => [.. restored.Select(offset => offset.Topic)],
             };
 
-            // In a topic that it began to read after the point, the group has no offset yet.
+            // If the group began to read a topic only after the point, it has no saved offset there. Such a topic
+            // counts as read from offset 0.
             Dictionary<TopicPartition, OffsetAndMetadata> offsets =
                 moving.ToDictionary(topic => new TopicPartition(topic, 0), _ => new OffsetAndMetadata(0));
             foreach (SavedOffset offset in restored.Where(offset => moving.Contains(offset.Topic)))

@@ -82,8 +82,9 @@ internal sealed class RestoredRecords
         return records;
     }
 
-    /// <summary>Hands on the batches of each partition in order.</summary>
-    /// <param name="needs">Chooses the pieces without transactions that are read.</param>
+    /// <summary>Reads the batches of each partition, and passes them to the handler in order.</summary>
+    /// <param name="needs">Returns true for a piece that the caller wants. Pieces with transactions are read in any
+    /// case, because their markers must be followed.</param>
     /// <param name="aborted">Receives each part that the restore aborts, in the order of its partition's batches.
     /// </param>
     public async Task ReadAsync(

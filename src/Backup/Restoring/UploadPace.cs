@@ -7,7 +7,8 @@ namespace KRaftSharp.Backup.Restoring;
 /// <remarks>A tiered topic of 10 TB can be restored to disks of 1 TB, but only if the brokers upload and delete its
 /// segments as fast as they arrive. So the restore pauses while a disk has less than a quarter of the free space that
 /// it had at first. It fails if such a pause lasts 15 minutes.</remarks>
-/// <param name="readRoom">Returns the room of each disk that tells it, by a name for the user.</param>
+/// <param name="readRoom">Returns the free bytes of each disk that reports them, under a name that can be shown to the
+/// user.</param>
 internal sealed class UploadPace(
     Func<CancellationToken, Task<Dictionary<string, long>>> readRoom, BackupServices services)
 {
@@ -39,7 +40,8 @@ internal sealed class UploadPace(
         }
     }
 
-    /// <summary>Waits for room, and sets the bytes that may be written before the next look.</summary>
+    /// <summary>Waits until each disk has enough free space, and sets the number of bytes that may be written before
+    /// the disks are checked again.</summary>
     private async Task NextStepAsync(CancellationToken cancellation)
     {
         for (TimeSpan waited = default; ; waited += Pause)

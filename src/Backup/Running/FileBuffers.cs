@@ -6,7 +6,8 @@ internal sealed class FileBuffers(int count, BackupServices services)
     private readonly Slots _available = new(count);
     private readonly Stack<byte[]> _free = [];
 
-    /// <summary>Waits for a buffer. One above the usual size is made for this use alone.</summary>
+    /// <summary>Waits until a buffer is free. If the caller needs more than the usual size, it gets a new buffer that
+    /// is not reused afterwards.</summary>
     public async Task<byte[]> RentAsync(int minBytes, CancellationToken cancellation)
     {
         await _available.WaitAsync(cancellation);

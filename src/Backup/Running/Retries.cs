@@ -41,7 +41,8 @@ internal sealed class Retries(BackupServices services, long firstRetryMs)
             catch (Exception error) when (CanPass(error)
                 && services.Time.MonotonicMs() - failingSinceMs < (_hasSucceeded ? services.RetryMs : firstRetryMs))
             {
-                // An operator can need hours to make room, so that time does not count.
+                // An operator can need hours to free disk space, so the time for which full disks hold back a write
+                // does not count towards the limit.
                 failingSinceMs = isWrite && IsHeldBack(error) ? services.Time.MonotonicMs() : failingSinceMs;
                 if (services.Time.MonotonicMs() - startMs >= WarnMs && Interlocked.Exchange(ref _hasWarned, 1) == 0)
                 {

@@ -80,7 +80,8 @@ internal sealed class LogPieces
 
         GiveUpTo(tieredEnd);
 
-        // Without a description, nothing shows where an unreadable segment ends, unless a later one follows.
+        // Without the log's description, the store does not tell where the log ends. An unreadable segment that no
+        // readable one follows then leaves a hole whose end is unknown.
         long sure = Survey.Description is null && Pieces is [.., var last] ? last.Segment.Segment.StartOffset : End;
         if (Survey.Unreadable.FirstOrDefault(one => one.Key >= sure).Value is { } cause)
         {
@@ -102,7 +103,8 @@ internal sealed class LogPieces
             }
             catch (ObjectStoreException error) when (LogSurvey.IsLoss(error))
             {
-                // Another leader's segment can have the same offsets.
+                // If an undamaged segment of another leader has the rest of these offsets, the caller continues with
+                // that one. Otherwise the walk tries to continue after the damage.
                 _damage ??= error.Message;
                 if (History.ReadableEnd(End) >= end || !walk.TrySkipDamage())
                 {
@@ -111,7 +113,8 @@ internal sealed class LogPieces
             }
         }
 
-        // Compaction before the tiering can have removed the last offsets.
+        // The segment's last offsets can have no batch, because compaction removed them before the upload. They are no
+        // hole, unless the segment was damaged.
         End = _damage is null ? Math.Max(End, end) : End;
     }
 

@@ -37,7 +37,8 @@ internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retri
     /// <summary>The number of segments that are left out as a <see cref="FormerHistory"/>.</summary>
     public int FormerSegments { get; private set; }
 
-    /// <summary>Tells a fault of one object from a failure of the store, which proves no loss.</summary>
+    /// <summary>True if the error says that one object is missing or corrupt. Any other error is a failure of the
+    /// store, and does not prove that records are lost.</summary>
     public static bool IsLoss(ObjectStoreException error) =>
         error.Error is ObjectStoreError.Missing or ObjectStoreError.Damaged;
 
@@ -69,7 +70,8 @@ internal sealed class LogSurvey(StoredLog log, SegmentStore store, Retries retri
             Epochs = [.. older.Where(entry => entry.Epoch <= first.Epoch).UnionBy(newer, entry => entry.Epoch)];
         }
 
-        // A segment's epoch file begins at the log start of the time of its upload.
+        // A segment's epoch file begins at the offset that was the log start when the segment was uploaded. If that
+        // file is newer than the description, it can show a later log start.
         Start = Math.Max(
             Description?.Start ?? names.Select(name => name.StartOffset).DefaultIfEmpty().Min(),
             newer is null ? 0 : Epochs[0].StartOffset);

@@ -26,8 +26,9 @@ internal sealed class AbortRule
 {
     private readonly Dictionary<long, ProducerRule> _producers = [];
 
-    /// <param name="parts">Of each producer and partition, the first commit and the open part outside the restore.
-    /// For a part that needs matching, also the parts around it in time.</param>
+    /// <param name="parts">For each producer and partition, at least the first committed part outside the restore, and
+    /// the part that is still open. If a part needs matching by time, the parts around its time must be included
+    /// too.</param>
     public AbortRule(IEnumerable<PlacedPart> parts)
     {
         foreach (IGrouping<long, PlacedPart> producer in parts.GroupBy(one => one.Part.Producer))

@@ -15,8 +15,9 @@ internal static class MarkerMatching
     /// <summary>The longest time between two markers of one transaction that is expected.</summary>
     public const int MaxSpreadMs = 30_000;
 
-    // All longer pauses count the same, so that the earliest of them wins. Starting too early aborts a whole
-    // transaction more, while starting too late would split one.
+    // All pauses of at least this length count as equally long, so that the guess takes the earliest of them as the
+    // start of the transaction. A start that is too early only aborts one more whole transaction, while one that is too
+    // late would split a transaction.
     private const int LongPauseMs = 1000;
     private const int RoundsToCompare = 3;
 
@@ -82,7 +83,8 @@ internal static class MarkerMatching
 
     private static long TimeOf(PlacedPart one) => one.Part.Marker!.Time;
 
-    // A timestamp after the marker's is from a wrong clock.
+    // Returns the time of the part's last records. A timestamp after the marker's comes from a producer with a wrong
+    // clock, and is ignored.
     private static long WrittenAt(PlacedPart one) =>
         one.Part.LastTimestamp <= TimeOf(one) ? one.Part.LastTimestamp : long.MinValue;
 }

@@ -32,7 +32,7 @@ internal sealed class TransactionWindow(Func<TransactionPart, bool> isAfter)
         return window;
     }
 
-    /// <summary>Takes the next part. Null is no part.</summary>
+    /// <summary>Adds the next transaction that has ended in this partition. Null is ignored.</summary>
     public void Add(TransactionPart? part)
     {
         if (part is not { Marker: { } marker })

@@ -17,7 +17,7 @@ internal sealed record PrunedTopic(string Name, long LastTime, bool IsReplaced);
 /// <remarks>
 /// <para>A file cannot be deleted by its age. If point 1 has saved the offsets 0 to 999 and the log still starts at 0,
 /// the newest point needs that file too. So a prune follows the indexes of all points that stay, and removes only the
-/// files that none of them reaches. The newest point that has a topic always stays.</para>
+/// files that none of them reaches. The newest point that has any topics always stays.</para>
 /// <para>It first writes a mark that hides the removed points. So after a kill no point is visible that lacks its
 /// files, and the next prune finishes the work. See docs/internals/backup-format.md.</para>
 /// </remarks>
@@ -48,7 +48,8 @@ internal sealed class Pruning
     /// <summary>The topics whose last point is removed.</summary>
     public IEnumerable<PrunedTopic> EndedTopics => _endedTopics.Values.OrderBy(one => one.Name, StringComparer.Ordinal);
 
-    /// <summary>The point that is old enough and stays, because all later ones have no topic; or null.</summary>
+    /// <summary>The point that is old enough to be removed, but stays because all later points are empty. Null if there
+    /// is no such point.</summary>
     public PointSummary? Spared { get; private init; }
 
     public int Kept => _points.Numbers.Count(number => number > _lastRemoved);
@@ -75,7 +76,8 @@ internal sealed class Pruning
             cancellation);
         foreach (IGrouping<string, ObjectEntry> run in others.GroupBy(file => BackupKeys.RunOf(file.Key)!))
         {
-            // A run whose number has a point is finished, or can never finish.
+            // If a restore point with this run's number exists or has existed, the run has either finished or can never
+            // finish. So its files that no point needs can be removed.
             if (BackupKeys.NumberOf(run.Key) < points.Next)
             {
                 plan._unneeded.AddRange(run);
@@ -165,7 +167,8 @@ internal sealed class Pruning
         await DeleteUnlockedAsync(marks, cancellation);
     }
 
-    /// <summary>Returns the files that stay. An immutable container locks the young ones, such as marks.</summary>
+    /// <summary>Deletes files, and returns those that the store has locked. An immutable container locks each file for
+    /// some time after it was written, so a mark that this prune has just written can be among them.</summary>
     private async Task<HashSet<string>> DeleteUnlockedAsync(List<string> keys, CancellationToken cancellation)
     {
         bool[] isLocked = new bool[keys.Count];
@@ -180,8 +183,9 @@ internal sealed class Pruning
         return [.. keys.Where((_, i) => isLocked[i])];
     }
 
-    /// <summary>Refuses to leave a topic without a point that can be restored. Damage that a later point has replaced
-    /// is only named, because it would otherwise stop all pruning until its points are too old.</summary>
+    /// <summary>Checks the files of the points that stay. It refuses the prune if the newest point of some topic needs
+    /// a damaged file. If only older points need that file, it just warns, because the damage would otherwise stop all
+    /// pruning until those points are old enough to be removed.</summary>
     private async Task CheckKeptAsync(CancellationToken cancellation)
     {
         // The files that were added after the first removed point, up to the first that stays, are read whole for their

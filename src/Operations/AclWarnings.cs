@@ -77,7 +77,7 @@ public static partial class AclWarnings
         _ => $"The host '{host}' never matches: use an IP address, a CIDR block or '*'. Names are not resolved.",
     };
 
-    // DeleteTopics asks for DELETE on the cluster, although Kafka's tool does not offer it.
+    // DELETE on the cluster gives no warning. Kafka's tool does not offer it, but the DeleteTopics request checks it.
     private static string? OfOperation(AclBinding acl) => SupportedOn(acl.ResourceType).Contains(acl.Operation)
         || acl is { ResourceType: AclResourceType.Cluster, Operation: Delete }
             ? null

@@ -9,7 +9,8 @@ public static partial class Amounts
     private const int MaxTextLength = 100;
     private const long Day = 86_400_000;
 
-    // Above every long, and far below the limit of a decimal.
+    // Parse limits each term to this value. It is above every long, so that a caller sees the number as too large, and
+    // far below the limit of a decimal, so that the sum cannot overflow.
     private const decimal Huge = 1e20m;
 
     private static readonly (string Name, long Ms)[] TimeUnits =

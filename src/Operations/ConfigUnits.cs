@@ -13,8 +13,8 @@ public static class ConfigUnits
     private static readonly Unit Size = new("bytes", Ms: 0);
     private static readonly Unit Rate = new("bytes per second", Ms: 0);
 
-    /// <summary>Returns a value as brokers take it. Plain numbers and values without a number are left to them.
-    /// </summary>
+    /// <summary>Converts a value with a unit into the plain number that brokers take. A plain number, or a value that
+    /// does not begin with a number, is returned unchanged, and the broker validates it.</summary>
     /// <exception cref="FormatException">The unit is unknown or does not fit the key.</exception>
     public static string Resolve(string key, string value)
     {
@@ -80,7 +80,8 @@ public static class ConfigUnits
         };
     }
 
-    // 1.1 GiB is no whole number of bytes, but the rounding cannot matter.
+    // Sizes above 1,000 bytes are rounded. 1.1 GiB is no whole number of bytes, but a fraction of a byte cannot matter
+    // there.
     private static decimal? ParseSize(string text, Unit unit) =>
         Amounts.ParseSize(unit == Rate && text.EndsWith(PerSecond, StringComparison.Ordinal) ? text[..^2] : text) switch
         {

@@ -68,7 +68,8 @@ public sealed class CopiedConfigs
             copy.Add(entry, here.Of(ConfigResourceType.Topic, entry.Name), maxInSync);
         }
 
-        // With another subject name strategy than the original's, the copy would refuse its producers' records.
+        // If one config of the schema validation cannot be set here, none of them is copied. With another subject name
+        // strategy than the original's, the copy would refuse its producers' records.
         if (copy.Skipped.Exists(one => SchemaValidation.IsKey(one.Split('=')[0])))
         {
             foreach (string key in copy.Values.Keys.Where(SchemaValidation.IsKey).ToList())
@@ -123,7 +124,8 @@ public sealed class CopiedConfigs
         key is MinInSync or "unclean.leader.election.enable" or "replication.factor"
         || IsThrottle(key) || (key.StartsWith("remote.", StringComparison.Ordinal) && !IsTiering(key));
 
-    // Its value names the brokers of a running reassignment.
+    // A list of throttled replicas is never copied, because it names the brokers of a reassignment in the other
+    // cluster.
     private static bool IsThrottle(string key) =>
         key.EndsWith(".replication.throttled.replicas", StringComparison.Ordinal);
 
@@ -131,7 +133,9 @@ public sealed class CopiedConfigs
         long.TryParse(value, CultureInfo.InvariantCulture, out long theirs)
         && long.TryParse(ours, CultureInfo.InvariantCulture, out long limit) && theirs > limit;
 
-    /// <summary>Adds the deciding values that the original has under an older name, or has built in.</summary>
+    /// <summary>Returns the original's configs by name, completed with those that decide which records are kept or
+    /// accepted. The original can have such a config under an older name, or leave it at the built-in
+    /// default.</summary>
     private static Dictionary<string, ConfigEntry> Completed(IEnumerable<ConfigEntry> original)
     {
         Dictionary<string, ConfigEntry> entries = original.Where(entry => entry.Value is not null)

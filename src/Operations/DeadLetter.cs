@@ -22,8 +22,9 @@ internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool
             ? new DeadLetter(new TopicPartition(topic, index), offset, record is { Key: null, Value: null })
             : null;
 
-    /// <summary>True if a write of this record alone would fail again. Its dead letter is skipped, so that it does not
-    /// block the later ones. Any other error stops the replay before it.</summary>
+    /// <summary>True if writing this record would fail again with the same error, even on its own. The replay skips
+    /// such a dead letter, so that it does not block the later ones. After any other error, the replay stops at this
+    /// dead letter.</summary>
     public static bool IsPermanent(ErrorCode error) =>
         IsTooLarge(error) || error is ErrorCode.InvalidTopic or ErrorCode.InvalidRecord;
 
@@ -49,8 +50,8 @@ internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool
 
     /// <summary>Returns the record to write. In another topic it keeps the headers that name its origin.</summary>
     /// <param name="content">The dead letter, or the record that it refers to.</param>
-    /// <param name="restoresTime">True for the time of the original record, if it is known. That is not the default,
-    /// because the topic's retention counts from it.</param>
+    /// <param name="restoresTime">True to give the record its original timestamp, if that is known. This is not the
+    /// default, because retention counts from the timestamp, and could delete the replayed record at once.</param>
     public ProducerRecord Restore(ConsumerRecord content, string? target, bool restoresTime = false) => new()
     {
         Topic = target ?? Origin.Topic,

@@ -13,7 +13,8 @@ internal readonly record struct GroupLag(long? Counted, int UncountedPartitions 
     /// <summary>All offsets that the group has not committed; null if the end of a partition is unknown.</summary>
     public long? Full { get; init; } = Counted + UncountedRecords;
 
-    /// <summary>False if the group can be further behind, so that no good news follows from the lag.</summary>
+    /// <summary>False if the group can be further behind than <c>Counted</c> says. A lag of zero then does not prove
+    /// that the group has caught up.</summary>
     public bool IsComplete => Counted is not null && UncountedPartitions == 0;
 
     /// <summary>Returns the lag in a partition with a commit.</summary>

@@ -83,7 +83,8 @@ internal sealed record PolicyChange(RetentionPolicy Before, RetentionPolicy Afte
         return IsOverride(entry) ? listed : listed.Append(new(key, entry.Value, (sbyte)ConfigSource.StaticBroker));
     }
 
-    // As in the controller, a list that is not set starts from the built-in default.
+    // Returns a key's value after a change. As in the controller, appending to a list that is not set, or subtracting
+    // from it, starts from the built-in default.
     private static string? Apply(ConfigChange change, string? old)
     {
         string? preset = (TopicConfigs.All.TryGet(change.Name, out var key) ? key : BrokerConfigs.All[change.Name])

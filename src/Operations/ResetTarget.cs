@@ -13,7 +13,8 @@ public enum ResetKind
 /// <param name="Value">The offset, the distance from the committed offset, or the time in Unix milliseconds.</param>
 public readonly record struct ResetTarget(ResetKind Kind, long Value = 0)
 {
-    /// <summary>The time to look up, if any. Never negative, because such times have a meaning of their own.</summary>
+    /// <summary>The time to look up, if any. It is never negative, because ListOffsets reads negative times as special
+    /// values, such as -1 for the end of the log.</summary>
     public long? Timestamp => Kind == ResetKind.Time ? Math.Max(Value, 0) : null;
 
     public static ResetTarget At(DateTimeOffset time, TimeSpan minus = default) =>

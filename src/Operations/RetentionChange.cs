@@ -14,7 +14,8 @@ public static class RetentionChange
 {
     private const int MaxListedTopics = 10;
 
-    /// <summary>Returns null if the changes do none of these.</summary>
+    /// <summary>Returns the estimate, or null if the changes neither shorten the retention, nor change the cleanup
+    /// policy, nor end the tiering of any partition.</summary>
     /// <param name="resource">A topic, a broker, or the defaults of all brokers.</param>
     /// <param name="changes">Changes that the cluster has validated.</param>
     public static async Task<DataLoss?> EstimateAsync(
@@ -62,7 +63,8 @@ public static class RetentionChange
         var replicas = await cluster.ListReplicasAsync(isTopic ? resource.Name : null);
         if (isTopic && replicas.Count == 0)
         {
-            // The right to alter configs does not include the right to see partitions.
+            // A caller who may alter a topic's configs may still be unable to describe its partitions. One made-up
+            // partition stands in for them, so that the change still gets its warning.
             replicas = new Dictionary<TopicPartition, IReadOnlyList<int>> { [new(resource.Name, 0)] = [-1] };
         }
 
@@ -89,7 +91,8 @@ public static class RetentionChange
                 ofTopics.GetValueOrDefault(topic.Key, []), ofBrokers.GetValueOrDefault($"{id}"), source, changes));
             foreach ((TopicPartition partition, IReadOnlyList<int> ids) in topic)
             {
-                // A broker that is down probably has the default of the others.
+                // If one broker's configs could not be read, it probably has the same default as the others. So its
+                // unknown retention causes no warning if another broker of the topic was read.
                 if (ids.Where(brokers.Contains).Select(id => policies[id])
                     .Where(one => one.NeedsWarning && !(one.IsAgeUnknown && isAnyRead))
                     .MinBy(one => one.After.MaxAgeMs) is { } change)
@@ -113,7 +116,8 @@ public static class RetentionChange
             one => one.Key, one => OffsetSpec.At(DateTimeOffset.FromUnixTimeMilliseconds(
                 Math.Max(now.ToUnixTimeMilliseconds() - one.Value.After.MaxAgeMs, 0)))));
 
-        // Compaction leaves a gap between the log start and the first record.
+        // Compaction leaves a gap between the log start and the first record, so the records of a compacted partition
+        // are counted from its first record.
         var firsts = await cluster.ListOffsetsAsync(affected.Where(one => one.Value.Before.Compacts)
             .ToDictionary(one => one.Key, _ => OffsetSpec.At(DateTimeOffset.UnixEpoch)));
         var ends = await cluster.ListOffsetsAsync(affected.ToDictionary(one => one.Key, _ => OffsetSpec.Latest));
@@ -136,7 +140,8 @@ public static class RetentionChange
             long? records = change switch
             {
                 _ when stored == 0 || change.StartsCompaction => stored,
-                // Every record of an internal topic is needed, and reaches any limit one day.
+                // All records of an internal topic count as lost, even those within the new limit. The cluster needs
+                // each of them, and each would exceed the limit one day.
                 { LowersAge: true } or { LowersSize: true } when InternalTopics.Contains(partition.Topic) => stored,
                 _ when change.IsAgeUnknown || bounds.Contains(null) => null,
                 _ => bounds.Max(),

@@ -18,7 +18,8 @@ public static partial class SchemaReasons
         List<SchemaReason> reasons = [];
         string? version = null;
 
-        // The number of a version follows its differences.
+        // The registry names a version after the differences from that version. So the parts are read backwards, and
+        // the version is known when its differences are described.
         foreach (string part in messages.SelectMany(Split).Reverse())
         {
             if (part.StartsWith(OldVersion, StringComparison.Ordinal))
@@ -50,7 +51,7 @@ public static partial class SchemaReasons
             return [message];
         }
 
-        // The old schema can contain any text.
+        // The list is cut before the text of the old schema, which can contain anything, including the separators.
         string list = message[(start + Details.Length)..].Split($", {OldSchema}")[0];
         return NextPart().Split(list.EndsWith(']') ? list[..^1] : list);
     }

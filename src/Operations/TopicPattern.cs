@@ -51,7 +51,8 @@ public sealed partial class TopicPattern
     {
         if (Text is not null && FlagOrReference().IsMatch(Text))
         {
-            // Such a part has another meaning, or none, without those before it.
+            // An inline flag or a backreference makes a part depend on the parts before it. Such parts cannot be tested
+            // one by one, so the whole expression counts as one part.
             return topics.Any(Matches) ? [] : [Text];
         }
 

@@ -44,8 +44,9 @@ public sealed class UserRemoval(IUserCluster cluster, string user)
         return _findings.ToResult(isDryRun);
     }
 
-    /// <summary>Until its connections are closed, the user may have had the right to set a password, and a new
-    /// controller does not know the removal. So the controller is asked again until it finds nothing.</summary>
+    /// <summary>Closes the user's connections and sessions on all brokers. Until they are closed, the user may have set
+    /// a new password, and a newly elected controller does not know of the removal. So after each round the controller
+    /// removes the credentials again, until it finds none.</summary>
     private async Task EndLoginsAsync(UserRemovalData? removal)
     {
         for (int round = 0; round < MaxRounds; round++)
@@ -92,7 +93,7 @@ public sealed class UserRemoval(IUserCluster cluster, string user)
             response.Results.SelectMany(result => result.CredentialInfos)
                 .Select(credential => ScramAlgorithm.Find(credential.Mechanism)?.Name).OfType<string>().ToList()));
 
-    // One request may change only one credential of a user.
+    // Each mechanism needs a request of its own, because one request may change only one credential of a user.
     private async Task<List<string>> DeleteCredentialsAsync()
     {
         List<string> deleted = [];

@@ -99,8 +99,9 @@ internal sealed record CopiedAcls(List<AclBinding> Wanted, List<PlanItem> Named)
         && (one.Principal == other.Principal || one.Principal == Everyone || other.Principal == Everyone)
         && (Matches(one, other.ResourceName) || Matches(other, one.ResourceName));
 
-    /// <summary>Returns the rights on groups and transactional ids of those who may use a copied topic, and the DENYs
-    /// that limit them. A cluster does not know which topics such a name will use, so the principal decides.</summary>
+    /// <summary>Returns the ALLOW ACLs on groups and transactional ids of the principals that may use a copied topic,
+    /// and the DENY ACLs that limit them. A cluster does not know which topics a group or a transactional id will use,
+    /// so these ACLs are chosen by their principal.</summary>
     private static HashSet<AclBinding> OfUsers(IReadOnlyCollection<AclBinding> source, Dictionary<string, string> names)
     {
         ILookup<bool, AclBinding> allows = source.ToLookup(acl => acl.Permission == AclPermission.Allow);
@@ -118,7 +119,8 @@ internal sealed record CopiedAcls(List<AclBinding> Wanted, List<PlanItem> Named)
             principal == Everyone ? users.Count > 0 : users.Contains(principal) || users.Contains(Everyone);
     }
 
-    /// <summary>Adds the chosen names that have an ACL and no topic yet.</summary>
+    /// <summary>Returns the new name of each copied topic by its old name. It also includes each name that has a
+    /// literal ACL and matches the choice of topics, although no such topic exists yet.</summary>
     private static Dictionary<string, string> NamesOf(IEnumerable<AclBinding> source, AclScope scope)
     {
         Dictionary<string, string> names = new(scope.Topics);

@@ -83,8 +83,8 @@ internal sealed class CopyPlan
         }
     }
 
-    /// <summary>Copied records are not validated, so a missing schema would show only when producers move
-    /// here.</summary>
+    /// <summary>Warns if a copied topic validates schemas that this cluster's registry will lack. Copied records are
+    /// not validated, so a missing schema would otherwise show only when the producers move to this cluster.</summary>
     private void AddValidation(OriginalTopic topic, Original original)
     {
         ConfigResource copy = ConfigResource.Topic(topic.NewName);

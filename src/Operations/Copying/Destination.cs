@@ -36,7 +36,8 @@ internal sealed record Destination
     /// <summary>Null if the registry was not read.</summary>
     public SchemaIds? Schemas { get; init; }
 
-    /// <summary>For each disk, the bytes that are free or that the copy has already. Empty if one is unknown.</summary>
+    /// <summary>For each disk, its free bytes plus those that the copied topics already use there. Empty if any disk
+    /// does not report its free space.</summary>
     public IReadOnlyList<long> Room { get; init; } = [];
 
     /// <summary>The parts that could not be read.</summary>

@@ -88,8 +88,9 @@ internal static class GroupReads
 
     /// <summary>Returns the groups that can have configs. The others are not asked about, because a broker that does
     /// not know group configs logs an error for each question.</summary>
-    /// <remarks>Types came with Kafka 3.8, and configs with 4.0, as did version 1 of ConsumerGroupHeartbeat. A proxy
-    /// can hide that version, so it decides only for classic groups, on which no config has an effect.</remarks>
+    /// <remarks>Kafka reports the type of a group since 3.8, but has group configs only since 4.0. Version 1 of
+    /// ConsumerGroupHeartbeat came with 4.0 too, so it shows that the broker has group configs. A proxy can hide that
+    /// version, so it is checked only for classic groups, on which no config has an effect.</remarks>
     private static async Task<GroupListing[]> WithConfigsAsync(
         KafkaAdmin admin, GroupListing[] groups, CancellationToken cancellation)
     {
@@ -125,7 +126,8 @@ internal static class GroupReads
             ErrorCode.InvalidRequest or ErrorCode.UnsupportedVersion => [],
             _ when Refusals.Has(result.Error) => null,
 
-            // The brokers' values for the other types of group have no effect on this one.
+            // A group also inherits the brokers' values for other types of group, such as share.* for a consumer group.
+            // Those have no effect on it, so they are left out.
             _ =>
             [
                 .. result.Value.Where(entry => entry is { Value: not null, IsDefault: false }

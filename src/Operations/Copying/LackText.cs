@@ -8,7 +8,8 @@ internal static class LackText
 {
     private const string CopyAgain = "delete the topic in the mirror's cluster; it is copied again";
 
-    /// <summary>Returns a loss, or for an accepted entry an item that is only left out.</summary>
+    /// <summary>Returns the plan item for a note. It is a loss, unless an operator has accepted the missing records.
+    /// Then it only counts as left out.</summary>
     public static PlanItem ItemOf(string topic, Lack lack) => lack.IsAccepted
         ? PlanItem.LeftOut(PlanKinds.Topic, topic, DetailOf(lack), RemedyOf(lack))
         : PlanItem.Lost(PlanKinds.Topic, topic, DetailOf(lack), RemedyOf(lack));
@@ -60,7 +61,8 @@ internal static class LackText
         ? "offsets of several partitions"
         : $"the offsets {lack.First} to {lack.End - 1} of partition {lack.Partition}";
 
-    // A mirror that knows no time gives the Unix epoch, by its own clock.
+    // If a mirror does not know up to which time its copy is complete, it reports a time near the Unix epoch. Such a
+    // time is left out of the text.
     private static string Since(Lack lack) =>
         lack.TimeMs > TimeSpan.FromDays(365).TotalMilliseconds ? $" from after {PointTime.TextOf(lack.TimeMs)}" : "";
 }

@@ -73,7 +73,7 @@ internal static class SchemaReads
 
     private static Outcome<Piece> BatchesOf(FetchResponse response, ReadPosition at)
     {
-        // A quota gives a response without the partition.
+        // A broker that throttles this client for a quota responds without the partition.
         FetchResponse.PartitionData data = response.Responses.SelectMany(topic => topic.Partitions).FirstOrDefault()
             ?? new() { ErrorCode = response.ErrorCode };
         ForeignRead read = new(at, ForeignResponse.Of(data), checksCrc: true);

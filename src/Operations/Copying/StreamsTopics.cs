@@ -7,7 +7,8 @@ namespace KRaftSharp.Operations.Copying;
 /// has already read them.</remarks>
 internal static class StreamsTopics
 {
-    // Many topics of users end with "-topic" too, so those of foreign-key joins are known by these parts.
+    // The internal topics of foreign-key joins end with "-topic". Many ordinary topics do too, so a name must also
+    // contain one of these parts.
     private static readonly string[] JoinParts = ["-subscription-registration-", "-subscription-response-"];
 
     /// <summary>Returns the ids of the groups that can own a topic, by its name GROUP-OPERATOR-ENDING.</summary>

@@ -32,8 +32,10 @@ internal static class ConfigEffects
         },
         text)) ?? [];
 
-    /// <summary>Returns a question for the first key of a rejected change that stands for another, or null.</summary>
-    /// <remarks>Brokers take any unknown key, so a key that they reject is spelled right.</remarks>
+    /// <summary>For a change that the cluster has rejected, returns a question such as "Did you mean 'retention.ms'?"
+    /// for the first key that is probably mistyped, or null.</summary>
+    /// <remarks>Unknown keys are accepted as configs of a broker, so a misspelling cannot be why such a change was
+    /// rejected. For those configs, only a key with a wrong unit gets a question.</remarks>
     public static string? Suggest(ConfigResourceType type, IEnumerable<(string Key, string? Value)> settings) => (
         from one in settings
         let question = type switch
@@ -119,7 +121,8 @@ internal static class ConfigEffects
     {
         string key = change.Name;
 
-        // A broker reads a file again when its name is set again.
+        // Setting a key such as ssl.keystore.location to the same path makes the broker read that file again, so such a
+        // change does have an effect.
         if (current?.FirstOrDefault(entry => entry.Name == key) is not { Value: { } old } entry
             || key.EndsWith(".location", StringComparison.Ordinal))
         {
@@ -188,7 +191,8 @@ internal static class ConfigEffects
         return name is null ? null : $" Did you mean '{name}{setting}'?";
     }
 
-    /// <summary>The most common slip is a topic's key for a broker, or the reverse.</summary>
+    /// <summary>Returns the topic's or group's key for a broker's key, or the reverse, such as <c>retention.ms</c> for
+    /// <c>log.retention.ms</c>. Mixing those up is the most common mistake.</summary>
     private static string? TwinOf(ConfigResourceType type, string key) => type == ConfigResourceType.Broker
         ? TopicConfigs.All.All.Concat(GroupConfigs.All.All)
             .FirstOrDefault(one => one.Name == key && one.Synonyms.Count > 0)?.Synonyms[0].Name

@@ -31,8 +31,9 @@ internal static class GroupEffects
         return moves ? [] : [Effect.Nothing(group, $"Nothing moves: group '{group}' already has these offsets.")];
     }
 
-    /// <summary>A reset without topics takes only the partitions with an offset, as Kafka's does. Many clients commit
-    /// none for a partition that was empty. A shift has no meaning there.</summary>
+    /// <summary>Warns of the partitions that a reset without topics leaves out. As in Kafka, such a reset takes only
+    /// the partitions in which the group has an offset, and many clients commit none for a partition that was empty. A
+    /// shift gets no warning, because it has no meaning without an offset.</summary>
     /// <param name="stored">The topic of each offset of the group.</param>
     /// <param name="partitionsOf">Gives 0 for a topic that is gone.</param>
     public static IEnumerable<Effect> OfResetWithoutTopics(
@@ -44,11 +45,13 @@ internal static class GroupEffects
             $"The reset leaves out {Amounts.Of(omitted, "partition")} of '{topic.Key}', where the group has no offset. "
             + "Name the topic to reset all its partitions.");
 
-    /// <summary>Names the nearest group, for a request that has found nothing in this one.</summary>
+    /// <summary>For a request that has found nothing, says so if the group does not exist, and suggests a group with a
+    /// similar name.</summary>
     public static IEnumerable<Effect> OfMiss(string group, IReadOnlyCollection<string> groups) =>
         groups.Contains(group) ? [] : [Effect.Notice(Unknown(group, groups))];
 
-    /// <summary>A group can get its configs before it starts, so brokers take any name.</summary>
+    /// <summary>Warns if configs are set on a group that does not exist. Brokers accept any name, because a group can
+    /// get its configs before it starts.</summary>
     public static IEnumerable<Effect> OfConfigs(string group, IReadOnlyCollection<string> groups) =>
         groups.Contains(group)
             ? []

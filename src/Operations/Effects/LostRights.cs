@@ -86,7 +86,8 @@ internal sealed class LostRights(
             select node.NodeUsers is not null
                 ? Effect.Harm($"This stops the cluster: the nodes authenticate as {user}, who loses {right}.")
 
-                // Only a node has a use for this operation by itself.
+                // The nodes' users are unknown here. If a changed ACL names CLUSTER_ACTION itself for this user, the
+                // user is probably a node's, because no other client needs that operation.
                 : new Effect(
                     onCluster.Any(acl => acl.Principal == user && acl.Operation == right.Operation)
                         ? EffectKind.Harm

@@ -4,7 +4,8 @@ namespace KRaftSharp.Operations.Effects;
 /// caller is. The defaults stand for a broker that does not tell them.</summary>
 /// <param name="Caller">The caller's principal; null if it is unknown, or if the caller has only a role.</param>
 /// <param name="Address">The caller's IP address, as the broker sees it.</param>
-/// <param name="SuperUsers">Told only to a caller who may change ACLs, like the next two.</param>
+/// <param name="SuperUsers">The super users. A broker tells them, <c>NodeUsers</c> and <c>AllowsWithoutAcl</c> only to
+/// a caller who may change ACLs.</param>
 /// <param name="NodeUsers">The principals of the nodes; null if one comes from a certificate or a provider.</param>
 /// <param name="AllowsWithoutAcl">True if a resource to which no ACL applies is open to all.</param>
 /// <param name="LacksLogins">True if no listener can tell one user from another.</param>

@@ -3,7 +3,8 @@ namespace KRaftSharp.Operations.Effects;
 /// <summary>Finds the names that a mistyped one may stand for.</summary>
 internal static class SimilarNames
 {
-    // Names can have 32,767 characters, and the cost is the product of two lengths.
+    // Only this many characters of a name are compared. A name can have 32,767, and the cost of a comparison is the
+    // product of both lengths.
     private const int MaxLength = 250;
 
     /// <summary>Returns a question with a space before it, or an empty text if no name is similar.</summary>

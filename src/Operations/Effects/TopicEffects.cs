@@ -74,7 +74,8 @@ internal static class TopicEffects
         0 => [Effect.Nothing(topic, $"Nothing to delete: topic '{topic}' has no records before that point.")],
         null => [.. OfInternal(topic, records), Uncounted(topic)],
 
-        // Compaction and transaction markers leave offsets without a record.
+        // The message says "up to", because the count is one of offsets. Compaction and transaction markers leave
+        // offsets without a record.
         { } count =>
         [
             .. OfInternal(topic, records),
@@ -91,7 +92,7 @@ internal static class TopicEffects
                 + "cannot be removed."),
         ];
 
-    /// <summary>Names those who lose a topic that is deleted.</summary>
+    /// <summary>Names the groups and clients that still use a topic which is about to be deleted.</summary>
     /// <param name="groups">The groups whose members read it.</param>
     /// <param name="writers">The ids of the clients that have just written to it.</param>
     public static IEnumerable<Effect> OfUse(string topic, IEnumerable<string> groups, IEnumerable<string> writers)

@@ -11,18 +11,20 @@ namespace KRaftSharp.Operations.ForeignLogs;
 /// counts as proof.</remarks>
 internal static class ForeignLog
 {
-    /// <summary>The time for which a missing topic means nothing. A broker's metadata can be old, and with ZooKeeper
-    /// a broker serves clients before it has any.</summary>
+    /// <summary>The time for which a topic must be missing from the source before it counts as deleted. A broker's
+    /// metadata can be old, and with ZooKeeper a broker serves clients before it has any.</summary>
     public const int DoubtMs = 4000;
 
-    /// <summary>No tombstone or marker expires this fast, because the cleaner must visit it twice.</summary>
+    /// <summary>A reader that was away for less than this cannot have missed a tombstone or a marker, however short
+    /// <c>delete.retention.ms</c> is. The cleaner must visit such a record twice before it removes it.</summary>
     public const int MinExpiryMs = 2000;
 
     /// <summary>The limit of a fetch of one partition. With the rest of the response it fits a pooled buffer of 2 MiB.
     /// </summary>
     public const int MaxFetchBytes = (2 << 20) - 4096;
 
-    /// <summary>The time for which a broker may wait for its tier in such a fetch.</summary>
+    /// <summary>The longest wait of a fetch of one partition, in which the broker can read the records from tiered
+    /// storage.</summary>
     public const int MaxFetchWaitMs = 500;
 
     /// <summary>The last version of Fetch that can name a topic without an id.</summary>
@@ -49,8 +51,9 @@ internal static class ForeignLog
             _ => EpochVerdict.Kept,
         };
 
-    /// <summary>Returns the number by which a batch is recognized later, or null if compaction has changed it. The
-    /// checksum would not do, because a copy has other producer ids.</summary>
+    /// <summary>Returns the timestamp by which a batch is recognized later (its mark), or null if compaction has
+    /// changed the batch. The checksum would not do, because a mirror's copy of the batch has another producer
+    /// id.</summary>
     public static long? MarkOf(RecordBatchView batch) => IsWhole(batch) ? batch.MaxTimestamp : null;
 
     /// <summary>True if compaction has removed a record from an offset up to the end of the next batch.</summary>

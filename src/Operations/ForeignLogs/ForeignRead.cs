@@ -152,7 +152,8 @@ internal sealed class ForeignRead
         bool spansEnd = batch.BaseOffset < _from.Offset && batch.NextOffset > _from.Offset;
         if (spansEnd && _from.RepeatsLastBatch)
         {
-            // Some servers cut their batches for each fetch. The next one shows if this batch really spans the end.
+            // Some servers build their batches anew for each fetch, so a batch that spans the end of the copy proves
+            // nothing yet. The next fetch begins at that end, and shows whether the stored batch really spans it.
             return ReadEnd.Exhausted;
         }
 
@@ -179,6 +180,7 @@ internal sealed class ForeignRead
                 return ReadEnd.Exhausted;
             case OrderVerdict.NeedsNext when !Gap.KnowsBoth(first):
                 // After other batches, the next response begins with this one, and can bring the batch after it.
+                // If this batch is already the first one, GapCheck must ask for its successor with further fetches.
                 Gap = Batches.IsEmpty ? GapCheck.LookAhead(batch) : Gap;
                 return ReadEnd.Exhausted;
             default:

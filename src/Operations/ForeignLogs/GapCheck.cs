@@ -44,11 +44,12 @@ internal readonly record struct GapCheck
     /// <summary>Notes the base offset of the batch that is stored after the end of the copy.</summary>
     public static GapCheck Announced(long first) => new() { Stage = Step.KnowsPrevious, First = first };
 
-    /// <summary>Begins to look for what is stored before a batch.</summary>
+    /// <summary>Begins the fetches that look for the batch before a gap.</summary>
     public static GapCheck LookBack(long first, long copyEnd) =>
         new() { Stage = Step.LooksBack, First = first, AskedOffset = copyEnd - 1 };
 
-    /// <summary>Begins to look for what else has the offsets of a batch.</summary>
+    /// <summary>Begins the fetches that check whether another batch overlaps the offsets of the batch after a
+    /// gap.</summary>
     public static GapCheck LookAhead(RecordBatchView batch) => new()
     {
         Stage = Step.AsksForLast,

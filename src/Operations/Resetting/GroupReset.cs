@@ -20,7 +20,8 @@ internal sealed class GroupReset
     private const long Latest = -1;
     private const int MaxNamed = 5;
 
-    // Kafka did not exist then, so a record is this old only if its producer has chosen the timestamp.
+    // Kafka did not exist in the year 2000, so a record is older than this only if its producer has chosen the
+    // timestamp.
     private static readonly DateTimeOffset OldestTime = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
 
@@ -101,7 +102,8 @@ internal sealed class GroupReset
 
     private async Task CheckTimeAsync(long ms, DateTimeOffset now, IReadOnlyCollection<TopicPartition> partitions)
     {
-        // Some producers stamp their records with seconds or with a counter. In their topics, such a number is meant.
+        // A number that looks like Unix seconds or a date is refused as a mistake. But some producers stamp their
+        // records with seconds or with a counter, so the number is accepted if the partitions have such timestamps.
         if (_request.IsTimeANumber && UnixTime.Mistake(ms) is { } mistake
             && !(ms < OldestTime.ToUnixTimeMilliseconds() && await HasOldTimestampsAsync(partitions)))
         {
@@ -190,8 +192,8 @@ internal sealed class GroupReset
         return [.. exists[true]];
     }
 
-    /// <summary>Keeps some partition numbers. Topics differ in size, so only a number that all of them lack is wrong.
-    /// </summary>
+    /// <summary>Keeps only the partitions with the given numbers. Topics have different numbers of partitions, so a
+    /// number is refused only if none of the topics has it.</summary>
     private TopicPartition[] Filter(
         TopicPartition[] chosen, IReadOnlyList<int> numbers, IReadOnlyDictionary<string, int> counts)
     {

@@ -140,7 +140,8 @@ internal sealed class BalanceRun
             return await EndAsync(state);
         }
 
-        // Nothing changes until the cluster has shown that no other run started at the same time.
+        // A run first stores its head (see RunHead), and changes nothing else until a read returns that head. The read
+        // shows that no other run has started at the same time and replaced this one.
         if (!_store.IsClaimed && (_store.IsStored || Record.HasWork || _queue.Count > 0))
         {
             await _store.SaveAsync();
@@ -255,7 +256,8 @@ internal sealed class BalanceRun
 
     private async Task CordonAsync(ClusterState state)
     {
-        // The next broker with the id of an unregistered one must not inherit its cordon.
+        // A pending cordon is dropped if its broker has been unregistered, so that a later broker with the same id does
+        // not inherit it.
         Record.Cordons.IntersectWith(state.Brokers.Select(broker => broker.Id));
         foreach (int id in Record.Cordons.ToList())
         {

@@ -24,7 +24,7 @@ internal readonly record struct MoveProgress(long CopiedBytes, long LagBytes)
             }
             catch (Client.KafkaException)
             {
-                // The broker is about to be fenced, or responds in the next step.
+                // The broker is left out of this step. It will either be fenced soon, or respond in the next step.
             }
         }
 

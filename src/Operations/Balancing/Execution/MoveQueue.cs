@@ -50,7 +50,8 @@ internal sealed class MoveQueue
 
     public void Clear() => _pending.Clear();
 
-    /// <summary>Removes and returns the moves that can start. None passes a more urgent one.</summary>
+    /// <summary>Removes and returns the moves that can start now. No move starts while a more urgent one has to
+    /// wait.</summary>
     /// <param name="roomOf">Returns the bytes that fit on a broker now.</param>
     public List<PlannedMove> Take(IEnumerable<PlannedMove> running, ClusterState state, Func<int, double> roomOf)
     {

@@ -37,7 +37,8 @@ internal sealed record RunHead(long Term, string Owner, long Rate)
         ? new(1, owner, rate)
         : previous with { Term = previous.Term + 1, Owner = owner, Rate = rate };
 
-    /// <summary>True if this owner overrides another. The name decides between two that start together.</summary>
+    /// <summary>True if this head takes the run over from another one, because it has a higher term. If two processes
+    /// have started together with the same term, the owner with the greater name wins.</summary>
     public bool Replaces(RunHead? other) => other is null || Term > other.Term
         || (Term == other.Term && string.CompareOrdinal(Owner, other.Owner) > 0);
 }

@@ -55,7 +55,7 @@ internal sealed class RunRecord
             }
             catch (Exception error) when (error is FormatException or OverflowException)
             {
-                // The next owner deletes the key.
+                // A malformed key is ignored here. The run's owner deletes it with its next save.
             }
         }
     }
@@ -112,7 +112,8 @@ internal sealed class RunRecord
 
     private static int[] Ids(string text) => Array.ConvertAll(text.Split(','), Id);
 
-    // The controller restores a config with its own rights, so a stored key must not be able to name any other.
+    // Only throttle configs are accepted from the stored keys. The controller restores them with its own permissions,
+    // so a forged key could otherwise make it change any config.
     private static bool IsThrottle(ConfigResourceType type, string key) => (type, key)
         is (ConfigResourceType.Broker, ReassignmentThrottle.LeaderRate or ReassignmentThrottle.FollowerRate)
         or (ConfigResourceType.Topic, ReassignmentThrottle.LeaderReplicas or ReassignmentThrottle.FollowerReplicas);

@@ -11,11 +11,12 @@ namespace KRaftSharp.Operations.Balancing.Execution;
 /// deletes each unwanted one that is possible.</remarks>
 internal sealed class RunStore(IBalanceCluster cluster, RunHead head)
 {
-    /// <summary>A head that is missing for this many reads was deleted by a successor that has finished.</summary>
+    /// <summary>If this owner's head is missing from more than this many reads in a row, the broker does not just lag.
+    /// Another process has taken the run over, has finished it, and has deleted the record.</summary>
     private const int MaxMisses = 15;
 
-    // All keys that this owner has ever read or written. A lagging broker cannot bring one of them back into the
-    // record.
+    // All keys that this owner has ever read or written. A read adopts only keys that are not in this set, so that a
+    // lagging broker cannot bring back a fact that this owner has removed.
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
     private readonly HashSet<string> _possible = new(StringComparer.Ordinal);
     private readonly HashSet<string> _certain = new(StringComparer.Ordinal);

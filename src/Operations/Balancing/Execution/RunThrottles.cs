@@ -102,7 +102,8 @@ internal sealed class RunThrottles(IBalanceCluster cluster, RunStore store)
             return true;
         }
 
-        // A broker that lags can still show the earlier value after a write.
+        // The config is restored unless an operator has changed it. If this run has written the config and the broker
+        // shows the earlier value, that broker may only lag, so the earlier value is written anyway.
         if (earlier == stored!.Earlier && (own is not null || _written.ContainsKey(slot)))
         {
             return true;

@@ -12,7 +12,8 @@ namespace KRaftSharp.Operations.Balancing.Execution;
 /// 20 seconds.</remarks>
 internal sealed class RunningMoves(RunServices services, RunRecord record)
 {
-    /// <summary>A move outlasts a short fence of one of its brokers.</summary>
+    /// <summary>The time for which a target broker may be fenced before its move is cancelled, so that a quick restart
+    /// does not end the move.</summary>
     private const long FencePatienceMs = 10_000;
 
     /// <summary>The time that a broker's metadata may take to show the end of a move.</summary>
@@ -111,7 +112,8 @@ internal sealed class RunningMoves(RunServices services, RunRecord record)
             CopiedBytes += progress.CopiedBytes;
             if (progress.LagBytes < watch.MinLagBytes)
             {
-                // The first figure shows no progress, so it ends no stall that an earlier owner has found.
+                // The first measurement has nothing to be compared with, so it proves no progress. A move that an
+                // earlier owner of the run has stored as stalled stays stalled until the lag really falls.
                 if (watch.MinLagBytes != long.MaxValue)
                 {
                     record.StalledMoves.Remove(move.Partition);
@@ -161,7 +163,8 @@ internal sealed class RunningMoves(RunServices services, RunRecord record)
         return moves;
     }
 
-    /// <param name="failure">The end of a warning, if the partition is to be left alone.</param>
+    /// <param name="failure">The end of the warning for the user. If it is not null, the run does not move this
+    /// partition again.</param>
     private void Drop(PlannedMove move, string? failure)
     {
         Dropped++;

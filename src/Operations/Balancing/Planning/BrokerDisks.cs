@@ -55,7 +55,8 @@ internal sealed record BrokerDisks(
             MaxPercent = maxPercent,
         };
 
-        // Free bytes include what sizes do not show, such as stray logs.
+        // The room is computed from the disk's free bytes, and not from the replicas' sizes, because other files such
+        // as stray logs use space too.
         double RoomOf(DescribeLogDirsResponse.DescribeLogDirsResult dir) => dir.TotalBytes <= 0
             ? double.PositiveInfinity
             : dir.UsableBytes - (dir.TotalBytes * (100.0 - maxPercent) / 100);

@@ -20,7 +20,8 @@ internal sealed record Survey(ClusterState State, IReadOnlyDictionary<int, Broke
         List<PlacementBroker> brokers = [];
         foreach (PlacementBroker broker in state.Brokers)
         {
-            // Apache Kafka before KIP-1066 stores the key without effect, and hides its value.
+            // Before KIP-1066, Apache Kafka stores the cordon config without acting on it, and hides its value. So a
+            // key with a hidden value counts as a cordon too.
             bool hasCordon = await cluster.DescribeConfigsAsync(ConfigResource.Broker(broker.Id)) is { } configs
                 && configs.TryGetValue(BalanceConfigs.Cordon, out string? dirs)
                 && dirs is null or BalanceConfigs.AllDirs;
@@ -35,7 +36,7 @@ internal sealed record Survey(ClusterState State, IReadOnlyDictionary<int, Broke
         return new Survey(state with { Brokers = brokers }, disks);
     }
 
-    /// <summary>Returns the survey with another cordon on some brokers.</summary>
+    /// <summary>Returns a copy of the survey in which these brokers are cordoned, or are not.</summary>
     public Survey WithCordon(IReadOnlyCollection<int> ids, bool isCordoned = true) => this with
     {
         State = State with
@@ -73,7 +74,8 @@ internal sealed record Survey(ClusterState State, IReadOnlyDictionary<int, Broke
     }
 
     /// <summary>Plans as if the reassignments in progress had ended. Their partitions stay as they are.</summary>
-    /// <param name="isOwn">True for a reassignment of the balancer. It gets a new target if its own has died.</param>
+    /// <param name="isOwn">Returns true for a reassignment that the balancer has started. Such a partition may get a
+    /// new target if one of its target brokers is both fenced and cordoned.</param>
     /// <param name="skipped">Further partitions that must not change.</param>
     public BalancePlan Plan(Func<TopicPartition, bool> isOwn, IReadOnlySet<TopicPartition>? skipped = null)
     {

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Options;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>The steps that run when a host starts, before its first service does.</summary>
-/// <remarks>They use the validation of options, which adds no hosted service of its own.</remarks>
+/// <remarks>Each step is registered as options that the host validates at its start. That way it runs early, and needs
+/// no hosted service of its own.</remarks>
 internal sealed class HostStart
 {
     // The part of the host's ShutdownTimeout that is kept for the last commit, and for leaving the group.
@@ -39,7 +40,8 @@ internal sealed class HostStart
         });
     }
 
-    // The host ends the process at its ShutdownTimeout. A worker that is still draining then would not commit.
+    // Tells each service when its drain, the wait for its running handlers, must end. The host stops waiting for its
+    // services at its ShutdownTimeout, and a worker that is still draining then would not commit its offsets.
     private static void PrepareStop(IConsumerService[] consumers, IServiceProvider provider)
     {
         CancellationToken stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? new();
@@ -59,7 +61,8 @@ internal sealed class HostStart
         Array.ForEach(consumers, it => (it.State.HostStopping, it.State.DrainEnd) = (stopping, drainEnd.Token));
     }
 
-    // Several instances of one handler are fine: they share the partitions like several processes.
+    // Refuses two different handlers that consume one topic in one group. Several instances of one handler are fine:
+    // they share the partitions like several processes.
     private static void CheckTopics(IConsumerService[] consumers)
     {
         Dictionary<(string Servers, string Group, string Topic), Type> handlers = [];

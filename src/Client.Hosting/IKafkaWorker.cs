@@ -9,7 +9,8 @@ namespace KRaftSharp.Client.Hosting;
 /// </summary>
 public interface IKafkaWorker
 {
-    // A static member finds the key and value types of a class without reflection.
+    // The generic handler interfaces implement this static member, because they know the key and value types. So
+    // AddKafkaWorker can create the service without reflection.
     internal static abstract IHostedService CreateService(
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type worker,
         ResilientConsumerOptions options, IServiceProvider provider);

@@ -107,7 +107,8 @@ public static class KafkaConfigurationExtensions
         Defaults(provider, ClientSections.Admin).ToAdmin();
         if (section.GetSection(ClientSections.ShareConsumer).Exists())
         {
-            // The section needs no group, because each queue worker adds its own.
+            // The section need not name a group, because each queue worker adds its own. A placeholder lets the other
+            // options be validated.
             ClientSections shared = Defaults(provider, ClientSections.ShareConsumer);
             shared.Set(OptionNames.Group, "any", source: null);
             shared.ToShareConsumer();

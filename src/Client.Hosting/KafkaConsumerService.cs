@@ -32,7 +32,7 @@ public abstract class KafkaConsumerService(KafkaConsumer consumer, ILogger logge
 
     void IConsumerService.UseClock(TimeProvider time)
     {
-        // This service waits only for the cluster, which needs the real time.
+        // This service ignores the host's clock. It waits only for the cluster, which runs in real time.
     }
 
     /// <summary>Subscribes to topics, or assigns partitions.</summary>

@@ -141,7 +141,8 @@ public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IC
             isHandling = true;
             if (!await TryProcessAsync(record, cancellation) && TrySeekTo(record))
             {
-                // Only this partition waits.
+                // The failed record is read again after RetryPause. Only its partition is paused, so the others
+                // continue.
                 Consumer.Pause(record.TopicPartition);
                 _pausedAt[record.TopicPartition] = Clock.GetTimestamp();
             }

@@ -30,7 +30,8 @@ public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : I
         }
         catch (OperationCanceledException error) when (FindProblems(context).Any())
         {
-            // The host's own report of a timeout would hide the causes.
+            // The check's timeout is caught here, because the host would report only that timeout, and not why the
+            // services wait or have stopped.
             cluster = new(context.Registration.FailureStatus, "the cluster does not respond in time", error);
         }
 
@@ -38,7 +39,8 @@ public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : I
         return new(all.Min(it => it.Status), string.Join("; ", all.Select(it => it.Description)), cluster.Exception);
     }
 
-    // A wait is only degraded, because a restart of the application would not end it.
+    // A service that waits makes the status degraded and not unhealthy, because restarting the application would not
+    // end the wait.
     private IEnumerable<HealthCheckResult> FindProblems(HealthCheckContext context)
     {
         foreach (IConsumerService service in Services)
@@ -83,8 +85,9 @@ public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : I
         }
     }
 
-    /// <summary>Asks again while no call has ended. The client sends each further call to a broker without an overdue
-    /// response, so one silent broker does not use up the time of the check.</summary>
+    /// <summary>Describes the cluster, and sends a further request each second until one has ended. The client sends
+    /// each further request to a broker that has no overdue response, so one unresponsive broker does not use up the
+    /// time of the check.</summary>
     private async Task<ClusterDescription> DescribeAsync(CancellationToken cancellation)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

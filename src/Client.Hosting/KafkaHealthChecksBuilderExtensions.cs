@@ -34,7 +34,8 @@ public static class KafkaHealthChecksBuilderExtensions
             HealthStatus.Unhealthy, tags: null, timeout ?? TimeSpan.FromSeconds(5)));
     }
 
-    // If the only bootstrap server falls silent before the first check, the client must already know the others.
+    // Connects the admin client at the host's start. If the only bootstrap server becomes unresponsive before the first
+    // health check, the client must already know the other brokers.
     private static async Task LearnBrokersAsync(IServiceProvider provider, object? key)
     {
         try

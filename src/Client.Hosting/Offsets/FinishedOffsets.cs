@@ -8,10 +8,10 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>The finished offsets above a commit, and their text in the commit's metadata.</summary>
-/// <remarks>A commit cannot pass an unfinished record. If a drain cancels the call for offset 5 after other keys have
-/// finished 6 to 499, the next owner would repeat all of those. So the commit of 5 lists them, as
-/// <c>kraftsharp-finished-2:5,499,FINGERPRINT,1,494</c>. After the committed offset and the anchor, each pair of
-/// numbers counts the offsets to handle and then the offsets to skip.</remarks>
+/// <remarks>A commit cannot pass an unfinished record. If a rebalance or a stop cancels the call for offset 5 after
+/// other keys have finished 6 to 499, the next owner of the partition would repeat all of those. So the commit of 5
+/// lists them, as <c>kraftsharp-finished-2:5,499,FINGERPRINT,1,494</c>. After the committed offset, the anchor and its
+/// fingerprint, each pair of numbers counts the offsets to handle and then the offsets to skip.</remarks>
 /// <param name="Anchor">The offset of the last finished record. After a truncation or a restore, other records can
 /// have the listed offsets, so the list is valid only while the log still has this record.</param>
 /// <param name="Fingerprint">The result of <see cref="FingerprintOf"/> for that record.</param>
@@ -39,7 +39,8 @@ internal sealed record FinishedOffsets(long Anchor, long Fingerprint, IReadOnlyL
         return new(last.Offset, FingerprintOf(last, group), runs);
     }
 
-    /// <summary>Returns null for metadata that is foreign or invalid, or was written for another offset.</summary>
+    /// <summary>Parses the metadata of a commit. Returns null if another program has written it, if it is invalid, or
+    /// if it was written for another offset.</summary>
     public static FinishedOffsets? Parse(OffsetAndMetadata commit)
     {
         if (!commit.Metadata.StartsWith(Prefix, StringComparison.Ordinal))

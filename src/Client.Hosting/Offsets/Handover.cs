@@ -24,7 +24,8 @@ internal sealed class Handover
         // The consumer goes back only if the log was truncated. From then on, an offset can stand for two records.
         _hasRewound |= record.Offset <= _lastTaken;
 
-        // A later leader can also have replaced records ahead of the position, which the consumer does not notice.
+        // The list was checked only against the log of one leader epoch. A later leader can have replaced records ahead
+        // of the consumer's position, which the consumer does not notice, so a newer epoch drops the list too.
         if (_inherited is null || _hasRewound || record.LeaderEpoch > _verifiedEpoch)
         {
             _inherited = null;

@@ -57,7 +57,8 @@ internal sealed class HandoverReader(KafkaConsumer source, StartOffsets starts, 
         }
     }
 
-    // The worker's own consumer is inside a poll, so a second one reads the anchors. It does not join the group.
+    // Reads the last finished record of each list (its anchor), and compares its fingerprint. The worker's own consumer
+    // is inside a poll, so a second consumer does that, without joining the group.
     private async Task VerifyAsync(Dictionary<TopicPartition, Claim> claims, CancellationToken cancellation)
     {
         await using KafkaConsumer reader = KafkaConsumer.Create(
@@ -75,7 +76,8 @@ internal sealed class HandoverReader(KafkaConsumer source, StartOffsets starts, 
             using FetchedRecords fetched = await reader.PollAsync(PollTime, cancellation);
             fetched.CopyWhile(CheckFirst);
 
-            // Compaction can have removed the anchor, with no record behind it.
+            // Compaction can have removed the anchor, and no later record may exist. A position beyond the anchor ends
+            // the wait for that partition, and its list is not used.
             open.RemoveWhere(it => reader.Position(it) > claims[it].Finished.Anchor);
             foreach (TopicPartition partition in reader.Assigned.Except(open))
             {

@@ -78,11 +78,12 @@ internal sealed class StartOffsets(KafkaConsumer consumer, RetryTopics topics, I
         return partitions.ToDictionary(it => it, it => found[it].Offset < 0 ? bounds[it] : found[it]);
     }
 
-    // A negative time would have a meaning of its own.
+    // The time is never negative, because ListOffsets reads negative times as special values.
     private static DateTimeOffset Ago(TimeSpan back) => DateTimeOffset.FromUnixTimeMilliseconds(
         Math.Max(0, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)back.TotalMilliseconds));
 
-    // Without a policy the consumer fails for a missing commit, which nobody can have made for these partitions.
+    // With OffsetReset.None, the consumer fails for a partition without a commit. But nobody can have committed for a
+    // new retry topic, or for a topic that the service has waited for, so those start at their beginning.
     private async Task SeekToBeginningsAsync(TopicPartition[] partitions, CancellationToken cancellation)
     {
         if (partitions.Length == 0)
@@ -99,7 +100,8 @@ internal sealed class StartOffsets(KafkaConsumer consumer, RetryTopics topics, I
         }
     }
 
-    /// <summary>Looks up commits also if the next rebalance has begun, when the consumer's own lookup fails.</summary>
+    /// <summary>Reads the group's commits with an admin client. The consumer's own lookup fails if the next rebalance
+    /// has already begun.</summary>
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(
         TopicPartition[] partitions, CancellationToken cancellation)
     {

@@ -71,7 +71,7 @@ internal sealed class Dispatcher(RecordRunner runner, int concurrency, TimeProvi
 
     private async Task LoopAsync(KeyLane first)
     {
-        // A handler must not run inside the caller's lock.
+        // The caller holds the dispatcher's lock, so the loop moves to the thread pool before it calls a handler.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         long yieldedAt = first.StartedAt;
         for (KeyLane? lane = first; lane is not null;)

@@ -16,7 +16,8 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
     private const int UsualRow = 3;
     private const int FamiliarRow = 16;
 
-    // A database that has just come back still fails some calls.
+    // A record with a transient error counts as bad only after this many strikes (see Suspect.Strikes), because a
+    // database that has just come back still fails some calls.
     private const int StrikesToBlame = 3;
     private const int MaxDoublings = 10;
 
@@ -72,7 +73,8 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
         {
             if (suspect.LastFailure is (long sequence, long timestamp))
             {
-                // A call that began before the last failure can have ended before the outage.
+                // Only the success of a call that began after this record's previous failure counts. An earlier call
+                // can have done its work before the outage began.
                 suspect.OthersSucceed = call.LastSuccess > sequence;
                 suspect.Waited += time.GetElapsedTime(timestamp, call.Timestamp);
             }
@@ -83,7 +85,9 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
             suspect.IsTransient = sign >= OutageSign.Likely;
             suspect.NeedsProof = sign >= OutageSign.OfDatabase;
 
-            // Such records wait for their proof even if they are bad, and frequent ones must not slow the others.
+            // A record with a database's error waits for proof even if it is bad. If bad records have had this kind of
+            // error before, a longer row is needed to assume an outage, so that frequent bad records do not slow down
+            // the good ones.
             bool isFrequent = suspect.NeedsProof && !suspect.IsTransient && IsFamiliar(suspect);
             _rowOfOutage = isFrequent ? FamiliarRow : ShortestRow;
             if (suspect.IsTransient && suspect.Waited >= grace && (suspect.OthersSucceed || suspect.Strikes > 0))
@@ -100,8 +104,8 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the records to try now for one that has just failed, in their order.</summary>
-    /// <param name="following">Returns up to a number of the records that wait for it.</param>
+    /// <summary>Returns the witnesses to try now for a record that has just failed, in their order.</summary>
+    /// <param name="following">Returns at most the given number of the records that wait behind the failed one.</param>
     public T[] ChooseWitnesses<T>(Suspect suspect, Func<int, T[]> following)
     {
         if (CountWitnesses(suspect) is not (> 0 and int count) || following(count) is not [_, ..] witnesses)
@@ -203,7 +207,8 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
 
             if (HasRareTrials(suspect))
             {
-                // Rarer trials that reach further get past any number of bad records.
+                // Each trial waits twice as long as the previous one, and tries twice as many witnesses. So the trials
+                // eventually reach a good record, however many bad ones follow each other.
                 bool isDue = suspect.Strikes == 0 && suspect.Waited >= grace && suspect.Waited >= suspect.NextTrial
                     && (_lastTrial is not { } last || time.GetElapsedTime(last) >= grace);
                 int first = suspect.IsTransient ? 1 : 2 * RowToWait(suspect);

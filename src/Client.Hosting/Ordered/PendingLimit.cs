@@ -10,7 +10,7 @@ internal readonly record struct PendingLimit(long MaxBytes, int Partitions)
 {
     private const long MaxPartitionBytes = 16 * 1024 * 1024;
 
-    // The objects and tasks that belong to a record, and to a header.
+    // The estimated bytes that a record and a header need besides their data, for their objects and tasks.
     private const int RecordOverhead = 512;
     private const int HeaderOverhead = 96;
 

@@ -10,7 +10,8 @@ namespace KRaftSharp.Client.Hosting;
 /// for the dispatcher itself, which holds it.</remarks>
 internal sealed class PendingRecords : IDisposable
 {
-    /// <summary>The most records that other keys overtake. The metadata of a commit can list so many gaps.</summary>
+    /// <summary>The most records that may wait for their key while records of other keys overtake them. The metadata of
+    /// a commit has room to list that many gaps.</summary>
     public const int MaxGaps = 500;
 
     private readonly Dispatcher _dispatcher;
@@ -19,7 +20,8 @@ internal sealed class PendingRecords : IDisposable
     private readonly int _batchSize;
     private readonly bool _hasOneLane;
 
-    // A record goes from the backlog to the lane of its key. A lane is ready between two of its records.
+    // A record goes from the backlog to the KeyLane of its key. A lane is in _ready when it has finished one record and
+    // its next record waits to start.
     private readonly Queue<ConsumerRecord> _backlog = [];
     private readonly Dictionary<int, KeyLane> _lanes = [];
     private readonly PriorityQueue<KeyLane, long> _ready = new();
@@ -51,7 +53,8 @@ internal sealed class PendingRecords : IDisposable
         // A record of a retry topic has failed before and is due at its own time, so it is never put into a batch.
         _batchSize = stage.Delay is null ? Runner.Batching?.MaxSize ?? 1 : 1;
 
-        // An abandoned call outlives the sources of its tokens.
+        // The tokens are read once, here. An abandoned call can still use them after their sources are disposed, when
+        // the property Token would throw.
         (Closed, Aborted) = (_closed.Token, _aborted.Token);
     }
 
@@ -72,7 +75,8 @@ internal sealed class PendingRecords : IDisposable
 
     public bool IsPaused { get; set; }
 
-    /// <summary>The timestamp and the length of the pause for a retry that is not due.</summary>
+    /// <summary>The start and the length of the partition's pause, if its next record is a retry that is not due
+    /// yet.</summary>
     public (long Since, TimeSpan Length)? Postponed { get; set; }
 
     public long Bytes => Volatile.Read(ref _bytes);
@@ -148,8 +152,8 @@ internal sealed class PendingRecords : IDisposable
         return size;
     }
 
-    /// <summary>Starts the records that are ready. The poll loop calls this also without new records, because a
-    /// call can have begun to hang.</summary>
+    /// <summary>Starts the records that are ready. The poll loop calls this also without new records: if a call has
+    /// begun to hang, other keys may now overtake more than <c>MaxGaps</c> records.</summary>
     public void Dispatch()
     {
         if (Bytes > 0)
@@ -250,7 +254,8 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <summary>Takes the next records of a lane, which may now be committed.</summary>
+    /// <summary>Marks the next records of a lane as finished, so that they may be committed, and frees their
+    /// memory.</summary>
     public void Release(KeyLane lane, ArraySegment<ConsumerRecord> part)
     {
         lock (_lock)
@@ -274,7 +279,8 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <summary>Notes that a lane's record has failed or is not due, so that others do not wait for its end.</summary>
+    /// <summary>Notes that a lane's record has failed or is not due yet, so that the dispatcher runs other lanes while
+    /// it waits.</summary>
     public void StepAside(KeyLane lane)
     {
         lock (_lock)
@@ -311,7 +317,8 @@ internal sealed class PendingRecords : IDisposable
         _aborted.Dispose();
     }
 
-    // A key that fails or hangs may never catch up, and must not stop the others.
+    // True if records wait behind one that keeps failing or whose call hangs. Their key may never catch up, so the
+    // limit MaxGaps must not stop the other keys then.
     private bool HasStalledLane() => _lanes.Values.Any(lane => lane.Behind.Count > 0
         && (lane.IsStuck || _dispatcher.Time.GetElapsedTime(lane.StartedAt) > _options.DrainTimeout));
 
@@ -331,7 +338,8 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    // A collision only makes two keys wait for each other.
+    // Returns the number of the record's lane, which is a hash of its key. A collision only makes two keys wait for
+    // each other.
     private int KeyOf(ConsumerRecord record)
     {
         if (_hasOneLane)

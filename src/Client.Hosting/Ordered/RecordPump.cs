@@ -100,7 +100,7 @@ internal sealed class RecordPump(
 
     private long CountBytes() => _partitions.Values.Sum(pending => pending.Bytes);
 
-    /// <returns>False if the record stays in the broker.</returns>
+    /// <returns>False if the worker does not take the record now, so that it is fetched again later.</returns>
     private bool TryStart(ConsumerRecord record)
     {
         PendingRecords pending = _partitions[record.TopicPartition];
@@ -109,7 +109,8 @@ internal sealed class RecordPump(
             return true;
         }
 
-        // A record with a timestamp in the future would begin its delay again with each fetch.
+        // A retry that is not due yet stays in the broker, and its partition is paused. But a record with a timestamp
+        // in the future is taken at once, because its delay would begin again with each fetch.
         if (pending.Stage.RemainingDelay(record, time) is { Ticks: > 0 } delay && delay > 2 * FetchLead
             && record.TimestampMs <= time.GetUtcNow().ToUnixTimeMilliseconds())
         {
@@ -129,7 +130,8 @@ internal sealed class RecordPump(
 
     private async Task PauseFullPartitionsAsync(CancellationToken stopping)
     {
-        // A pause lasts for a whole poll, so fast handlers first get a moment to catch up.
+        // A paused partition gets no records for a whole poll. So the handlers first get a moment to catch up, and the
+        // partition is paused only if it is still full.
         long wanted = Math.Max(Limit.PauseAt(CountBytes()), 1);
         IEnumerable<PendingRecords> full = _partitions.Values.Where(it => !it.IsPaused && it.IsFull(wanted));
         await Task.WhenAll(full.Select(it => it.WhenNotFull(wanted)))

@@ -18,7 +18,7 @@ internal sealed class RecordRunner : IDisposable
     private readonly WorkerMetrics _metrics;
     private readonly CancellationTokenSource _halt;
 
-    // An entry ends with its record, also when the partition is revoked.
+    // The table is weak, so an entry vanishes with its record, and needs no cleanup when the partition is revoked.
     private readonly ConditionalWeakTable<ConsumerRecord, Suspect> _suspects = [];
     private ExceptionDispatchInfo? _failure;
 
@@ -31,7 +31,8 @@ internal sealed class RecordRunner : IDisposable
         _gate = new(options.MaxConcurrency, _judge, retryPause, services.Time, Logger);
         _metrics = new(options.Consumer, options.Consumer.GroupId);
 
-        // A test that advances the host's clock does not make a call slow.
+        // The watch uses the system's clock, so that a test which advances the host's clock does not make a call look
+        // slow.
         _watch = new(options.Consumer.MaxPollInterval, TimeProvider.System, services.State);
         _halt = CancellationTokenSource.CreateLinkedTokenSource(stopping);
     }
@@ -132,7 +133,8 @@ internal sealed class RecordRunner : IDisposable
         ConsumerRecord record = alone[0];
         bool hasFailed = false;
 
-        // Only the record that began a pause probes the dependency. The others wait for it.
+        // Not null while this record has paused the worker. Only this record is then retried, to see whether the
+        // dependency is back, and all other records wait for it.
         TaskCompletionSource? pause = null;
         RetryStage stage = lane.Stage;
         TimeSpan delay = stage.RemainingDelay(record, _services.Time);
@@ -195,7 +197,7 @@ internal sealed class RecordRunner : IDisposable
         Release(alone, lane);
     }
 
-    /// <summary>Takes a slot of the gate after a delay.</summary>
+    /// <summary>Waits for the delay, and then until the <c>CallGate</c> lets the call start.</summary>
     private async ValueTask EnterAsync(
         IReadOnlyList<ConsumerRecord> records, KeyLane lane, TimeSpan delay = default,
         TaskCompletionSource? pause = null, bool hasTurn = false)
@@ -267,7 +269,8 @@ internal sealed class RecordRunner : IDisposable
         _metrics.Count(WorkerMetrics.Handled, watched.Record!, records);
     }
 
-    /// <summary>Logs a failure that is not judged or moved, and throws it for a stop.</summary>
+    /// <summary>Logs and counts a failure whose action does not move the record to another topic. For the action Stop,
+    /// it throws the handler's exception.</summary>
     private void Report(ConsumerRecord record, KeyLane lane, int attempt, Failure? failure, bool isPaused)
     {
         if (failure is not var (error, action, _) || failure.CanMove)
@@ -304,14 +307,15 @@ internal sealed class RecordRunner : IDisposable
             || RecordCopier.WasMovedFor(record, failure.Error)));
         if (isKnownAsBad)
         {
-            // Its failure is no sign of an outage, but an outage must not use up its retries.
+            // This record is known to be bad, so its failure is no sign of an outage. But while other records show an
+            // outage, it waits too, so that the outage does not use up its retries.
             EndWait(record);
             return _judge.IsDown ? Wait() : null;
         }
 
         _judge.Fail(suspect, failure.Call, failure.Error);
 
-        // The records behind a retry may not be due.
+        // No witnesses are tried in a retry topic, because the records behind this one may not be due yet.
         if (!isRetry && await TryWitnessesAsync(suspect, lane))
         {
             return TimeSpan.Zero;
@@ -369,7 +373,8 @@ internal sealed class RecordRunner : IDisposable
                 witness.Waited = suspect.Waited; // it has stood behind the suspect all the time
             }
 
-            // No record may overtake one that would keep its place.
+            // The trial ends at a witness that would wait in its place for its own error, because the next witness must
+            // not overtake it.
             if (!(failure.CanMove || failure.Action == RecordErrorAction.Skip)
                 || (witness.IsTransient && !suspect.IsTransient))
             {

@@ -24,11 +24,12 @@ internal sealed class Suspect
     /// slowly does not bring the next trial closer.</summary>
     public TimeSpan Waited { get; set; }
 
-    /// <summary>The transient failures since it was first seen to fail among successes, after the grace period.
-    /// </summary>
+    /// <summary>The number of its transient failures since it first failed while other calls succeeded. Failures within
+    /// the grace period do not count. After three strikes, the record counts as bad.</summary>
     public int Strikes { get; set; }
 
-    /// <summary>The number of times that witnesses were tried for it.</summary>
+    /// <summary>The number of its trials that were spaced out in time, as for a transient error. Each doubles the
+    /// number of witnesses for the next one.</summary>
     public int Trials { get; set; }
 
     /// <summary>The value of <see cref="Waited"/> at which the next trial is due.</summary>

@@ -57,7 +57,8 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
         return null;
     }
 
-    // The original of a pending copy is not committed, so the copy can be dropped.
+    // The producer is closed without a wait. A copy that is still pending can be dropped, because its original is not
+    // committed and will be read again.
     public ValueTask DisposeAsync() => _large.IsValueCreated ? _large.Value.CloseAsync(TimeSpan.Zero) : default;
 
     /// <summary>Returns false if the record is too large for the topic even with compression.</summary>
@@ -122,7 +123,8 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
         }
     }
 
-    // The delay of a retry counts from its timestamp, so both use one clock.
+    // The delay of a retry counts from the copy's timestamp. So the timestamp comes from the same clock that later
+    // measures the delay.
     private Task SendAsync(KafkaProducer through, ProducerRecord copy, CancellationToken cancellation) =>
         state.RepeatAsync(
             $"write to {copy.Topic}",

@@ -12,7 +12,8 @@ internal static class RecordTraces
 {
     private static readonly ActivitySource Source = new(KafkaTracing.Name);
 
-    // A record whose sender does not trace has no header, so its trace begins with the failed span.
+    // The span in which each record has failed. If the record's sender does not trace, the record has no traceparent
+    // header, and its copy continues the trace of this span instead.
     private static readonly ConditionalWeakTable<ConsumerRecord, Activity> FailedSpans = [];
 
     public static void NoteFailure(ConsumerRecord record, Activity span) => FailedSpans.AddOrUpdate(record, span);

@@ -74,7 +74,8 @@ public sealed class ResilientConsumerOptions
         Validate();
         clock = new ServiceClock();
 
-        // StartOffsets applies the application's policy, which is only for the group's first start.
+        // The application's reset policy is only for the group's first start, and StartOffsets applies it. The consumer
+        // itself reads a partition without a commit from its beginning.
         ConsumerOptions options = Consumer with
         {
             EnableAutoCommit = false,
@@ -93,7 +94,9 @@ public sealed class ResilientConsumerOptions
         copy._consumer = HostLoggers.Logged(Consumer, provider);
         if (inbox is not null)
         {
-            // In a transaction that an outbox's relay has aborted, an event can follow a refused one of its key.
+            // A worker with an inbox must not read aborted records. In a transaction that an outbox's relay has
+            // aborted, an event can follow one of the same key that Kafka has refused, and would be handled out of
+            // order.
             copy._consumer = copy._consumer with { IsolationLevel = IsolationLevel.ReadCommitted };
             copy.Inbox = inbox;
         }

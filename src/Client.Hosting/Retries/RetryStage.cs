@@ -29,7 +29,8 @@ internal sealed record RetryStage(string Source, TimeSpan? Delay, string Next, s
             ? record.WithTimestamp(original)
             : record;
 
-    /// <summary>Reads the count from the header of a retry.</summary>
+    /// <summary>Returns the number of attempts that a record had before it came to this retry topic, from its header.
+    /// It is 0 in a source topic.</summary>
     public int EarlierAttempts(ConsumerRecord record) =>
         ushort.TryParse(Inherited(record, DeadLetterHeaders.DeliveryCount), out ushort count) ? count : 0;
 

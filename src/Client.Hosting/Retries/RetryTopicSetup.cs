@@ -25,7 +25,8 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
     /// <exception cref="KafkaException">A source topic does not exist, or a topic cannot be created.</exception>
     public async ValueTask CreateMissingAsync(CancellationToken cancellation)
     {
-        // The service calls this again while it waits, and logs the reason once.
+        // This admin client logs nothing. The service calls this method again and again while it waits, and logs the
+        // reason once itself.
         await using KafkaAdmin admin =
             KafkaAdmin.Create(topics.Options.Consumer with { Loggers = NullLoggerFactory.Instance });
         ILookup<string, string> sourcesOf = topics.Stages.Values.ToLookup(stage => stage.Next, stage => stage.Source);
@@ -91,7 +92,8 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
         {
             if (!result.IsOk && result.Error != ErrorCode.TopicAlreadyExists)
             {
-                // The replication factor is that of the source, so it is invalid only while brokers are away.
+                // The new topic has the replication factor of its source topic, so that factor is invalid only while
+                // brokers are down. The error becomes one that the service retries.
                 ErrorCode error =
                     result.Error == ErrorCode.InvalidReplicationFactor ? ErrorCode.BrokerNotAvailable : result.Error;
                 throw new KafkaException(error, $"cannot create topic '{name}': {result.Text}");

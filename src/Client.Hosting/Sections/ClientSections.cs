@@ -103,7 +103,7 @@ internal sealed partial class ClientSections(ILoggerFactory loggers)
             return;
         }
 
-        // Sasl:UserName is read like SaslUsername.
+        // The names of nested sections are joined, so that Sasl:UserName is read like SaslUsername.
         Array.ForEach(children, child => Add(child, name + child.Key, isShared));
     }
 

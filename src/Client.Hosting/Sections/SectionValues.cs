@@ -7,7 +7,8 @@ namespace KRaftSharp.Client.Hosting.Sections;
 /// <summary>Reads single values of a configuration. An error names the path of the value.</summary>
 internal static class SectionValues
 {
-    // TimeSpan.Parse reads "20" as 20 days, "00:05" as five minutes and "24:00:00" as 24 days.
+    // Only these formats are accepted. TimeSpan.Parse would read "20" as 20 days, "00:05" as five minutes and
+    // "24:00:00" as 24 days.
     private static readonly string[] DurationFormats =
         [@"h\:mm\:ss", @"h\:mm\:ss\.FFFFFFF", @"d\.h\:mm\:ss", @"d\.h\:mm\:ss\.FFFFFFF"];
 

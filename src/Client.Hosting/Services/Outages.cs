@@ -48,7 +48,8 @@ internal static class Outages
 
     private static OutageSign SignOf(Exception error, bool isOfDeserializer) => error switch
     {
-        // The content of a record that the handler sends can cause these two.
+        // These two errors are no sign of an outage, because the content of a record that the handler sends can cause
+        // them.
         KafkaException { Code: ErrorCode.UnknownServerError or ErrorCode.CorruptMessage } => OutageSign.None,
         ITransientError known => known.IsTransient ? OutageSign.Certain : OutageSign.None,
         HttpRequestException http when isOfDeserializer =>
@@ -57,7 +58,8 @@ internal static class Outages
         {
             DbException database when database.IsTransient || HasNetworkCause(database) => OutageSign.Likely,
 
-            // These classes of the SQL standard are invalid data and violated constraints.
+            // The SQLSTATE classes 22 and 23 mean invalid data and a violated constraint, which are the record's fault.
+            // Any other error of a database may be an outage.
             DbException { SqlState: not ['2', '2' or '3', ..] } => OutageSign.OfDatabase,
             _ when isOfDeserializer => OutageSign.None,
             HttpRequestException http when IsUnavailable(http) => OutageSign.Possible,
@@ -66,7 +68,8 @@ internal static class Outages
         }).Max(),
     };
 
-    // SQL Server's driver never sets IsTransient. A SocketException is a Win32Exception.
+    // SQL Server's driver never sets IsTransient, so the inner exceptions must show a failure of the network. The test
+    // for Win32Exception includes SocketException, which derives from it.
     private static bool HasNetworkCause(Exception error) =>
         Inside(error).Any(static inner => inner is Win32Exception or TimeoutException || HasNetworkCause(inner));
 

@@ -64,7 +64,8 @@ internal sealed class ServiceClock : TimeProvider
 
             void Fire(object? unused)
             {
-                // Stopping the other timer could undo a concurrent Change, and a second wake-up does no harm.
+                // A one-time timer can fire twice, once for each clock. Stopping the other timer here could undo a
+                // concurrent Change, and a second wake-up does no harm.
                 if (_period > TimeSpan.Zero)
                 {
                     Change(_period, _period);

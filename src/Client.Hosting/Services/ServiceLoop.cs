@@ -27,7 +27,8 @@ internal static class ServiceLoop
         }
         catch (Exception error) when (!stopping.IsCancellationRequested)
         {
-            // .NET's host would exit with 0, and a supervisor would not restart it (dotnet/runtime#67146).
+            // After a background service has failed, .NET's host would exit with 0, and a supervisor would not restart
+            // the process (dotnet/runtime#67146).
             Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode;
             state.Failure = error;
             throw;

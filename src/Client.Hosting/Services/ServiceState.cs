@@ -119,7 +119,8 @@ internal sealed class ServiceState(Func<string?> consumerWait, Func<bool> hasFet
         }
     }
 
-    // The text of a network error changes with each attempt.
+    // True if an error should be logged again. Errors are compared by their code, because the text of a network error
+    // changes with each attempt. The text of an unknown topic counts, because it can name another topic.
     private static bool IsNew(KafkaException error, KafkaException? last) =>
         error.Code != last?.Code || (error.Code == ErrorCode.UnknownTopicOrPartition && error.Message != last.Message);
 }

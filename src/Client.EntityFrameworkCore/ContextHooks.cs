@@ -25,7 +25,8 @@ internal sealed class ContextHooks : IDbContextOptionsExtension
             context.GetRequiredService<ICurrentDbContext>().Context,
             hasHooks: !ReplacesAHook(context.GetRequiredService<IDbContextOptions>())));
 
-        // It is the first, so that it sees the change tracker before a pool resets that.
+        // ContextEvents must be the first service to be reset, so that it sees the change tracker before a context pool
+        // clears that tracker.
         services.Insert(0, ServiceDescriptor.Scoped<IResettableService>(it => it.GetRequiredService<ContextEvents>()));
         services.AddScoped<IInterceptor, WriteHooks>();
         services.AddScoped<MarkGuard>().AddScoped<IInterceptor>(context => context.GetRequiredService<MarkGuard>());
@@ -89,7 +90,8 @@ internal sealed class ContextHooks : IDbContextOptionsExtension
                 return new TransactionHooks(events);
             }
 
-            // An aggregator keeps its first result, so the chain needs one of its own.
+            // EF Core's aggregator caches its first result, which has only the application's interceptors. So a new
+            // aggregator is needed to chain ours after them.
             Type aggregator = context.GetServices<IInterceptorAggregator>()
                 .First(one => one.InterceptorType == typeof(IDbTransactionInterceptor)).GetType();
             return ((IInterceptorAggregator)ActivatorUtilities.CreateInstance(context, aggregator))

@@ -38,7 +38,8 @@ internal class Outbox<TKey, TValue>(IServiceProvider scope, OutboxRelays relays)
 
     public bool RemoveFrom(DbContext context, Guid id) => ContextEvents.Of(context).Remove(id);
 
-    // A new order whose id the database generates would be sent with the id 0.
+    // Refuses an event whose value is an entity that still waits for a generated id. A new order would otherwise be
+    // sent with the id 0.
     private static void RequireFinalKey(DbContext context, TValue value)
     {
         if (value is not null && context.Model.FindEntityType(value.GetType())?.FindPrimaryKey() is not null

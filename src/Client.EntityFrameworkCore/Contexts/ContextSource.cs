@@ -96,7 +96,9 @@ internal sealed class ContextSource(Type type, IServiceProvider provider, string
                 + "'modelBuilder.AddKafkaTables();' to its OnModelCreating, and add a migration");
         }
 
-        // With HiLo, each instance numbers its rows from a block of its own. Only the providers know that strategy.
+        // The relay sends rows in the order of their ids. With HiLo, each instance takes ids from a block of its own,
+        // so a later event can get a lower id. Only the providers define that strategy, so it is recognized by its
+        // name.
         IEntityType rows = db.Model.FindEntityType(typeof(KafkaOutboxRow))!;
         IProperty id = rows.GetProperty(nameof(KafkaOutboxRow.Id));
         if (id.GetAnnotations().Any(annotation => $"{annotation.Value}" == "SequenceHiLo"))

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Background work that outlasts every error. It logs the start and the end of a failure, and keeps its cause
-/// for the health check.</summary>
+/// <summary>A background loop that continues after every error. It logs the start and the end of a failure, and keeps
+/// its cause for the health check.</summary>
 /// <param name="name">Such as "the outbox of ShopDb".</param>
 /// <param name="action">The words that follow "cannot".</param>
 internal sealed class RepeatedWork(string name, string action, ILogger logger)

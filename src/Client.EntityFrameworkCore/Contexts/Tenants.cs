@@ -26,8 +26,8 @@ internal sealed class Tenants(Type context, Type source, IServiceProvider provid
         return records.ToLookup(record => tenants.TenantOf(record.Raw));
     }
 
-    /// <summary>Returns the name if it is listed. It comes from a record, so it must not choose just any database.
-    /// </summary>
+    /// <summary>Returns the tenant's name if the application lists it, and throws otherwise. The name comes from a
+    /// record, and a producer must not be able to choose just any database with it.</summary>
     public async ValueTask<string> RequireAsync(string tenant, CancellationToken cancellation) =>
         _known.Contains(tenant) || (await ListAsync(cancellation)).Contains(tenant)
             ? tenant

@@ -21,7 +21,8 @@ internal sealed class AmbientTransaction : IEnlistmentNotification
             }
         };
 
-        // Any other kind of enlistment would force the database's driver into a two-phase commit.
+        // The enlistment lets Prepare veto the commit. Any other kind of enlistment would force the database's driver
+        // into a two-phase commit.
         transaction.EnlistVolatile(this, EnlistmentOptions.EnlistDuringPrepareRequired);
     }
 

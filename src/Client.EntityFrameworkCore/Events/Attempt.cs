@@ -3,8 +3,8 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Binds events to the work that has failed with them, and holds the rule for what becomes of those events.
-/// </summary>
+/// <summary>Remembers the outbox events that a failure has left in a <c>DbContext</c>, together with the changes that
+/// failed, and decides whether a later save stores or drops those events.</summary>
 /// <remarks>EF Core does not reset a context after a failure. Suppose that a sale meets a concurrency conflict, and the
 /// application reloads the product and sells it again, with a new event. The next save would store both events.
 /// <para>The rule is that an event shares the fate of its work. The work consists of the changes that were unsaved at
@@ -33,7 +33,8 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
     {
         Saved,
 
-        /// <summary>Saved with a warning, because most programs that come here mean the event.</summary>
+        /// <summary>It is not certain that the event still applies. It is saved with a warning, because most
+        /// applications that get into this case do want it sent.</summary>
         Doubtful,
         Dropped,
         Unclear,
@@ -41,8 +42,8 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
 
     public List<UnsavedEvent> Events => events;
 
-    /// <summary>True if the events announce only changes that are still unsaved, so a commit may go without both.
-    /// </summary>
+    /// <summary>True if the events describe only changes that are still unsaved. The transaction may then commit
+    /// without the events, because it lacks their changes too.</summary>
     public bool CanWait => isSave && work.Writes <= EarlierWrites.Announced;
 
     /// <summary>True while an execution strategy runs the code of this attempt again.</summary>
@@ -91,15 +92,17 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         bool hasNewEvents = added.Count > 0;
         Work.Difference difference = work.CompareTo(now, _reloaded);
 
-        // A second deposit of the same amount has an equal event too, but it also brings a change of its own.
+        // An equal event alone does not prove a repetition. A second deposit of the same amount has an equal event too,
+        // but it also brings a further change.
         bool isRepeated = difference.IsReloaded || (!difference.HasMore && (isSave || work.Changes.Count > 0));
         if (isRepeated)
         {
             Replace((old, one) => old.IsEqualTo(one), difference.IsReloaded ? null : EventNotice.Replaced);
         }
 
-        // Work that is done again on a reloaded row has other values, such as the stock that is left. If an insert is
-        // still there, the old event may be that of the insert.
+        // Work that is done again on a reloaded row has other values, such as the stock that is left. So a new event
+        // with the same topic, key and type replaces the old one, even if their content differs. That does not hold if
+        // an insert of the failed attempt is still there, because the old event may belong to that insert.
         bool isRedone = difference is { IsReloaded: true, KeepsAnInsert: false };
         if (isRedone && left.Count(old => added.Exists(old.IsLike)) <= added.Count)
         {
@@ -110,12 +113,14 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         var topics = added.Select(one => one.Row.Topic).ToHashSet();
         foreach (UnsavedEvent old in left)
         {
-            // A failed query undoes nothing, and most programs that catch its error simply go on.
+            // If only a query has failed, the event is saved. A failed query undoes nothing, and most applications that
+            // catch its error simply go on.
             bool isRunAgain = IsRunAgain && old.Strategy == work.Strategy;
             bool hasFailed = isSave || isRunAgain || old.IsUndone;
             Fate fate = hasFailed ? FateOf(old, difference, now, hasNewEvents) : Fate.Saved;
 
-            // A new event of the same topic may be this one again, with a new time or id in its content.
+            // A new event for the same topic (a rival) may be a repetition of this one, with a new time or id in its
+            // content.
             bool hasRival = fate != Fate.Dropped && topics.Contains(old.Row.Topic);
             bool isSameCode = hasFailed && work.Changes.Count > 0 && (isRepeated || old.IsUndone);
             bool isUnclear = hasRival && (isRunAgain || isRedone || (isSameCode && added.Exists(old.IsLike))
@@ -170,9 +175,10 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         return isRepeated && all.Count < events.Count ? throw WouldBeLost() : isRepeated;
     }
 
-    /// <summary>Applies the rule at a commit, to the events of a save that was undone. No repeated code adds an event
-    /// again that was added before the execution strategy, the savepoint or the transaction.</summary>
-    /// <returns>An event whose work may commit without it, or null.</returns>
+    /// <summary>Checks at a commit for events whose save was undone. An event that was added before the execution
+    /// strategy, the savepoint or the transaction began is not added again when the application repeats the code after
+    /// that point, so its work could commit without it.</summary>
+    /// <returns>An event to warn of, because its work may commit without it; or null.</returns>
     /// <exception cref="InvalidOperationException">The work of an event would commit without it.</exception>
     public UnsavedEvent? CheckCommit()
     {
@@ -199,7 +205,8 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             return Fate.Dropped;
         }
 
-        // A rollback has undone the writes of the transaction, but EF Core keeps the unsaved changes.
+        // A rollback has undone the writes of the transaction, but EF Core keeps the unsaved changes. The event may
+        // describe either, so the save cannot decide.
         if (one.Part is { HasLostWrites: true } && !IsRunAgain && (now.Part is null || !now.HasWrittenSince(work)))
         {
             return Fate.Unclear;
@@ -210,27 +217,31 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             return Fate.Saved;
         }
 
-        // An event whose value is one of the changed entities says itself which change is its own.
+        // If the event's value is one of the changed entities, the event belongs to that entity's change, and is saved
+        // only if that change is.
         if (work.ChangeOf(one.Value) is { } own)
         {
             return now.Find(own) is null ? Fate.Dropped : Fate.Saved;
         }
 
-        // An event that needs a generated id is added after its own save. The inserts that came later are not its work.
+        // An event that needs a generated id is added after the save of its entity. So it probably belongs to that
+        // earlier save, and not to the later inserts that were given up.
         if (one.Follows == EarlierWrites.Unannounced
             && difference.GivenUp.TrueForAll(change => change.State == EntityState.Added))
         {
             return Fate.Doubtful;
         }
 
-        // A similar change or a statement without a new event may be the failed change in a new form.
+        // All work of the event is gone, so it is dropped. But if the application has made a similar change or run a
+        // statement without adding a new event, that may be the failed change in a new form.
         if (difference.Remaining == 0 && work.Writes <= EarlierWrites.Announced)
         {
             return (difference.HasSimilar || now.HasWrittenSince(work)) && !hasNewEvents ? Fate.Unclear : Fate.Dropped;
         }
 
-        // Only a part of the work is gone. With events of one key, that is usually a row on the side, such as a tag
-        // that another request has created first. With one order of ten, nobody can tell which event is void.
+        // Only a part of the work is gone. If all events have one key, the missing part is usually a secondary row,
+        // such as a tag that another request has created first, so the events are saved. If one of ten orders is gone,
+        // nobody can tell which of their events no longer applies.
         bool isOnTheSide = difference.Remaining == 0
             ? work.Writes == EarlierWrites.Unannounced
             : difference.GivenUp.TrueForAll(change => change.State != EntityState.Modified);

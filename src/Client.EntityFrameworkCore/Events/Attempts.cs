@@ -3,7 +3,8 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <summary>The attempts of one context that have not committed.</summary>
 internal sealed class Attempts
 {
-    // A long import must not keep all its entities in memory.
+    // Only this many past attempts are kept. Each refers to its entities, and a long import with many saves in one
+    // transaction must not keep all of them in memory.
     private const int MaxPast = 32;
 
     /// <summary>The attempts that have failed since the last save began. Their events are still unsaved.</summary>
@@ -26,7 +27,8 @@ internal sealed class Attempts
         Failed.Clear();
     }
 
-    /// <summary>Applies the rule to each attempt. If the rule fails the save, no attempt has changed.</summary>
+    /// <summary>Decides before a save which events of earlier attempts it stores, by the rule that <c>Attempt</c>
+    /// describes. If that rule fails the save, no attempt has changed.</summary>
     /// <param name="events">The events of the save. Those that must not be sent are removed from this list.</param>
     /// <returns>What the log must say.</returns>
     public List<(EventNotice Notice, UnsavedEvent Event)> Settle(List<UnsavedEvent> events, Work now)

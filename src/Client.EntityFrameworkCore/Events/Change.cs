@@ -4,7 +4,8 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>A snapshot of an unsaved insert, update or delete of one of the application's entities.</summary>
+/// <summary>A snapshot of an unsaved insert, update or delete of one of the application's entities. After a failure, it
+/// shows whether a later save makes the same change again.</summary>
 /// <remarks>It leaves out times and versions, because each attempt may set those anew.</remarks>
 internal sealed class Change
 {
@@ -51,7 +52,8 @@ internal sealed class Change
     /// <summary>Null if the database has yet to generate the key.</summary>
     public string? Key { get; }
 
-    /// <summary>Compares a hash of the values, and each token that the earlier change has used as an amount.</summary>
+    /// <summary>True if this change writes the same values as an earlier one. It compares a hash of the ordinary
+    /// values, and each concurrency token that the earlier change has set as an amount, such as a balance.</summary>
     public bool HasValuesOf(Change old) => _values == old._values && old._updates.TrueForAll(
         update => !update.Column.IsConcurrencyToken || HasValue(update));
 
@@ -67,13 +69,15 @@ internal sealed class Change
     private bool HasValue((IProperty Column, object? Value) update) =>
         Equals(ValueOf(_entry.Property(update.Column)), update.Value);
 
-    // A token can also be an amount, such as a balance. A version is an integer that grows beside other columns.
+    // True for a concurrency token that only counts versions. A token can also be an amount, such as a balance. So an
+    // integer token counts as a version only in an insert, or if it does not fall while other columns are set.
     private bool IsVersion(PropertyEntry property, bool setsOthers) =>
         property is { Metadata.IsConcurrencyToken: true, CurrentValue: int or long or uint or short }
         && (State == EntityState.Added
             || (setsOthers && ((IComparable)property.CurrentValue).CompareTo(property.OriginalValue) >= 0));
 
-    // The foreign keys of an insert can change when the database generates the key of its parent.
+    // True for a property whose value stays the same when the application repeats a change. The foreign keys of an
+    // insert do not, because they can change when the database generates the key of the parent.
     private bool IsTelling(PropertyEntry property) => !property.Metadata.IsPrimaryKey() && !property.IsTemporary
         && !(State == EntityState.Added && property.Metadata.IsForeignKey())
         && property.CurrentValue is not (DateTime or DateTimeOffset)

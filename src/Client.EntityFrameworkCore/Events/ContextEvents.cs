@@ -10,8 +10,9 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Follows the events of one context through its saves and transactions. Each failure ends an
-/// <see cref="Attempt"/>, which holds the rule for the events that the failure leaves behind.</summary>
+/// <summary>Follows the outbox events of one <c>DbContext</c> through its saves and transactions, so that an event is
+/// stored together with the changes that it describes (announces). Each failure ends an <see cref="Attempt"/>, which
+/// holds the rule for the events that the failure leaves behind.</summary>
 /// <param name="hasHooks">False for a context that did not get the outbox's extension of its options. Such a context
 /// reports its saves through its .NET events, and does not report its transactions.</param>
 internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableService, IDisposable
@@ -56,7 +57,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     {
         added.Part = Observe();
 
-        // Only hooks can make a save wait for a serializer, and a repeated event is recognized by its bytes.
+        // The serializer is awaited here in two cases. Without hooks, the save cannot wait for it. And while an
+        // execution strategy repeats its code, the bytes are needed now, to recognize an event that is added again.
         List<Attempt> repeated = _attempts.Failed.FindAll(attempt => attempt.IsRunAgain);
         if (added.Serializing.IsCompleted || !hasHooks || repeated is [_, ..])
         {
@@ -145,7 +147,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         TransactionPart? part = JoinTransaction();
         if (count > 0)
         {
-            // Events that announce the previous save leave the changes of this one without an event.
+            // If all events of this save describe the previous save, the changes of this one still count as having no
+            // event.
             OnWritten(part, count == written.Count || written.Exists(one => one.Follows != EarlierWrites.Unannounced));
         }
 
@@ -170,7 +173,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             _attempts.Remember(new(written, [], work, isSave: true));
         }
 
-        // The owner of a foreign transaction may commit it unseen.
+        // The relay is woken when the events are committed. A transaction from UseTransaction can be committed by its
+        // owner without EF Core reporting it, so in that case the relay is woken now as well.
         _announce = part is { Ambient: null } ? announce : null;
         part?.Ambient?.Committed = announce;
         (part is null or { IsForeign: true } ? announce : null)?.Invoke();
@@ -233,14 +237,16 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             _nextFollows = EarlierWrites.None;
         }
 
-        // The end of a TransactionScope is noticed late, when a catch block may have added an entry to a log of errors.
+        // The rollback of a TransactionScope is noticed only at the next use of the outbox. By then a catch block may
+        // have added an entity, such as a row in an error log, and that is no part of the failed work.
         if (_part is { IsUndone: true })
         {
             _trackedAfterRollback.Add(entry.Entity);
         }
     }
 
-    /// <summary>Keeps an entity out of the work that an interceptor adds to each save, such as an audit row.</summary>
+    /// <summary>Notes an entity that the application's interceptor adds to each save, such as an audit row, so that it
+    /// does not count as work of the application.</summary>
     /// <remarks>An entity with a relationship may be one that the application has put into a navigation, and that
     /// EF Core finds only when the interceptor looks for changes.</remarks>
     public void OnTrackedByInterceptor(object? sender, EntityTrackedEventArgs tracked)
@@ -283,8 +289,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     }
 
     /// <summary>Saves the events that were added in the transaction, or fails.</summary>
-    /// <remarks>An event from before the transaction waits for the next save, because the transaction may only draw a
-    /// number for its order.</remarks>
+    /// <remarks>An event that was added before the transaction waits for the next save. The transaction may have
+    /// another purpose, such as drawing a number for the order that the event describes.</remarks>
     public async Task OnCommittingAsync(bool isAsync, CancellationToken cancellation)
     {
         Observe();
@@ -309,8 +315,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         announce?.Invoke();
     }
 
-    /// <summary>Saves the events that announce writes before a savepoint, so that a rollback to it keeps them.
-    /// </summary>
+    /// <summary>Before a savepoint, saves the events that describe earlier writes of the transaction, so that a
+    /// rollback to the savepoint keeps them together with those writes.</summary>
     public async Task OnCreatingSavepointAsync(bool isAsync, CancellationToken cancellation)
     {
         if (Observe() is { MayLackAnEvent: true } && _events.All.Exists(IsDueAtCommit))
@@ -336,7 +342,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         EndAttempt(part, one => one.IsUndone || one.IsWritten, isSave: false);
         _trackedAfterRollback.Clear();
 
-        // An event from before the transaction stays. Without a change of its own, it may announce what was undone.
+        // An event that was added before the transaction stays in the context. If no unsaved change is left, it may
+        // describe a write that was just undone, so the log warns of it.
         if (isWhole && part.HasLostWrites && Unbound().ToList() is [_, ..] earlier && !Work.HasChanges(db))
         {
             Log(EventNotice.Kept, earlier);
@@ -346,7 +353,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     /// <summary>Runs when the context is disposed, or returns to its pool.</summary>
     public void ResetState()
     {
-        // The application knows of a failure, but not of an event that it has added after its last save.
+        // Only events that no failure has left behind get a warning. The application knows of a failure, but may not
+        // know that it has added an event after its last save.
         UnsavedEvent? lost = Unbound().LastOrDefault(one => one is { IsWritten: false, IsUndone: false });
         lost = lost is null || _events.WasCleared ? null : lost;
         if (lost is not null)
@@ -395,7 +403,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         {
             events.ForEach(one => one.IsWritten = false);
 
-            // A strategy is no longer the current one when it reports its retry.
+            // When an execution strategy reports a retry, ExecutionStrategy.Current no longer names it. The last event
+            // has remembered it.
             Work work = new(db, part, _statements, IsIgnored)
             {
                 Strategy = ExecutionStrategy.Current ?? events[^1].Strategy,
@@ -404,8 +413,9 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         }
     }
 
-    /// <summary>Handles an insert that the application has detached without a failure, and without a word on the events
-    /// before it. The insert may be that of an order, or only one line of it.</summary>
+    /// <summary>Handles an insert that the application has detached after adding an event, without a failure, and
+    /// without taking the event back. The insert may be the order that the event describes, or only one line of it. So
+    /// the save fails if nothing else is left that the event could describe, and otherwise it warns.</summary>
     private void CheckDetached(TransactionPart? part)
     {
         if (_detachedAfter is var (last, type) && _events.All.Contains(last))
@@ -425,8 +435,9 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     private void Log(EventNotice notice, List<UnsavedEvent> events) =>
         DatabaseLogMessages.Settled(Logger, db.GetType().Name, events.Count, events[0].Row.Topic, notice.Text);
 
-    /// <summary>Catches up with what EF Core does not report: a cleared tracker, and the end of a
-    /// <c>TransactionScope</c> or of a foreign transaction. Returns the part in which the context works now.</summary>
+    /// <summary>Catches up with what EF Core does not report: a cleared change tracker, and the end of a
+    /// <c>TransactionScope</c> or of a transaction from <c>UseTransaction</c>. Returns the part of a transaction in
+    /// which the context works now, or null.</summary>
     private TransactionPart? Observe()
     {
         ForgetCleared();

@@ -21,7 +21,8 @@ internal sealed class EventList(DbContext db, bool hasHooks)
     /// <summary>True if the application has cleared the tracker, or has accepted its changes.</summary>
     public bool IsCleared => _tracked is [.., var last] && !IsUnsaved(last);
 
-    /// <summary>The same for a context that is being disposed, and so refuses each call.</summary>
+    /// <summary>Like <c>IsCleared</c>, for a context that is being disposed. Such a context refuses each call, so this
+    /// reads its tracked entries directly.</summary>
     public bool WasCleared => _tracked is [.., var last]
         && !_tracker!.Entries.Any(entry => entry.ToEntityEntry().Entity == last);
 
@@ -56,7 +57,8 @@ internal sealed class EventList(DbContext db, bool hasHooks)
             }
         }
 
-        // A saved row leaves too: after a rollback, SQLite gives its number to the next row that EF Core tracks.
+        // Saved rows are detached too. After a rollback, SQLite gives a saved row's id to the next row, and EF Core
+        // cannot track two rows with one id.
         old.Except(_tracked).ToList().ForEach(row => db.Entry(row).State = EntityState.Detached);
     }
 

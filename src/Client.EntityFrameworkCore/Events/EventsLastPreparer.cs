@@ -43,7 +43,9 @@ internal sealed class EventsLastPreparer(ICommandBatchPreparer inner, ContextEve
         }
     }
 
-    /// <summary>Tells EF Core that more statements follow. It would run a single one without a transaction.</summary>
+    /// <summary>Tells EF Core that more statements follow this batch. If the application's changes are a single
+    /// statement, EF Core would otherwise run it without a transaction, and so commit it apart from its
+    /// events.</summary>
     private sealed class FollowedBatch(ModificationCommandBatch batch) : ModificationCommandBatch
     {
         public override bool AreMoreBatchesExpected => true;

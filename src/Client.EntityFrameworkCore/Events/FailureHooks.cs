@@ -5,7 +5,8 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 
 /// <summary>Reports the failures to <see cref="ContextEvents"/> that are not those of a save: a failed query or
 /// connection, a retry of an execution strategy, and a transaction that is disposed without a commit.</summary>
-/// <remarks>EF Core has no interceptor for the last two, but it tells the logger of <c>LogTo</c>.</remarks>
+/// <remarks>EF Core has no interceptor for the last two, but it reports them to the logger behind <c>LogTo</c>. So this
+/// class wraps that logger.</remarks>
 internal sealed class FailureHooks(IDbContextLogger application, ContextEvents events) : IDbContextLogger
 {
     public bool ShouldLog(EventId eventId, LogLevel logLevel) =>

@@ -96,7 +96,8 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
         return _inner.SaveChangesCanceledAsync(eventData, cancellationToken);
     }
 
-    // An interceptor can suppress a conflict. One that fails the save is reported by the event SaveChangesFailed.
+    // A concurrency conflict is not reported as a failure here, because the application's interceptor can suppress it.
+    // If the conflict does fail the save, ContextListener reports it from the event SaveChangesFailed.
     public InterceptionResult ThrowingConcurrencyException(
         ConcurrencyExceptionEventData eventData, InterceptionResult result) =>
         _inner.ThrowingConcurrencyException(eventData, result);

@@ -7,7 +7,8 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// </summary>
 internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInterceptor
 {
-    // The transaction or the savepoint that EF Core creates for a single save is part of that save.
+    // Null during a save. The transaction or the savepoint that EF Core creates for a single save is part of that save,
+    // and is not reported as one of the application's.
     private ContextEvents? Listener => events is { HasHooks: true, IsWriting: false } ? events : null;
 
     public DbTransaction TransactionStarted(

@@ -29,8 +29,9 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
 
     public static bool HasChanges(DbContext db) => EntriesOf(db).Any();
 
-    /// <summary>Does not look for new changes. That could delete a child that the application has just taken from one
-    /// parent, and is about to give to another.</summary>
+    /// <summary>True if the change tracker already knows of unsaved changes. It does not let EF Core detect new ones,
+    /// because that could delete a child that the application has just taken from one parent, and is about to give to
+    /// another.</summary>
     public static bool HasDetectedChanges(DbContext db)
     {
         bool detects = db.ChangeTracker.AutoDetectChangesEnabled;
@@ -50,7 +51,8 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
             [.. from old in Changes let again = now.Find(old) where again is not null select (old, again)];
         List<Change> givenUp = [.. Changes.Except(kept.Select(pair => pair.Old))];
 
-        // A row of a join table only follows the two rows that it connects.
+        // The rows of a many-to-many join table do not count in the search for similar changes, because such a row only
+        // follows the two rows that it connects.
         var types = givenUp.Select(change => change.Type).Where(type => !type.IsPropertyBag).ToHashSet();
         var counts = Changes.CountBy(change => change.Type).ToDictionary();
         bool hasOtherValues = kept.Any(pair => !pair.Again.HasValuesOf(pair.Old));

@@ -9,14 +9,16 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Runs a handler in one transaction with the marks of its records.</summary>
+/// <summary>Runs a handler in one database transaction that also inserts a mark for each of its records. A mark is a
+/// row which says that the group has handled the record.</summary>
 /// <remarks>A worker that dies after it has saved a shipment, and before it has committed the offset, gets the order
 /// again. The mark commits with the shipment, so the inbox then skips the order. Marks are inserted before the handler
 /// runs: a second instance with the same record waits at their primary key, and then finds the record handled.
 /// </remarks>
 internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
 {
-    // The reaction to a save can add changes and events, whose save has a reaction too.
+    // An interceptor can react to a save by adding changes and events, whose save can cause further ones. This limits
+    // the saves after one call of the handler.
     private const int MaxSaves = 10;
 
     public async Task HandleOnceAsync<TKey, TValue>(
@@ -37,8 +39,8 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
         }
     }
 
-    /// <summary>Saves where a failure ends the whole transaction, so that a savepoint would only cost two round trips.
-    /// </summary>
+    /// <summary>Saves without EF Core's automatic savepoint. It is for saves whose failure ends the whole transaction
+    /// anyway, where a savepoint would only cost two round trips.</summary>
     public static async Task SaveWithoutSavepointAsync(DbContext db, CancellationToken cancellation)
     {
         bool usesSavepoints = db.Database.AutoSavepointsEnabled;
@@ -59,7 +61,8 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
     private static async Task HandleAndSaveAsync(
         DbContext db, IQueryable<KafkaInboxMark> mark, Func<ValueTask> handle, CancellationToken cancellation)
     {
-        // PostgreSQL and SQLite refuse each statement of a transaction that they have ended.
+        // PostgreSQL and SQLite need no MarkGuard, because they refuse each statement of a transaction that they have
+        // ended.
         MarkGuard? guard = SqlTable.DialectOf(db) is SqlDialect.PostgreSql or SqlDialect.Sqlite
             ? null
             : db.GetInfrastructure().GetService<MarkGuard>();
@@ -111,7 +114,8 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
             byId.TryAdd(MarkIds.Of(record.Raw, group.Id, group.Retries?.Stages[record.Raw.Topic]), record);
         }
 
-        // A strategy without retries would only wrap the handler's timeouts, and so hide them from its OnErrorAsync.
+        // The execution strategy is used only if it retries. One without retries would only wrap the handler's timeouts
+        // in another exception, and so hide them from the handler's OnErrorAsync.
         await using AsyncServiceScope first = source.CreateScope();
         IExecutionStrategy strategy = source.ContextOf(first.ServiceProvider).Database.CreateExecutionStrategy();
         int attempts = 0;
@@ -152,7 +156,8 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
             }
             catch (Exception error) when (isMarking && error is DbUpdateException or DbException)
             {
-                // Each provider has its own error for a duplicate key, so we look whether another instance has won.
+                // The insert may have failed because another instance has marked one of these records first. Each
+                // provider has its own error for a duplicate key, so the marks are read again to find out.
                 int tried = fresh.Count;
                 fresh = await marks.WithoutMarkedAsync(fresh, cancellation);
                 if (fresh.Count == tried)

@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>The statements on the marks of one call of a handler.</summary>
+/// <summary>Reads and inserts the inbox's rows (marks) for the records of one call of a handler.</summary>
 internal sealed class InboxMarks(DbContext db, string group, long expiresAtMs)
 {
     private const string Id = nameof(KafkaInboxMark.Id);
@@ -24,7 +24,8 @@ internal sealed class InboxMarks(DbContext db, string group, long expiresAtMs)
         [.. ids.Except(await Marks.Select(mark => mark.Id).Where(id => ids.Contains(id)).ToListAsync(cancellation))];
 
     /// <summary>Inserts marks, and returns the ids that had none.</summary>
-    /// <exception cref="DbException">Also for a mark that exists, like <see cref="DbUpdateException"/>.</exception>
+    /// <exception cref="DbException">The insert has failed, for example because a mark already exists. If EF Core has
+    /// made the insert, the exception is a <see cref="DbUpdateException"/>.</exception>
     public async Task<List<Guid>> InsertAsync(List<Guid> ids, CancellationToken cancellation)
     {
         // Two batches that overlap would deadlock if they took their locks in different orders.
@@ -47,7 +48,8 @@ internal sealed class InboxMarks(DbContext db, string group, long expiresAtMs)
         }
     }
 
-    /// <summary>Returns the query for a mark that this call has inserted, and not another instance after it.</summary>
+    /// <summary>Returns the query for a mark that this call has inserted. It also compares the expiry time, so that it
+    /// does not find a mark that another instance has inserted after this transaction was rolled back.</summary>
     public IQueryable<KafkaInboxMark> Own(Guid id) =>
         Marks.Where(mark => mark.Id == id && mark.ExpiresAtMs == expiresAtMs);
 

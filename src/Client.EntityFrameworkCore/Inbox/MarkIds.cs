@@ -6,8 +6,8 @@ using KRaftSharp.Client.Hosting;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Decides which records are the same for an inbox. Databases store the results, so they must never change.
-/// </summary>
+/// <summary>Computes the id by which an inbox recognizes a record that it has handled. Applications' databases store
+/// these ids, so the computation must never change.</summary>
 internal static class MarkIds
 {
     /// <summary>Returns an id that a record shares with its repetitions and its retries, in one group.</summary>

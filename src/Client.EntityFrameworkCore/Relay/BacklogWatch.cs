@@ -49,7 +49,8 @@ internal sealed class BacklogWatch(ContextSource contexts)
             return new Sample(0, null, null);
         }
 
-        // The index gives this order. Only the count reads the whole table, so it needs a listener.
+        // The order by BlockedKeyHash lets the database find a refused row through its index. Counting the rows reads
+        // the whole table, so that is done only while something listens to the metric.
         Row? refused = await FirstAsync(
             rows.Where(row => row.BlockedKeyHash != null).OrderBy(row => row.BlockedKeyHash), cancellation);
         return new Sample(_size is { Enabled: true } ? await rows.LongCountAsync(cancellation) : 0, oldest, refused);

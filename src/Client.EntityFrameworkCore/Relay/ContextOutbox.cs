@@ -38,7 +38,8 @@ internal sealed class ContextOutbox
 
     public bool IsWoken => _relays.Any(relay => relay.IsWoken);
 
-    /// <summary>Returns what must happen once the events that a context has saved are committed.</summary>
+    /// <summary>Returns the action to run once the events that a context has saved are committed. It wakes the relay of
+    /// that database. If no relay here reads it, the action also lets <c>OtherOutboxes</c> watch it.</summary>
     public Action AnnouncementOf(DbContext db)
     {
         OutboxPlace place = OutboxPlace.Of(db);

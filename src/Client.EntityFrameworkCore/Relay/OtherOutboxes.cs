@@ -12,7 +12,8 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// and reports only rows that stay.</remarks>
 internal sealed class OtherOutboxes(ContextSource contexts)
 {
-    // A relay creates the lease when it starts, so without one, nobody has ever read the outbox.
+    // A row is reported sooner if its outbox has no lease. A relay creates the lease when it starts, so no relay has
+    // ever read such an outbox.
     private const double LateSecondsWithoutLease = 20;
     private const int MaxFailuresInARow = 30;
 
@@ -38,7 +39,7 @@ internal sealed class OtherOutboxes(ContextSource contexts)
             watched.HasNewRows = false;
             if (isRelayed(place) || !await HasRowsAsync(place, watched, cancellation))
             {
-                // A commit during the query keeps the outbox in the watch.
+                // The outbox is no longer watched, unless this process has committed new rows to it during the query.
                 _watched.TryRemove(place, out _);
                 watched.Problem = null;
                 _ = watched.HasNewRows && _watched.TryAdd(place, watched);

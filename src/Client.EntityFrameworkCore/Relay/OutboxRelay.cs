@@ -4,8 +4,9 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>The background work of one outbox in one instance. It competes for the lease, sends the rows while it holds
-/// it, and watches the backlog.</summary>
+/// <summary>The relay of one outbox in one instance of the application. It competes with the other instances for the
+/// lease (see <c>RelayLease</c>), sends the outbox's rows to Kafka while it holds the lease, and watches the
+/// backlog.</summary>
 internal sealed class OutboxRelay
 {
     private static readonly TimeSpan ErrorPause = TimeSpan.FromSeconds(1);
@@ -13,7 +14,9 @@ internal sealed class OutboxRelay
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KafkaTimeout = TimeSpan.FromSeconds(20);
 
-    // How long the last transaction of an id may take to end: one of this relay, and one of its predecessor.
+    // How long a new producer waits for the previous transaction of its transactional id to end, before the relay
+    // changes to a new id. The first limit is for a transaction of this relay, and the second for one of the relay that
+    // held the lease before.
     private static readonly TimeSpan OwnEndTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ForeignEndTimeout = TimeSpan.FromSeconds(10);
 
@@ -129,7 +132,8 @@ internal sealed class OutboxRelay
 
     private async Task SendWhileHolderAsync(CancellationToken stopping, CancellationToken over)
     {
-        // The database must confirm the lease, because a new producer fences that of the true holder.
+        // The database must confirm the lease before a producer is created. If another instance holds the lease by now,
+        // a new producer here would fence that instance's producer.
         while (!_lease.IsHeld || !await _lease.TryRenewAsync(over))
         {
             // An instance that stops with unsent events of its own waits for the lease, unless another one relays.
@@ -154,7 +158,8 @@ internal sealed class OutboxRelay
         }
         catch (KafkaException)
         {
-            // Another instance may reach Kafka. If one has taken over already, its fencing is no failure.
+            // The relay gives up the lease, because another instance may be able to reach Kafka. If another one has
+            // already taken the lease, the error is only its fencing of this producer, and is not reported.
             _table.Size.OnFailed();
             _partitions.RetryAll();
             if (await _lease.TryRenewAsync(over))
@@ -181,7 +186,8 @@ internal sealed class OutboxRelay
         KafkaProducer producer = CreateProducer(outboxId);
         try
         {
-            // This also aborts the open transaction of the previous producer. No row may be read before it.
+            // Initializing the producer also aborts the open transaction of the previous producer with this id. No row
+            // may be read before that.
             if (!await TryInitAsync(producer, isFirst ? ForeignEndTimeout : OwnEndTimeout, stopping, over))
             {
                 return !IsFreeToStop(stopping) && await _lease.TryReplaceOutboxIdAsync(over);
@@ -232,7 +238,8 @@ internal sealed class OutboxRelay
             }
             else if (producer.CoordinatorError != ErrorCode.None)
             {
-                // The whole cluster was away, so the partitions that were paused meanwhile are not at fault.
+                // The transaction coordinator is unavailable too, which points to an outage of the whole cluster. The
+                // partitions that were paused meanwhile are then not at fault, so they are all tried again.
                 _partitions.RetryAll();
             }
         }

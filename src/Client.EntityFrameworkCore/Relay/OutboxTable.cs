@@ -14,7 +14,8 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
     private readonly Dictionary<string, long> _refusalsLoggedAtMs = [];
     private bool _hasBacklog;
 
-    // The highest id when the head of a backlog was read, or null if the last read took the general query.
+    // The highest id in the table when the last read took its rows by a range of ids (see TryReadRangeAsync). Null if
+    // that read used the general query.
     private long? _endOfBacklog;
 
     public RoundSize Size { get; } = new(options.MaxBatchSize);
@@ -31,8 +32,9 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
         List<string> skippedTopics, List<long> skippedTags, bool withRefused, CancellationToken cancellation) =>
         contexts.UseAsync(async db =>
         {
-            // A scan of SQL Server is no snapshot: it can pass the place of a row, and then meet one that was added
-            // after that row committed. Such a later row is above this limit.
+            // On SQL Server, a scan is no snapshot. It can pass the place of an uncommitted row, and then meet a later
+            // row of the same key, which was added after the first one committed. So the highest id is read first, and
+            // the scan stops there. Such a later row has a higher id.
             IQueryable<KafkaOutboxRow> all = RowsOf(db);
             _endOfBacklog = null;
             bool readsHead = _hasBacklog && skippedTopics is [] && skippedTags is [];
@@ -79,7 +81,8 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
             List<KafkaOutboxRow>? rows = await TryReadRangeAsync(all, endId + 1, lastId, cancellation);
             await deleting;
 
-            // A transaction can also have filled a gap in the current round.
+            // The rows that were read ahead may go next only if no earlier row has appeared. A transaction that commits
+            // late can have added one below the current round, or in a gap between its ids.
             bool hasGaps = endId - firstId >= count;
             return rows is not null && await IsLowestAsync(all, firstId, cancellation)
                 && (!hasGaps || await all.CountAsync(it => it.Id >= firstId && it.Id <= endId, cancellation) == count)
@@ -105,7 +108,8 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
 
     public Task MarkRefusedAsync(KafkaOutboxRow refused, string reason, CancellationToken cancellation)
     {
-        // The rows of a topic are usually refused for one reason, and the table has the reason of each.
+        // Only one refusal per topic and minute is logged as an error. The rows of a topic are usually refused for one
+        // reason, and the table has the reason of each.
         long nowMs = contexts.NowMs;
         if (refused.Error is null)
         {
@@ -205,7 +209,8 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
 
         bool hasMore = rows.Count == Size.Rows || bytes >= Size.Bytes;
 
-        // A refused row is often far larger than the others, and would shrink the rounds to its own measure.
+        // A round with a refused row does not update the estimated size of a row. Such a row is often far larger than
+        // the others, and would make the next rounds too short.
         if (hasMore && rows.TrueForAll(row => row.BlockedKeyHash is null))
         {
             Size.OnFull(rows.Count, bytes);

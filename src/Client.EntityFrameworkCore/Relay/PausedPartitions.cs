@@ -28,7 +28,9 @@ internal sealed class PausedPartitions(TimeSpan retryInterval, string name, ILog
 
     public IEnumerable<string> Topics => _pauses.Keys.Select(partition => partition.Topic).Distinct();
 
-    /// <summary>The tags of the rows that the next round must not read.</summary>
+    /// <summary>The tags of the rows that the next round must not read. A tag is a number that stands for one paused
+    /// partition, and that the relay writes into the rows which wait for it (see
+    /// <c>OutboxTable.TagAsync</c>).</summary>
     public List<long> SkippedTags => [.. from pause in _pauses.Values where !pause.IsDue select pause.Tag];
 
     /// <summary>Decides which partitions are tried again. Call it only between rounds, because a row could otherwise
@@ -40,7 +42,8 @@ internal sealed class PausedPartitions(TimeSpan retryInterval, string name, ILog
             TopicView? topic = cluster.Topics.GetValueOrDefault(partition.Topic);
             if (topic is not null && topic.Partitions.Count != pause.PartitionCount)
             {
-                // The keys belong to other partitions now, or the topic is gone.
+                // The topic's number of partitions has changed, so the keys belong to other partitions now, or the
+                // topic is gone. In both cases the pause ends.
                 _pauses.TryRemove(partition, out _);
             }
             else if (topic?.Find(partition.Partition) is { } now)
@@ -61,7 +64,8 @@ internal sealed class PausedPartitions(TimeSpan retryInterval, string name, ILog
             DatabaseLogMessages.PartitionPaused(logger, name, $"{key}", cause);
         }
 
-        // A tag is negative, so it is never the time of a retry.
+        // A tag is stored in the column RetryAtMs. It is negative, so that it cannot be mistaken for the time of a
+        // retry.
         long tag = long.MinValue | BinaryPrimitives.ReadInt64LittleEndian(
             SHA256.HashData(Encoding.UTF8.GetBytes($"{key} of {topic.Partitions.Count}")));
         _pauses[key] = new(tag, topic.Partitions.Count, StateOf(topic.Find(partition)), cause, count);

@@ -77,7 +77,8 @@ internal sealed class RelayLease(ContextSource contexts, TimeSpan duration)
             return stored;
         }
 
-        // EF Core would log an error if another instance creates the row at the same moment.
+        // The row is inserted with a statement that ignores a duplicate, if the database has one. With a save, EF Core
+        // would log an error if another instance creates the row at the same moment.
         (SqlTable table, SqlDialect dialect) = (new(db, typeof(KafkaOutboxLease)), SqlTable.DialectOf(db));
         if (dialect != SqlDialect.Other && table.HasOnlyOwnColumns)
         {

@@ -7,7 +7,8 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Sends the rows of an outbox through one transactional producer, round by round.</summary>
+/// <summary>Sends the rows of an outbox through one transactional producer, round by round. A round reads the oldest
+/// rows, sends them in a Kafka transaction, and deletes them.</summary>
 /// <remarks>A round commits in Kafka before it deletes its rows. If the relay dies in between, its successor sends them
 /// again with the same ids, and an inbox skips them. One refused row fails its whole transaction, so the round splits
 /// its rows, by topic and then into halves, until that row fails alone.
@@ -25,7 +26,8 @@ internal sealed class RelaySession(
     // rows.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(1);
 
-    // An orderly change of a partition's leader takes less.
+    // How long a partition may answer with errors before the relay pauses it. An orderly change of the partition's
+    // leader takes less time than this.
     private static readonly TimeSpan ErrorPatience = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<string, (Task End, string? Reason)> _pausedTopics = [];
@@ -62,7 +64,8 @@ internal sealed class RelaySession(
             throw;
         }
 
-        // The next round must not overtake a row that this one has left, or be too large for a cluster that is slow.
+        // The rows that were read ahead are dropped if this round has left a row unsent, which they must not overtake,
+        // or if the size of a round has shrunk because the cluster is slow.
         _nextRound = _sentInRound == count && table.Size.Bytes >= size ? _nextRound : null;
         await (_nextRound is null ? _deleting : Task.CompletedTask);
         return (count > 0, hasMore);
@@ -84,7 +87,8 @@ internal sealed class RelaySession(
             await SetAsideAsync(rows, topic, cancellation);
         }
 
-        // No row of this round comes after a refused one of its key, so the retries can go after the new rows.
+        // New rows are sent first, then those for a paused partition that is tried again, and last the refused rows.
+        // That keeps each key in order, because the read has left out all rows behind a refused one of their key.
         ILookup<bool, KafkaOutboxRow> byTrial = rows.Where(row => row.BlockedKeyHash is null).ToLookup(IsOnTrial);
         await SendAsync([.. byTrial[false]], cancellation);
         await SendAsync([.. byTrial[true]], cancellation);
@@ -93,7 +97,8 @@ internal sealed class RelaySession(
             long start = Stopwatch.GetTimestamp();
             await SendAsync([.. refused.OrderBy(row => row.RetryAtMs)], cancellation);
 
-            // However many rows are refused, their retries get a fifth of the time.
+            // The next retry of refused rows waits four times as long as this one took. So however many rows are
+            // refused, their retries take at most a fifth of the relay's time.
             _retryPause = Task.Delay(4 * Stopwatch.GetElapsedTime(start), cancellation);
         }
     }

@@ -8,7 +8,8 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <param name="patience">How long a partition may answer with errors while nothing is acknowledged.</param>
 internal sealed class RelayTransaction(KafkaProducer producer, PausedPartitions partitions, TimeSpan patience)
 {
-    // A quota or a slow link also delays responses, so silence gets more time than an error, and more for more bytes.
+    // How long a transaction may go without any acknowledgement or error. A quota or a slow link also delays responses,
+    // so this is longer than the patience with errors, and grows with the size of the records.
     private const double SilentSeconds = 10;
     private const double SlowBytesPerSecond = 25_000;
 
@@ -57,7 +58,8 @@ internal sealed class RelayTransaction(KafkaProducer producer, PausedPartitions 
     private IEnumerable<PartitionQueue> Pending() =>
         producer.Queues.Where(queue => queue.Count + queue.Unacknowledged.Count > 0);
 
-    // A queue keeps its last error while the retry is in flight, and that retry may only be slow.
+    // True if a partition is failing now. A queue keeps its last error while the retry is in flight, and that retry may
+    // only be slow. So an error counts only while its batch waits for the backoff.
     private bool IsFailing() => producer.CoordinatorError == ErrorCode.ConcurrentTransactions
         || Pending().Any(queue => HasNoLeader(queue)
             || (queue.LastError != ErrorCode.None && queue.First?.RetryAtMs > producer.Cluster.Runtime.NowMs));

@@ -1,6 +1,7 @@
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Lets the relay look at its producer while a call waits.</summary>
+/// <summary>Waits for a task in short steps, so that the relay can check its producer for errors between
+/// them.</summary>
 internal static class TaskPolling
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);

@@ -9,8 +9,8 @@ internal readonly record struct OutboxPlace(string? Database, string? Table)
 {
     public static OutboxPlace Of(DbContext db)
     {
-        // A connection that the application has created changes its connection string when it opens, to hide the
-        // password.
+        // If the application has created the connection itself, its connection string is no stable identity: the driver
+        // removes the password from it when the connection opens. So the server and the database are used.
         string? database = RelationalOptionsExtension.Extract(db.GetService<IDbContextOptions>()).Connection is { } own
             ? $"{own.DataSource}/{own.Database}"
             : db.Database.GetConnectionString();

@@ -14,7 +14,8 @@ internal sealed class ArchiveTiers(string? endpoint, DateTimeOffset now)
         || (Uri.TryCreate(endpoint, UriKind.Absolute, out Uri? url)
             && url.Host.EndsWith(".amazonaws.com", StringComparison.Ordinal));
 
-    // AWS archives no small or young object. The rules of other makers are not known.
+    // True if the object may be archived. AWS archives no object that is small or young, so those need no request. The
+    // rules of other S3 servers are not known, so each of their objects in this storage class is checked.
     public bool CanHold(string? storageClass, ObjectEntry entry) => storageClass == "INTELLIGENT_TIERING"
         && (!_isAmazon || (entry.Size >= MinBytes && now - entry.WrittenAt >= MinAge));
 }

@@ -6,20 +6,22 @@ using KRaftSharp.Log.Remote.Stores;
 
 namespace KRaftSharp.CloudStores;
 
-/// <summary>Creates clients of AWS. Whatever an address leaves open comes from the usual variables, profiles and
-/// roles.</summary>
+/// <summary>Creates the clients of AWS's SDK. A setting that the store's address does not give comes from AWS's usual
+/// environment variables, profiles and roles.</summary>
 internal static class AwsClients
 {
     private const string DefaultRegion = "us-east-1";
 
-    /// <summary>Can block: the SDK reads files, and on a machine of AWS it asks for the region.</summary>
+    /// <summary>Creates an S3 client. It can block, because the SDK reads files, and on a machine of AWS asks for the
+    /// region.</summary>
     public static AmazonS3Client NewS3(StoreAddress address)
     {
         AmazonS3Config config = new()
         {
             MaxErrorRetry = 2,
 
-            // Several compatible stores refuse the checksums that AWS has added. All know Content-MD5.
+            // Several S3-compatible stores refuse the newer checksums that the SDK sends by default. All of them know
+            // Content-MD5, which S3Api sends instead.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             BufferSize = 256 * 1024,

@@ -27,7 +27,8 @@ internal static class AwsErrors
                 $"the role was not granted: {TextOf(response)}");
         }
 
-        // The service for the role of a machine or a container fails without a status.
+        // If the service that gives a machine or a container its role fails, the SDK throws an AmazonServiceException
+        // without an HTTP status. That counts as an outage.
         bool canPass = error is AmazonServiceException || ErrorJudge.CanPass(error, HttpService.CloudTokens);
         string advice = error is AmazonClientException { InnerException: null }
             ? "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role. "
@@ -44,7 +45,7 @@ internal static class AwsErrors
         "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired" => ObjectStoreError.Denied,
         "RequestTimeTooSkewed" => ObjectStoreError.Rejected,
 
-        // These can pass, although their status blames the request.
+        // These errors are transient, even those whose HTTP status says that the request was wrong.
         "RequestTimeout" or "IncompleteBody" or "BadDigest" or "XAmzContentSHA256Mismatch" or "OperationAborted"
             or "ConditionalRequestConflict" or "TemporaryRedirect" or "SlowDown" or "Throttling"
             or "ThrottlingException" or "KMS.ThrottlingException" or "RequestLimitExceeded"

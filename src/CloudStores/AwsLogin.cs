@@ -11,8 +11,9 @@ namespace KRaftSharp.CloudStores;
 
 /// <summary>The keys for AWS: those of a config, or else those that the SDK finds. Thread-safe, and can block.
 /// </summary>
-/// <remarks>Each request reads the files with the keys, because the SDK's watcher misses the renewal of a mounted
-/// Secret. A failure is an <see cref="ObjectStoreException"/> whose text is only the cause.</remarks>
+/// <remarks>Each request reads the files with the keys again, because the SDK's file watcher does not notice when
+/// Kubernetes renews a mounted Secret. A failure is an <see cref="ObjectStoreException"/> whose text is only the
+/// cause.</remarks>
 internal sealed class AwsLogin(StoreLogin login, string? region) : AWSCredentials
 {
     private volatile Found? _found;
@@ -57,7 +58,7 @@ internal sealed class AwsLogin(StoreLogin login, string? region) : AWSCredential
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The SDK reports it, if the login needs this file.
+            // An unreadable file counts as absent here. If the login needs that file, the SDK reports the error.
             return null;
         }
     }
@@ -68,7 +69,8 @@ internal sealed class AwsLogin(StoreLogin login, string? region) : AWSCredential
             (TextOf(SharedCredentialsFile.DefaultFilePath), TextOf(SharedCredentialsFile.DefaultConfigFilePath));
         if (_found is not { } found || found.Files != files)
         {
-            // The SDK would load this client by its name, which the native binary cannot do.
+            // The SDK would load its STS client by reflection, which the native binary cannot do. So the client is
+            // registered here.
             GlobalRuntimeDependencyRegistry.Instance.RegisterSecurityTokenServiceClient(
                 _ => AwsClients.NewTokenClient(new AnonymousAWSCredentials(), region));
             using DefaultAWSCredentialsIdentityResolver search = new();
@@ -80,7 +82,8 @@ internal sealed class AwsLogin(StoreLogin login, string? region) : AWSCredential
 
     private sealed record Found((string?, string?) Files, AWSCredentials Credentials);
 
-    /// <summary>The role of a profile. The registered client cannot assume it: it lacks the profile's keys.</summary>
+    /// <summary>The credentials of a role that a profile assumes. The STS client that <c>Find</c> registers is
+    /// anonymous, and cannot assume the role. So this class uses a client that has the profile's source keys.</summary>
     private sealed class RoleCredentials : RefreshingAWSCredentials
     {
         private readonly AssumeRoleAWSCredentials _role;

@@ -12,7 +12,8 @@ namespace KRaftSharp.CloudStores;
 /// <summary>The requests of Azure Blob Storage. Azure itself removes the blocks of cut-off uploads.</summary>
 internal sealed class AzureApi(StoreAddress address) : ICloudApi
 {
-    // Few enough to delete them in the time of one request.
+    // The size of a page in the search for empty folders. It is small enough that all folders of a page can be deleted
+    // within the time limit of one request.
     private const int FoldersPerPage = 200;
 
     private readonly BlobContainerClient _container = AzureClients.Connect(address);
@@ -101,7 +102,8 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
     public Task DeleteAsync(string key, CancellationToken cancellation) =>
         Blob(key).DeleteAsync(DeleteSnapshotsOption.IncludeSnapshots, cancellationToken: cancellation);
 
-    // The exception's own text lists the headers and the body.
+    // The detail has only the status and the code, because the exception's own text also lists the headers and the body
+    // of the response.
     public (ObjectStoreError Error, string Detail)? Explain(Exception error) => error switch
     {
         RequestFailedException { Status: > 0 } rejected =>
@@ -123,7 +125,7 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
         "BlobArchived" or "BlobBeingRehydrated" => ObjectStoreError.Archived,
         "BlobImmutableDueToPolicy" or "BlobImmutableDueToLegalHold" => ObjectStoreError.Locked,
 
-        // Another write to this blob has discarded the blocks.
+        // Another write to the same blob has discarded the uploaded blocks, so a new attempt can succeed.
         "InvalidBlockList" => ObjectStoreError.Unavailable,
         _ => Failures.OfStatus(error.Status),
     };
@@ -134,7 +136,7 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
             IsArchived = blob.Properties.AccessTier == AccessTier.Archive,
         };
 
-    // With a hierarchical namespace, a list has the folders too.
+    // If the account has a hierarchical namespace, a listing includes its folders, as blobs with this metadata.
     private static bool IsFolder(BlobItem blob) =>
         blob.Metadata.TryGetValue("hdi_isfolder", out string? flag) && flag is "true" or "True";
 
@@ -153,7 +155,8 @@ internal sealed class AzureApi(StoreAddress address) : ICloudApi
         }
         catch (RequestFailedException error) when (error.Status is 400 or 409)
         {
-            // It has files on another page, or the account keeps its folders.
+            // The folder stays. It has files on another page of the listing, or the account does not allow its
+            // deletion.
         }
     }
 

@@ -7,16 +7,18 @@ using KRaftSharp.Log.Remote.Stores;
 
 namespace KRaftSharp.CloudStores;
 
-/// <summary>Creates clients of Azure. Whatever an address leaves open comes from the usual variables.</summary>
+/// <summary>Creates the clients of Azure's SDK. A setting that the store's address does not give comes from Azure's
+/// usual environment variables.</summary>
 internal static class AzureClients
 {
     /// <exception cref="FormatException">The login is incomplete or malformed.</exception>
     public static BlobContainerClient Connect(StoreAddress address)
     {
-        // An older version of the API, which emulators know too.
+        // An older version of the API is used, because emulators know it too.
         BlobClientOptions options = new(BlobClientOptions.ServiceVersion.V2024_11_04)
         {
-            // The SDK's own timeout would cut off a slow upload.
+            // The SDK's network timeout is turned off, because it would cut off a slow upload. CloudStore limits each
+            // request instead.
             Retry =
             {
                 MaxRetries = 2, Delay = TimeSpan.FromMilliseconds(200), NetworkTimeout = Timeout.InfiniteTimeSpan,
@@ -64,7 +66,8 @@ internal static class AzureClients
     private static bool HasSecret(StoreLogin login) =>
         (login.ConnectionString ?? login.Secret ?? login.SasToken) is not null;
 
-    // A connection string names a server of its own, so it yields to an address that names one.
+    // A connection string names a server of its own. So the one in the environment is ignored if the address names an
+    // endpoint or an account.
     private static StoreLogin LoginOfVariables(StoreAddress address) => new()
     {
         ConnectionString = address is { Endpoint: null, Account: null }

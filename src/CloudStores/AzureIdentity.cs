@@ -16,7 +16,8 @@ internal static class AzureIdentity
     private const string TokenFile = "AZURE_FEDERATED_TOKEN_FILE";
     private const string ClientId = "AZURE_CLIENT_ID";
 
-    // The platforms that have an endpoint of their own set one of these. A virtual machine sets none.
+    // A platform that has its own endpoint for managed identities sets one of these variables. A virtual machine sets
+    // none, so there the operator must choose the identity with AZURE_TOKEN_CREDENTIALS.
     private static readonly string[] Endpoints =
         ["IDENTITY_ENDPOINT", "MSI_ENDPOINT", "AZURE_POD_IDENTITY_AUTHORITY_HOST"];
 
@@ -59,7 +60,8 @@ internal static class AzureIdentity
         ClientId = Required(ClientId),
         TokenFilePath = Required(TokenFile),
 
-        // The operator has named the authority, and a closed network cannot ask the public one about it.
+        // The library would first ask Microsoft's public service whether the authority is valid. The operator has named
+        // that authority, and a closed network cannot reach the public service.
         DisableInstanceDiscovery = true,
     }));
 
@@ -71,7 +73,8 @@ internal static class AzureIdentity
     private static string Required(string name) =>
         Variables.Get(name) ?? throw new FormatException($"a workload identity needs the variable {name}");
 
-    // A failure must arrive before the limit of the request, which would blame the store.
+    // Getting a token must fail before the time limit of the store's request ends. Otherwise the error would say that
+    // the store does not respond, and hide the real cause.
     private static T WithLimits<T>(T options)
         where T : TokenCredentialOptions
     {

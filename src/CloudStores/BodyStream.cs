@@ -2,12 +2,13 @@ using KRaftSharp.Log.Remote;
 
 namespace KRaftSharp.CloudStores;
 
-/// <summary>The body of an upload. Between its pieces it reports progress, and pauses, because an SDK hashes a whole
-/// body in one go.</summary>
+/// <summary>The body of an upload. An SDK reads and hashes a whole body in one go. So after each slice that is read,
+/// this stream renews the request's time limit, and pauses so that other threads can run.</summary>
 internal sealed class BodyStream(ArraySegment<byte> bytes, RequestLimit limit)
     : MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false)
 {
-    // The other reads of blocks from a derived MemoryStream end here.
+    // This override is enough. In a class that derives from MemoryStream, the other methods that read a block call this
+    // one.
     public override int Read(byte[] buffer, int offset, int count)
     {
         if (Position / WorkSlices.Bytes != (Position + count) / WorkSlices.Bytes)

@@ -12,7 +12,7 @@ public static class CloudDrivers
         ? new CloudStore(address, OpenS3(address))
         : new CloudStore(address, OpenAzure(address));
 
-    // Methods of their own, so that a process loads only the SDK that it uses.
+    // Each API is created in a method of its own, so that a process loads only the SDK that it uses.
     private static ICloudApi OpenS3(StoreAddress address) => new S3Api(address);
 
     private static ICloudApi OpenAzure(StoreAddress address) => new AzureApi(address);

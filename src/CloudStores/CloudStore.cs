@@ -5,7 +5,8 @@ using KRaftSharp.Log.Remote.Stores;
 
 namespace KRaftSharp.CloudStores;
 
-/// <summary>A bucket or a container: time limits, pages and errors for the requests of any cloud.</summary>
+/// <summary>An object store in an S3 bucket or an Azure container. It adds what both need, such as time limits, paging
+/// and the translation of errors, to the requests of an <c>ICloudApi</c>.</summary>
 internal sealed class CloudStore : IObjectStore
 {
     private const int MinBytesPerMs = 256;
@@ -27,8 +28,8 @@ internal sealed class CloudStore : IObjectStore
 
     public string Name { get; }
 
-    /// <summary>The time that a request may go without progress. It gets more for its bytes, which can wait unseen in
-    /// a buffer or a proxy.</summary>
+    /// <summary>The time that a request may go without progress. A request gets extra time in proportion to its bytes,
+    /// because they can wait in a buffer or a proxy, where their progress is not visible.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     public Task WriteAsync(string key, IObjectContent content, CancellationToken cancellation) => WriteOrFindAsync(
@@ -44,7 +45,8 @@ internal sealed class CloudStore : IObjectStore
 
     public async Task<bool> TryCreateAsync(string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
-        // Some compatible stores ignore the condition, and would replace the object.
+        // The object is read first, because some S3-compatible stores ignore the condition "only if absent", and would
+        // replace it.
         try
         {
             await ReadAsync(key, 0, new byte[1], cancellation);
@@ -91,7 +93,7 @@ internal sealed class CloudStore : IObjectStore
             }
             catch (ObjectStoreException error) when (error.Error == ObjectStoreError.Missing)
             {
-                // The goal is reached.
+                // The object is already gone, which is what the caller wants.
             }
         });
 
@@ -109,8 +111,9 @@ internal sealed class CloudStore : IObjectStore
 
     public void Dispose() => _api.Dispose();
 
-    // A write that got no response, or a timeout, may have happened. The SDK or the caller then repeats it, and a
-    // store that replaces no objects refuses that, each make with a code of its own.
+    // A write that got no response, or a timeout, may have happened. The SDK or the caller then repeats it, and a store
+    // that never replaces objects refuses the repetition, each product with an error code of its own. So after a
+    // refusal, the write counts as done if the stored object has the same bytes.
     private Task<bool> WriteOrFindAsync(
         string key, IObjectContent content, Func<Task<bool>> write, CancellationToken cancellation) => Task.Run(
         async () =>
@@ -212,7 +215,8 @@ internal sealed class CloudStore : IObjectStore
         using RequestLimit limit = new(timeout, TimeProvider.System, cancellation);
         try
         {
-            // An SDK reads files and hashes the body before its first await.
+            // The request starts in the thread pool, because an SDK reads files and hashes the body before its first
+            // await, which would block the caller's thread.
             return await Task.Run(() => send(limit), limit.Token);
         }
         catch (Exception error)

@@ -18,7 +18,8 @@ internal static class Failures
     public static ObjectStoreError OfLogin(bool canPass) =>
         canPass ? ObjectStoreError.Unavailable : ObjectStoreError.Denied;
 
-    // The exception of a connection names the address, and the innermost one the cause.
+    // Returns the text for a failed request. The innermost exception names the cause. If an HttpRequestException
+    // repeats that cause, its text is preferred, because it also names the address.
     public static string DetailOf(Exception error)
     {
         string cause = ErrorJudge.CausesOf(error).Last().Message;

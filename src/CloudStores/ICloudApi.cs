@@ -20,7 +20,8 @@ internal interface ICloudApi : IDisposable
 
     Task AbortAsync(string key, string upload, CancellationToken cancellation);
 
-    /// <summary>Opens a range, which can end beyond the object. Returns null if it begins there.</summary>
+    /// <summary>Opens a range of an object. The range may end beyond the object's end. Returns null if it also begins
+    /// beyond the object's last byte.</summary>
     Task<RangeBody?> GetAsync(string key, long position, int count, CancellationToken cancellation);
 
     /// <summary>Returns a page, and the token of the next one or null.</summary>

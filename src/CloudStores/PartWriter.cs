@@ -33,12 +33,14 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
         {
             string[] parts = await WritePartsAsync(key, upload, content, send, cancellation);
 
-            // A server needs time to join the parts.
+            // The commit sends no data, but its time limit grows with the object's size, because the server needs time
+            // to join the parts.
             await send(content.Length / 100, limit => api.CommitAsync(key, upload, parts, limit.Token), cancellation);
         }
         catch
         {
-            // The caller does not wait for a store that is down. The sweep removes what remains.
+            // The abort is not awaited, so that the caller does not wait for a store that is down. If it fails, a later
+            // call of IObjectStore.AbortWritesAsync removes the parts.
             _ = send(0, limit => api.AbortAsync(key, upload, limit.Token), CancellationToken.None);
             throw;
         }

@@ -13,11 +13,12 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
 {
     private const string Binary = "application/octet-stream";
 
-    // Few enough to abort them in the time of one request.
+    // The size of a page of unfinished uploads. It is small enough that all uploads of a page can be aborted within the
+    // time limit of one request.
     private const int UploadsPerPage = 50;
     private const int ParallelHeads = 16;
 
-    // Created by the first request, because that can block. A failure is not kept.
+    // The first request creates the client, because creating it can block. If that fails, the next request tries again.
     private readonly Lazy<AmazonS3Client> _client =
         new(() => AwsClients.NewS3(address), LazyThreadSafetyMode.PublicationOnly);
 
@@ -104,7 +105,7 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
         }
         catch (AmazonS3Exception error) when (error.ErrorCode == "NoSuchUpload")
         {
-            // Another node was first.
+            // The upload is already gone, for example because another node has aborted it.
         }
     }
 
@@ -116,12 +117,13 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
         }
         catch (AmazonS3Exception error) when (error.ErrorCode == "AccessDenied")
         {
-            // Ceph gives this for a missing object too, if the login may list only its prefix.
+            // If the login may list only its own prefix, Ceph also responds with AccessDenied for a missing object. A
+            // listing shows whether the object exists.
             ListObjectsV2Response page = await Client.ListObjectsV2Async(
                 new ListObjectsV2Request { BucketName = Bucket, Prefix = key, MaxKeys = 1 }, cancellation);
             bool isMissing = page.S3Objects is [var first, ..] ? first.Key != key : page.IsTruncated != true;
 
-            // A listed object can be newer than the refusal.
+            // If the object is listed, it may have been written after the refusal, so the read is tried once more.
             return isMissing
                 ? throw new ObjectStoreException(ObjectStoreError.Missing, "it is not listed")
                 : await OpenAsync(key, position, count, cancellation);
@@ -196,7 +198,7 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
         }
     }
 
-    // A bucket with Object Lock takes no upload without a checksum.
+    // Each upload gets a Content-MD5, because a bucket with Object Lock takes no upload without a checksum.
     [SuppressMessage("Security", "CA5351", Justification = "The header Content-MD5 only detects damage.")]
     private static string ChecksumOf(Stream body)
     {
@@ -210,11 +212,11 @@ internal sealed class S3Api(StoreAddress address) : ICloudApi
         IsArchived = StoreUrl.IsArchive(one.StorageClass?.Value),
     };
 
-    // An unknown time is the latest, so that nothing is deleted for its age.
+    // An unknown time counts as the latest possible one, so that such an object or upload is never deleted for its age.
     private static DateTimeOffset TimeOf(DateTime? time) =>
         time is { } known ? known.ToUniversalTime() : DateTimeOffset.MaxValue;
 
-    // Unlike a read, this request does not move the object back to the most expensive tier.
+    // This uses a HEAD request. Unlike a read, that does not move the object back to the most expensive tier.
     private async Task<bool> IsInArchiveTierAsync(string key, CancellationToken cancellation)
     {
         try

@@ -43,7 +43,8 @@ internal sealed class StoreConnections : HttpClientFactory
         }
     }
 
-    // Linux would take megabytes at once, and their slow way out would look like a request without progress.
+    // Sets Linux's TCP_NOTSENT_LOWAT. The socket would otherwise accept megabytes at once, and while they leave over a
+    // slow link, the request would seem to make no progress and would time out.
     private static void LimitUnsentBytes(Socket socket)
     {
         const int TcpNotSentLowWatermark = 25;
@@ -66,7 +67,8 @@ internal sealed class StoreConnections : HttpClientFactory
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            // An empty read only waits, so the bytes are copied in the pool.
+            // The socket's thread completes only an empty read, which waits for data. The bytes are then copied on a
+            // thread of the pool.
             ValueTask<int> wait = base.ReadAsync(Memory<byte>.Empty, cancellationToken);
             bool waits = !wait.IsCompleted;
             _ = await wait;

@@ -47,7 +47,8 @@ internal static class DerivedJsonSchema
         return node;
     }
 
-    // A $ref names a path, so no change may move a schema that has others inside.
+    // Changes one node so that it accepts all that the serializer can write. A $ref names its target by a path, so no
+    // change here may move a node that has other schemas inside it.
     private static JsonNode Widen(JsonSchemaExporterContext context, JsonNode node)
     {
         if (node is not JsonObject json)
@@ -62,13 +63,13 @@ internal static class DerivedJsonSchema
             WidenProperties(type, json, properties);
         }
 
-        // A value that has no name is written as its number.
+        // An enum's value that has no name is written as its number, even if the others are written as strings.
         if (type.Type.IsEnum)
         {
             Allow(json, "integer");
         }
 
-        // The pattern for a number in a string lacks NaN and the infinities.
+        // The exporter's pattern for a number in a string does not match NaN and the infinities, so it is removed.
         if (type.Type == typeof(double) || type.Type == typeof(float) || type.Type == typeof(Half))
         {
             json.Remove("pattern");
@@ -82,8 +83,9 @@ internal static class DerivedJsonSchema
             derived.Add((JsonNode)new JsonObject { ["type"] = "object" });
         }
 
-        // A null at the top is a tombstone, unless the schema is used inside itself. A derived type shares the null
-        // of its base type, and a $ref that of its target.
+        // Null is allowed wherever the serializer can write it, except at the top: a null value becomes a tombstone,
+        // and is not written as JSON. If the schema refers to its own top, a nested value can be null, so the top
+        // allows it too. A derived type gets its null from the schema of its base type, and a $ref from its target.
         bool isOnlyTop = context.Path.IsEmpty && !json.ToJsonString().Contains(SelfReference, StringComparison.Ordinal);
         if (!isOnlyTop && context.BaseTypeInfo is null && CanBeNull(context.TypeInfo.Type, context.PropertyInfo))
         {
@@ -103,6 +105,7 @@ internal static class DerivedJsonSchema
                 json.Remove("additionalProperties");
             }
 
+            // A property is not required if the serializer can leave it out, or if it is a nullable parameter.
             // Data from before a nullable parameter was added is read well.
             if (CanBeLeftOut(property) || (!property.IsRequired && property.IsGetNullable))
             {

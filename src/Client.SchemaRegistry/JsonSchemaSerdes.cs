@@ -22,7 +22,8 @@ public static partial class JsonSchemaSerdes
         }
         catch (SchemaRegistryException error) when (schema is null && IsRejection(error))
         {
-            // The subject may have this type from an earlier version of the package, and take no wider schema.
+            // An earlier version of this package may have registered a narrower schema for this type, and the subject
+            // may reject the wider one. The serializer then uses the schema that is already registered.
             if (await FindDeclaredAsync(registry, options, type, cancellation).ConfigureAwait(false) is { } declared)
             {
                 return declared;
@@ -35,7 +36,7 @@ public static partial class JsonSchemaSerdes
     public static SchemaDeserializer<T> Deserializer<T>(SchemaRegistryClient registry, JsonTypeInfo<T> type) =>
         new(registry, SchemaType.Json, _ => (payload, _) => JsonSerializer.Deserialize(payload.Span, type));
 
-    // The codes are an HTTP status, alone or with two more digits.
+    // True for a client error (4xx). The registry's error codes are an HTTP status, alone or with two more digits.
     private static bool IsRejection(SchemaRegistryException error) =>
         error.ErrorCode is (>= 400 and < 500) or (>= 40_000 and < 50_000);
 

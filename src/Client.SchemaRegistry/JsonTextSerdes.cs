@@ -25,7 +25,8 @@ public static class JsonTextSerdes
         registered ??=
             await registry.ResolveAsync(options.SubjectOf(name), schema, options, cancellation).ConfigureAwait(false);
 
-        // The stored text decides the indexes: it has groups before the other nested messages.
+        // A record names its Protobuf message by indexes into the schema that the registry stores. They can differ from
+        // those in the caller's text, because the stored text has groups before the other nested messages.
         if (parsed is ParsedProtobuf)
         {
             parsed = await registry.ParseAsync(registered.Schema, registered.Subject, cancellation)

@@ -17,7 +17,8 @@ public static class ProtobufSerdes
         RegisteredSchema registered = await ResolveAsync(options.SubjectOf(message.FullName), message.File)
             .ConfigureAwait(false);
 
-        // The stored text decides the indexes: normalization removes the messages of map entries.
+        // A record names its message by indexes into the schema that the registry stores. They can differ from those of
+        // the generated class, because normalization removes the messages of map entries.
         var stored = (ParsedProtobuf)await registry.ParseAsync(registered.Schema, registered.Subject, cancellation)
             .ConfigureAwait(false);
         return new(registered, options, stored.PathOf(message.FullName), (value, output) => value!.WriteTo(output));

@@ -30,7 +30,8 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
     /// <summary>The number of requests that the registry has refused for its rate limit.</summary>
     public int ThrottledCount => Volatile.Read(ref _throttledCount);
 
-    /// <param name="field">A field of the result, which tells it from the JSON of another server.</param>
+    /// <param name="field">A field that the response must have. Without it, the JSON comes from a server that is no
+    /// schema registry.</param>
     public async Task<T> SendAsync<T>(
         HttpMethod method, string path, JsonMap? body, CancellationToken cancellation, string? field = null)
         where T : class
@@ -74,7 +75,8 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
             (int round, int position) = Math.DivRem(attempt + 1, _urls.Length);
             TimeSpan backoff = position == 0 ? BackoffAfter(round, asked) : TimeSpan.Zero;
 
-            // A registry at its rate limit works, so only the timeout ends the call.
+            // A registry at its rate limit is up, so the limit on the rounds does not apply to it. Only the timeout
+            // ends such a call.
             if ((position == 0 && round >= Rounds && !isThrottled) || Left() <= backoff)
             {
                 throw error;
@@ -92,7 +94,8 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
     private static TimeSpan BackoffAfter(int round, TimeSpan asked) => TimeSpan.FromMilliseconds(
         Math.Max(FirstBackoffMs << (Math.Min(round, Rounds) - 1), asked.TotalMilliseconds));
 
-    // A date is compared with the server's own clock.
+    // If Retry-After is a date, it is compared with the response's Date header, because this machine's clock can differ
+    // from the server's.
     private static TimeSpan RetryAfter(HttpResponseHeaders headers) => headers.RetryAfter?.Delta
         ?? (headers.RetryAfter?.Date - (headers.Date ?? TimeProvider.System.GetUtcNow())) ?? TimeSpan.Zero;
 
@@ -101,7 +104,8 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
         int? code = json?.Get("error_code") is JsonNumber ? json.Int("error_code") : null;
         string? message = json?.Get("message") as string;
 
-        // A proxy or another API also responds with 404, but without a code for the thing that is missing.
+        // Only a 404 with one of the registry's own codes, such as 40401, means that a subject or a schema is missing.
+        // A proxy or another API also responds with 404, but without such a code.
         if (message is not null && (status, code) is (404, > 40400 and < 40500) or (409 or 422, not null))
         {
             return new(code!.Value, message);
@@ -118,7 +122,7 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
         return new(code ?? status, text, new HttpRequestException($"HTTP {status}", null, (HttpStatusCode)status));
     }
 
-    // It leaves out the login.
+    // Returns the URL without its user and password.
     private static string BaseOf(Uri url) => $"{url.Scheme}://{url.Authority}{url.AbsolutePath.TrimEnd('/')}";
 
     private static Uri ParseUrl(string text) =>

@@ -5,7 +5,8 @@ using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Client.SchemaRegistry;
 
-/// <summary>Reads keys or values in Confluent's wire format. Fetches each schema once. Thread-safe.</summary>
+/// <summary>Reads keys or values in Confluent's wire format. It fetches a schema at its first use in a topic, and
+/// caches up to 1,000. Thread-safe.</summary>
 /// <remarks>A tombstone gives the default value. Invalid bytes throw <see cref="FormatException"/>.</remarks>
 public sealed class SchemaDeserializer<T> : IRecordDeserializer<T?>
 {
@@ -81,7 +82,8 @@ public sealed class SchemaDeserializer<T> : IRecordDeserializer<T?>
         }
         catch (SchemaRegistryException error) when (!error.IsTransient)
         {
-            // The record's id is valid. The registry is incomplete, as during an import.
+            // The record's schema exists, so the record is not at fault. The registry lacks a schema that it refers to,
+            // as during an import. The inner exception makes the error transient, so that a worker waits.
             throw new SchemaRegistryException(
                 error.ErrorCode, $"the registry lacks a reference of the schema: {error.Message}",
                 new HttpRequestException(error.Message, error));

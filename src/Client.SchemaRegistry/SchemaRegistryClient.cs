@@ -157,7 +157,8 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
     private Task<JsonMap> GetSchemaAsync(string path, CancellationToken cancellation) =>
         _connection.SendAsync<JsonMap>(HttpMethod.Get, path, null, cancellation, "schema");
 
-    // Older registries respond with the id alone.
+    // Older registries respond with the id alone, so the result is completed with the subject and the schema of the
+    // request.
     private async Task<RegisteredSchema> PostAsync(
         string subject, string suffix, SchemaDefinition schema, CancellationToken cancellation) =>
         RegisteredSchema.From(schema.ToJson().Set("subject", subject).SetAll(await _connection.SendAsync<JsonMap>(

@@ -4,8 +4,8 @@ namespace KRaftSharp.Server.Admin.Search;
 
 /// <summary>Plans the rounds of a search and merges their hits by timestamp. Each partition stays in offset order.
 /// </summary>
-/// <remarks>This is all the state of a search. Leaders keep none, so any round can be repeated at another one.
-/// </remarks>
+/// <remarks>This is all the state of a search. Leaders keep none, so any round can be repeated at a new leader. See
+/// <c>SearchRun</c> for what rounds and hits are.</remarks>
 internal sealed class HitMerge
 {
     /// <summary>The size limit of one round's hits. A single large hit can be added to it.</summary>

@@ -122,7 +122,7 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
             : null;
     }
 
-    // One more byte shows that the preview is cut.
+    // Keeps one byte more than the preview needs, so that Write notices the excess and marks the text as cut.
     private ShownJson? Shorten(ShownJson? shown) => shown is var (json, schema) && json.Length - 1 > query.Preview
         ? new(json[..(query.Preview + 1)], schema is null ? null : schema with { Json = [] })
         : shown;

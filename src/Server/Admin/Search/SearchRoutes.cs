@@ -52,7 +52,7 @@ internal sealed class SearchRoutes(AdminServices services)
         response.Headers.XContentTypeOptions = "nosniff";
         if (HttpMethods.IsGet(call.Http.Request.Method))
         {
-            // A reader such as a pager may pause for any time.
+            // Turn off Kestrel's minimum data rate, because a reader such as a pager may pause for any time.
             call.Http.Features.Get<IHttpMinResponseDataRateFeature>()?.MinDataRate = null;
             using SearchOutput output = new(response.BodyWriter, query, call.Budget);
             await output.FlushAsync();

@@ -93,7 +93,8 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
 
     private IEnumerable<string?> OfFields(string none)
     {
-        // Without a candidate, the result is empty whatever the JSON conditions say.
+        // If no record has met the other conditions, the JSON conditions were never applied. The result is then empty
+        // whatever they say, so they get no warning.
         JsonFilter[] applied = Has(Evidence.Candidate) ? filter.Fields : [];
         bool hasOthers = filter.Key is not null || filter.Patterns.Length + filter.Headers.Length > 0;
         foreach (JsonCondition condition in applied.SelectMany(one => one.Conditions))
@@ -122,7 +123,8 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         };
     }
 
-    // Without the $, spaces must surround the operator, because name=value is common in plain text.
+    // Recognizes a search text that was probably meant as a JSON condition. If it does not begin with $, spaces must
+    // surround the operator, because name=value is common in plain text.
     [GeneratedRegex(@"^[\s(]*(\$[.\[]|[\w.]+ ([=!<>]=|[=<>~]) \S)")]
     private static partial Regex LikeCondition();
 

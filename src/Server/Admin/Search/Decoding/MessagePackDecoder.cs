@@ -18,7 +18,8 @@ internal sealed class MessagePackDecoder(int maxBytes)
     // The writer reserves this much for each byte of a string that needs escapes.
     private const int BytesPerEscape = 6;
 
-    // Only maps within the keys of maps grow more: their escapes double at each level.
+    // The JSON may be at most this many times as large as the MessagePack. Only maps nested in the keys of maps can
+    // exceed that, because their escapes double at each level.
     private const long MaxGrowth = 32;
     private const int ValuesPerCheck = 1000;
 
@@ -61,7 +62,8 @@ internal sealed class MessagePackDecoder(int maxBytes)
         }
     }
 
-    // The library decompresses only within its serializer, which needs reflection and believes the stated sizes.
+    // Decompresses LZ4 without MessagePack-CSharp. That library decompresses only within its serializer, which needs
+    // reflection and trusts the sizes that the record states.
     private ReadOnlySpan<byte> Decompress(byte[] bytes)
     {
         MessagePackReader reader = new(bytes);

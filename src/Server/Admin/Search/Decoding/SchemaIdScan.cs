@@ -13,7 +13,7 @@ internal static class SchemaIdScan
 {
     private const int Unknown = int.MinValue;
 
-    // Of eight bytes, the bits that are clear where a varint ends.
+    // The high bit of each of eight bytes. It is clear in the last byte of a varint.
     private const ulong ContinuationBits = 0x8080_8080_8080_8080;
 
     // The names of the headers for a key's and a value's schema id both end in this.

@@ -123,7 +123,8 @@ internal sealed record RecordFilter(string Topic)
             null => pattern.IsIn(stored),
             { Json: var json } when pattern.IsIn(json) => true,
 
-            // Other bytes can look like MessagePack by chance.
+            // The bytes were shown as MessagePack, but other data can look like that by chance. So search them as
+            // stored too.
             { Schema: null } => pattern.IsIn(stored),
             { Schema.IsProtobuf: true } => pattern.MaySpanFields && pattern.IsIn(WithoutDefaults(record, isKey, check)),
             _ => false,

@@ -10,13 +10,15 @@ internal sealed partial class ShownText
 {
     private readonly TextPattern[] _spellings;
 
-    // Null if any escape in a record could hide a part of the text.
+    // A fast scan for the text and for escapes of its characters. Null if any escape in a record could hide a part of
+    // the text.
     private readonly WordScan? _word;
 
-    // True if that scan also finds each spelling of the text.
+    // True if the scan of _word finds each spelling of the text by itself, so that _spellings need not be searched.
     private readonly bool _isExact;
 
-    // For a piece of JSON with a name in it: its form without spaces, and a word that each spelling of it has.
+    // Set if the text is a piece of JSON with a field name in it, such as "id": 7. Normal is the text without spaces.
+    // Word is a word that occurs in each spelling of it, and rules out most records quickly.
     private readonly (TextPattern Normal, ShownText Word)? _fragment;
 
     /// <exception cref="FormatException">The regular expression is invalid.</exception>
@@ -25,7 +27,8 @@ internal sealed partial class ShownText
         string[] spellings = isRegex ? [text] : [text, JsonEscapes.Unescape(text)];
         _spellings = [.. spellings.Distinct().Select(one => new TextPattern(one, isRegex, ignoresCase))];
 
-        // An escape of a character that the text lacks changes no match, so a plain word rarely needs a second look.
+        // An escape matters only if it stands for a character of the text. So for a plain word, look only for those
+        // escapes, and most records need not be unescaped.
         if (!isRegex && text.Length > 0 && !text.Any(letter => letter is < ' ' or '"' or '\\' or '/')
             && (!ignoresCase || Ascii.IsValid(text)))
         {
@@ -35,7 +38,9 @@ internal sealed partial class ShownText
 
         if (!isRegex && text.IndexOf("\":", StringComparison.Ordinal) is >= 0 and int nameEnd)
         {
-            // That quote ends a name, so an even number of quotes before it shows that the text begins in a string.
+            // The text can begin inside a JSON string, as id": 7 does, and then needs an opening quote before it is
+            // normalized. The quote at nameEnd closes a name, so this is the case if an even number of quotes precede
+            // it.
             string before = text[..nameEnd].Replace(@"\\", "", StringComparison.Ordinal);
             string opening = (before.AsSpan().Count('"') - before.AsSpan().Count("\\\"")) % 2 == 0 ? "\"" : "";
             string normal = Encoding.UTF8.GetString(JsonEscapes.Normalize(Encoding.UTF8.GetBytes(opening + text)));

@@ -62,7 +62,8 @@ internal sealed class TextPattern
             return bytes.SequenceCompareTo(_exact);
         }
 
-        // One character beyond the text decides the order, and it can be a surrogate pair. A query limits the length.
+        // Convert only as many characters as the text has, and one more, which decides the order and can be a surrogate
+        // pair. They fit on the stack, because SearchQuery limits the length of a condition.
         Span<char> start = stackalloc char[Text.Length + 2];
         Utf8.ToUtf16(bytes, start, out _, out int length);
         return start[..length].CompareTo(Text, StringComparison.OrdinalIgnoreCase);

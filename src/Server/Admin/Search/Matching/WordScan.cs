@@ -38,7 +38,8 @@ internal sealed class WordScan
         Vector256<byte> lowest = Vector256.Create(_lowestDigit), range = Vector256.Create(_digitRange);
         ref byte start = ref MemoryMarshal.GetReference(bytes);
 
-        // Three bytes of the word, or two of an escape, rule out nearly all places. The end keeps each load in bounds.
+        // Test 32 positions at once. Comparing three bytes of the word, or two bytes of an escape, rules out nearly all
+        // of them. The loop ends early enough that each load stays in bounds, and the rest is searched below.
         int at = 0;
         for (int end = bytes.Length - Math.Max(last, DigitAt) - Vector256<byte>.Count; at <= end;)
         {

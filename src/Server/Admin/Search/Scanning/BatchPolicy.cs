@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 
-/// <summary>Runs the current thread under Linux's SCHED_BATCH until disposal: after a pause, it does not take the core
-/// from a request.</summary>
+/// <summary>Runs the current thread under Linux's scheduling policy SCHED_BATCH until disposal. When such a thread
+/// wakes from a pause, it does not preempt the thread that is serving a request on that core.</summary>
 /// <remarks>New threads inherit the policy, so the scope must not queue work to the pool. SCHED_IDLE brought no further
 /// gain.</remarks>
 internal readonly partial struct BatchPolicy(bool isSet) : IDisposable

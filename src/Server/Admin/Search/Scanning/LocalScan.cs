@@ -17,7 +17,8 @@ internal sealed class LocalScan(
     private const int ChunksPerTurn = 16;
     private const int RemoteChunkBytes = 1024 * 1024;
 
-    // Below the time after which another node gives up on a round. The download continues for the next round.
+    // Shorter than the time after which another node gives up on a round. After this timeout the download continues, so
+    // that the next round can use it.
     private const int StoreTimeoutMs = 2000;
     private const int RemoteTurnWaitMs = 200;
 

@@ -107,7 +107,8 @@ internal sealed class PartitionScan
             Pass(batch.BaseOffset, batch.NextOffset);
         }
 
-        // A batch that several rounds share counts in proportion.
+        // If this round has covered only a part of the batch, count only that part of its bytes and records. Otherwise
+        // a batch that several rounds share would be counted several times.
         double part = isInRange ? Math.Min(1, (before - (Result.To - Result.From)) / (batch.LastOffsetDelta + 1.0)) : 0;
         Result.ScannedBytes += (long)(part * batch.SizeInBytes);
         Result.ScannedRecords += isVisible ? (long)Math.Round(part * batch.RecordCount) : 0;

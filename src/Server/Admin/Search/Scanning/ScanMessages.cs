@@ -94,7 +94,8 @@ internal sealed record ScanResult(int Partition)
 
     /// <summary>Sets <see cref="Unread"/> if the range ends at the last stable offset, and records lie behind it.
     /// </summary>
-    /// <param name="highWatermark">Read before the last stable offset, so that new records alone make no gap.</param>
+    /// <param name="highWatermark">The caller must read it before the last stable offset. Otherwise records that arrive
+    /// in between would seem to lie behind an open transaction.</param>
     public ScanResult NoteUnread(ScanRange range, long lastStable, long highWatermark)
     {
         (long from, long to) = (Math.Max(lastStable, range.From), Math.Min(highWatermark, range.To));

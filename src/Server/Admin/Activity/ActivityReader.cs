@@ -4,7 +4,8 @@ using KRaftSharp.Quorum.Acls;
 
 namespace KRaftSharp.Server.Admin.Activity;
 
-/// <summary>Limits events and clients to what one reader may describe, and to its own refusals.</summary>
+/// <summary>Filters the cluster's events and clients for one user, the reader. The reader sees those whose resources it
+/// may describe, and the refusals of its own requests.</summary>
 /// <param name="principal">Null for the holder of a token.</param>
 internal sealed class ActivityReader(string? principal, Func<AclOperation, AclResourceType, string, bool> allows)
 {

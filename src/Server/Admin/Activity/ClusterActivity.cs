@@ -15,8 +15,8 @@ using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Activity;
 
-/// <summary>Merges the events and the clients of all nodes, for the tool and the routes. It needs no controller.
-/// </summary>
+/// <summary>Merges the events and the clients of all nodes, for the CLI and the HTTP routes. It needs no
+/// controller.</summary>
 internal sealed class ClusterActivity(KafkaNode node, TimeProvider time)
 {
     private readonly NodeCalls _calls = new(node, time);
@@ -36,7 +36,8 @@ internal sealed class ClusterActivity(KafkaNode node, TimeProvider time)
 
     public async Task<EventsData> EventsAsync(ActivityQuery query, ActivityReader reader)
     {
-        // The limit applies to what the reader may see, and a verdict needs all events of its group.
+        // The limit counts only the events that the reader may see, and the verdict on a group needs all its events. So
+        // the nodes may apply the limit themselves only if no ACLs filter the events, and no group is asked for.
         bool isEarly = !node.Authorizer.IsEnabled && query.Group is null && query.Limit > 0;
         (NodeActivity[] parts, ActivitySource[] sources) =
             await GatherAsync(query with { WantsClients = false, Limit = isEarly ? query.Limit + 1 : 0 });

@@ -13,7 +13,7 @@ internal static class RebalanceVerdicts
 
     public static long WindowStartMs(long nowMs) => nowMs - (WindowMinutes * 60_000L);
 
-    /// <summary>Returns the number of rebalances for which some events stand.</summary>
+    /// <summary>Returns the number of rebalances in some events. One event can stand for several rebalances.</summary>
     public static int Count(IEnumerable<NodeEvent> events) =>
         events.Where(static one => one is { Kind: EventKinds.Rebalance, Cause: not null }).Sum(static one => one.Count);
 
@@ -31,12 +31,14 @@ internal static class RebalanceVerdicts
     {
         int rebalances = Count(story);
 
-        // Members that join are what a start looks like, and what follows each removal.
+        // A joining member is not counted as a cause. Members join whenever an application starts, and they join again
+        // after each removal, whatever caused that.
         (string? cause, int times) = story.Where(static one => one.Cause != GroupCauses.Joined)
             .GroupBy(static one => one.Cause!).Select(same => (same.Key, Times: TimesOf(same, rebalances)))
             .OrderByDescending(static one => one.Times).FirstOrDefault();
 
-        // A group whose rebalances never end has none to count.
+        // If a group's rebalances never complete, it has no rebalance events. Count how often the cause occurred
+        // instead.
         int count = rebalances == 0 ? times : rebalances;
         if (cause is null || times < MinOfACause || count < MinRebalances)
         {
@@ -49,7 +51,8 @@ internal static class RebalanceVerdicts
             remedy);
     }
 
-    // With a cooperative assignor, a member asks for a second round after each other rebalance.
+    // With a cooperative assignor, a member asks for a second round after each rebalance that had another cause. Those
+    // requests are normal, so subtract one for each such rebalance.
     private static int TimesOf(IGrouping<string, NodeEvent> same, int rebalances) => same.Key == GroupCauses.Requested
         ? (2 * Count(same)) - rebalances
         : Math.Max(Count(same), same.Where(static one => one.Kind == EventKinds.Group).Sum(static one => one.Count));

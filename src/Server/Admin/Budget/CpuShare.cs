@@ -16,7 +16,7 @@ internal sealed class CpuShare(int percent, Func<long> traffic, TimeProvider tim
     private long _traffic;
     private bool _hadTraffic;
 
-    /// <summary>The share as seconds of work for each second.</summary>
+    /// <summary>The share as seconds of work that are allowed per second.</summary>
     public double Rate => percent / 100.0;
 
     /// <summary>True if work must give way to clients.</summary>

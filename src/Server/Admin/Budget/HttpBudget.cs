@@ -40,11 +40,11 @@ internal sealed class HttpBudget
 
     public TimeProvider Time { get; }
 
-    /// <summary>The memory for bodies, responses and hits, shared by callers.</summary>
+    /// <summary>The memory for request bodies, responses and search hits, which all callers share.</summary>
     public FairLimit Memory { get; }
 
-    /// <summary>The memory for small amounts that find <see cref="Memory"/> full. Each route of a caller has its own
-    /// share, because a console can have the same address as a greedy client.</summary>
+    /// <summary>The memory for small leases that no longer fit into <see cref="Memory"/>. Each route of a caller has
+    /// its own share, because a console can have the same address as a greedy client.</summary>
     public FairLimit Reserve { get; }
 
     /// <summary>The limit for one <see cref="MemoryLease"/>: the share of a caller that is alone.</summary>

@@ -44,7 +44,7 @@ internal sealed class ResponseBuffer(MemoryLease memory) : IBufferWriter<byte>, 
 
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
-    /// <summary>Takes back all after the first bytes.</summary>
+    /// <summary>Keeps only the given number of bytes at the start, and frees the chunks after them.</summary>
     public void Truncate(long length)
     {
         while (_chunks.Count > 0 && Length - _chunks[^1].Used >= length)

@@ -27,7 +27,8 @@ internal sealed class TurnMeter : IDisposable
     /// <summary>The bytes that the turn has allocated and processed.</summary>
     public long Bytes => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore + _bytes;
 
-    /// <summary>The callback for a decoder, which calls it after as much work as this counts.</summary>
+    /// <summary>The callback that a decoder calls from time to time. Each call counts as <c>BytesPerCheck</c> processed
+    /// bytes.</summary>
     public static Action SpendCheck { get; } = static () => Spend(BytesPerCheck);
 
     public static TimeSpan CostOf(long bytes) => new(bytes * NanosecondsPerByte / TimeSpan.NanosecondsPerTick);

@@ -71,8 +71,9 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads)
         }
     }
 
-    /// <summary>Starts an operation in a turn, once the key has fewer than <see cref="MaxStarted"/> unfinished ones.
-    /// That bounds the responses of brokers that they hold.</summary>
+    /// <summary>Starts an asynchronous operation in a turn, once the key has fewer than <see cref="MaxStarted"/>
+    /// unfinished operations. Each of them can hold the responses of brokers in memory, so this bounds that
+    /// memory.</summary>
     /// <inheritdoc cref="RunAsync"/>
     public async Task<T> StartAsync<T>(WorkKey key, Func<Task<T>> start, CancellationToken cancellation)
     {
@@ -95,7 +96,8 @@ internal sealed class TurnQueue(CpuShare share, TimeProvider time, int threads)
         }
     }
 
-    /// <summary>Takes the cost of allocated and processed bytes from a bucket. A turn does this itself.</summary>
+    /// <summary>Charges a key for allocated and processed bytes. Call it for work outside a turn, because the work in a
+    /// turn is charged automatically.</summary>
     public void Charge(WorkKey key, long bytes)
     {
         if (!share.HasTraffic)

@@ -27,7 +27,8 @@ internal static class AdminShapes
         Content = ["key", "value"],
         Decisive = "value",
 
-        // Beside a value, "type":"STRING" is misplaced, but "type":"order" is only the caller's label.
+        // Beside a value, "type":"STRING" was meant to go inside that value, and is a mistake. But "type":"order" is
+        // only the caller's own label for the record.
         IsHarmless = (member, body) =>
             member.Name == "type" && body["value"] is not null && !OtherTypes.Contains(member.Text.ToUpperInvariant()),
         Review = body => body.Shape.Content.Any(body.Known.ContainsKey)
@@ -101,7 +102,8 @@ internal static class AdminShapes
             ? throw new FieldException("The field 'operation' is unknown here. This route always sets the value")
             : [];
 
-    // A client may send a whole topic back, in which "configs" is a link and the replication factor is the present one.
+    // A client may read a topic and send the whole response back. In that body "configs" is only a link, and the
+    // replication factor is the present one, so neither field asks for a change.
     private static IEnumerable<string> ReviewGrowth(BodyObject body)
     {
         bool isResponse = body.Unknown.Exists(one => one.Name is "kind" or "topic_id" or "cluster_id");

@@ -18,21 +18,24 @@ internal sealed record BodyShape(IReadOnlyList<BodyField> Fields)
     /// </summary>
     public Func<JsonMember, BodyObject, bool>? IsHarmless { get; init; }
 
-    /// <summary>A field whose absence means "all" or "delete". Without it, only notes are ignored.</summary>
+    /// <summary>A field whose absence means "all" or "delete". If a request lacks this field, an unknown field may have
+    /// been meant for it, and is rejected unless it is a note (see <c>FieldName.IsNote</c>).</summary>
     public string? Decisive { get; init; }
 
     /// <summary>True if the route changes everything of its kind, so a parameter that selects a part is rejected.
     /// </summary>
     public bool ChangesAll { get; init; }
 
-    /// <summary>The fields that hold a user's data. Without any of them, even a note may be that data.</summary>
+    /// <summary>The fields that hold a user's data. If a request has none of them, any unknown field may hold that
+    /// data, and is rejected even if it has a name such as comment.</summary>
     public string[] Content { get; init; } = [];
 
     /// <summary>Returns warnings about fields that have no effect beside the others, or throws a
     /// <see cref="FieldException"/> if they contradict each other.</summary>
     public Func<BodyObject, IEnumerable<string>>? Review { get; init; }
 
-    /// <summary>A correct use, for the message about a field that cannot be placed.</summary>
+    /// <summary>An example of a correct body, for the error about an unknown field when the decisive one is
+    /// missing.</summary>
     public string? Example { get; init; }
 
     /// <summary>True for a record, its key or value, or a batch of records.</summary>

@@ -101,7 +101,7 @@ internal sealed class FieldCheck(RequestUrl url)
             }
         }
 
-        // Most lists have items with a name, so a stray name points to none of them.
+        // The items of most lists have a field "name", so a misplaced "name" does not show which list it belongs to.
         string[] holders =
         [
             .. from field in owner.Shape.Fields
@@ -116,7 +116,8 @@ internal sealed class FieldCheck(RequestUrl url)
     {
         if (owner.Shape == BodyShape.None)
         {
-            // In a response that is sent back, such a name holds a link.
+            // If a client sends a response back as the body, a field such as "partitions" holds a link ("related"), and
+            // selects nothing.
             return Selectors.Any(name.IsSpeltLike) && !member.Fields.Any(inner => inner.Name == "related")
                 ? NoLimit
                 : null;
@@ -235,7 +236,8 @@ internal sealed class FieldCheck(RequestUrl url)
             ?? (url.Agrees(member) ? null : AdviseOmission(name, member, owner));
     }
 
-    // A record that is copied from another topic may still name that one, so records are exempt.
+    // Rejects a field that names another object than the URL does. Records are exempt, because a record that was copied
+    // from another topic may still name that topic.
     private string? AdviseTarget(JsonMember member, BodyObject owner) =>
         owner is { Parent: null, Shape.Content: [] } && url.NamesOtherTarget(member)
             ? "It names something else than the URL, which decides what is changed"

@@ -96,8 +96,8 @@ internal sealed class FieldName
     public bool IsVariantOf(FieldName known) =>
         IsSpeltLike(known) || (_core.Length > 0 && _core.AsSpan().SequenceEqual(known._core));
 
-    /// <summary>True for a variant, a part or a synonym of the known name, or for topic_configs beside configs.
-    /// </summary>
+    /// <summary>True if this name may stand for the known name: it is a variant, a part or a synonym of it, or adds the
+    /// word topic, as topic_configs does to configs.</summary>
     public bool MayMean(FieldName known) => IsSpeltLike(known) || (_core.Length > 0
         && (_core.All(known._core.Contains) || (_core is ["topic", _, ..] && _core.AsSpan(1).SequenceEqual(known._core))
             || Synonyms.GetValueOrDefault(known.Text, []).Contains(_core[0])));

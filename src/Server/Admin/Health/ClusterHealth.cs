@@ -134,8 +134,8 @@ internal static class ClusterHealth
         where partition.Value.HasLeader && partition.Value.Isr.Contains(broker)
         select ($"{topic.Name}-{partition.Key}", partition.Value, minIsr);
 
-    /// <summary>Returns the remedy for partitions without a leader. If their node runs and only its directory is
-    /// offline, the remedy is neither a start nor an election.</summary>
+    /// <summary>Returns the remedy for partitions without a leader. If their node runs and only its log directory is
+    /// offline, the advice is to repair that disk, and not to start the node.</summary>
     private static string Advise(MetadataImage image, OfflinePartitionsData offline)
     {
         ILookup<bool, int> byDisk = offline.Partitions.SelectMany(partition => partition.AwaitedIds.Select(id => (

@@ -45,7 +45,7 @@ internal static class ConditionHealth
 
     private static HealthReason ReasonOf((int Node, Condition Condition)[] same)
     {
-        // Nodes that meet the same failure share a line.
+        // Nodes that report the same cause share one line of the details.
         var lines = same.GroupBy(one => one.Condition.Cause).Take(ClusterHealth.MaxExamples).ToArray();
         Condition[] named = [.. lines.SelectMany(line => line.Select(one => one.Condition))];
         int more = same.GroupBy(one => one.Node).Sum(node => node.Max(one => one.Condition.Count)) - named.Length;

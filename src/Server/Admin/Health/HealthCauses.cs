@@ -69,7 +69,8 @@ internal static class HealthCauses
     private static int[] Awaited(PartitionRegistration partition) =>
         partition.Isr.Length + partition.Elr.Length > 0 ? [.. partition.Isr, .. partition.Elr] : partition.Replicas;
 
-    // Without a leader, the replicas that run cannot catch up either.
+    // If a partition has no leader, its running replicas cannot catch up either. They are not to blame, so return only
+    // the replicas that an election waits for.
     private static IEnumerable<int> OutOfSync(PartitionRegistration partition) => partition.HasLeader
         ? partition.Replicas.Except(partition.Isr).Except(partition.AddingReplicas)
         : Awaited(partition);

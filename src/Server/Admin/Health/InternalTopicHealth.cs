@@ -26,7 +26,7 @@ internal static class InternalTopicHealth
                from text in Check(name, image, config)
                select new TopicFault(name, text),
 
-            // A node of an older release reads only this list.
+            // These conditions are repeated as faults, because a node of an older release reads only this list.
             .. from condition in node.Conditions.Read()
                where condition.Code == HealthCodes.TooFewBrokers.Code
                select new TopicFault(condition.Subject, $"{condition.Cause} {condition.Remedy}", IsMissing: true),
@@ -53,8 +53,8 @@ internal static class InternalTopicHealth
 
     private static IEnumerable<string> Check(string name, MetadataImage image, NodeConfig config)
     {
-        // Some topics take their replicas from the number of brokers. A cluster that has grown needs no more for them
-        // than its operator wants for the offsets.
+        // The replication factor of some internal topics follows the number of brokers. After a cluster has grown, do
+        // not demand more replicas for them than the operator has configured for the offsets topic.
         int brokers = image.Cluster.Brokers.Count;
         int enough = Math.Min(brokers, config.GetInt("offsets.topic.replication.factor"));
         if (!image.Topics.TryGet(name, out TopicImage? topic)

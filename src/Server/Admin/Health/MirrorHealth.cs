@@ -14,10 +14,11 @@ internal static class MirrorHealth
     private static readonly string Behind = HealthCodes.MirrorBehind.Code;
     private static readonly string Incomplete = HealthCodes.MirrorIncomplete.Code;
 
-    // As in the alert KafkaMirrorBehind.
+    // The same threshold as in the Prometheus alert KafkaMirrorBehind.
     private const long MaxLagAgeMs = 60_000;
 
-    /// <summary>Returns the part of a node's sample, or null if its topics are current.</summary>
+    /// <summary>Returns the mirror faults for this node's sample, or null if all its mirrored topics are
+    /// current.</summary>
     public static List<MirrorFault>? FaultsOf(IEnumerable<MirroredTopicStatus> topics, DateTimeOffset now)
     {
         List<MirrorFault> faults =
@@ -42,7 +43,8 @@ internal static class MirrorHealth
             group fault by (fault.Mirror, fault.Code) into same
             select ReasonOf(same.Key.Mirror, same.Key.Code, [.. same]);
 
-        // Without its source, each round of a mirror fails for that one cause.
+        // The errors that a mirror has stored in the metadata. If the mirror cannot reach its source, each round of its
+        // periodic work fails for that reason, so those errors join the finding about the unreachable source.
         IEnumerable<MirrorFault> Stored(string mirror)
         {
             bool isCutOff = reported.Any(fault => fault.Mirror == mirror && fault.Code == Unreachable);

@@ -38,7 +38,7 @@ internal sealed record Reachability(
 
     private bool IsMajorityLost => Voters.Count > 0 && MissingVoters > 0;
 
-    // A leader that removes itself is no voter, and so is not probed.
+    // A leader that is removing itself from the voters is no longer probed, so it need not be among the reached nodes.
     private bool HasController => Leader is { } leader
         && (StillCommits || (!IsMajorityLost && (Reached.Contains(leader) || !Voters.Contains(leader))));
 
@@ -90,7 +90,7 @@ internal sealed record Reachability(
             reasons.Add(lost);
         }
 
-        // A cause comes before its effects.
+        // Put the findings that usually cause others first, so that the reader sees a cause before its effects.
         string[] causes =
             [HealthCodes.NoController.Code, HealthCodes.UnreachableNodes.Code, HealthCodes.OfflineDirs.Code];
         return HealthResult.Of([.. reasons.Concat(measured).OrderBy(reason => !causes.Contains(reason.Code))]) with

@@ -14,8 +14,9 @@ internal sealed class ReachabilityCheck(KafkaNode node)
 
     private PeerWatch Watch => node.Watch;
 
-    /// <summary>Returns the outage if a node is unreachable and the majority is lost. Nothing fences such a node or
-    /// moves its partitions, so it is no use to wait. Completes at once for a node that has responded.</summary>
+    /// <summary>Returns the outage if the given node is unreachable and the quorum has lost its majority. No controller
+    /// can then fence that node or move its partitions, so a caller need not wait for it. Completes at once for a node
+    /// that has responded.</summary>
     public async Task<ControllerOutage?> FindLossOfAsync(int id) =>
         Watch.FailingSince(id) is not null && await FindOutageAsync() is { Outage.IsMajorityLost: true } found
             && found.IsUnreachable(id)
@@ -37,8 +38,8 @@ internal sealed class ReachabilityCheck(KafkaNode node)
         return await probe.ProbeAsync() is { } silence ? Describe(silence) : null;
     }
 
-    /// <summary>Returns null as soon as a leader and a majority have responded, without waiting for the others.
-    /// </summary>
+    /// <summary>Probes all nodes, and returns the result if there is no active controller. Returns null as soon as a
+    /// leader and a majority of the voters have responded, without waiting for the others.</summary>
     public async Task<Reachability?> FindOutageAsync()
     {
         Dictionary<int, Task<PeerSilence?>> probes = Watch.Probe();

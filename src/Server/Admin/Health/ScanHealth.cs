@@ -4,7 +4,7 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>The part of the health that comes from the scans for damage.</summary>
+/// <summary>The health check for scrubbing, the background scans of the logs for corruption.</summary>
 internal static class ScanHealth
 {
     public static IEnumerable<HealthReason> Reasons(IReadOnlyList<NodeSample> samples)

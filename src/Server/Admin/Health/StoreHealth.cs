@@ -73,7 +73,8 @@ internal static class StoreHealth
         };
     }
 
-    /// <summary>Returns an advice only where the remedy of the code does not fit.</summary>
+    /// <summary>Returns the health code and the wording for a fault. The advice is null if the code's usual remedy
+    /// fits.</summary>
     private static (ConditionKind Code, string State, string? Advice) Describe(StoreFault fault, bool isFolder) =>
         fault switch
         {
@@ -87,7 +88,7 @@ internal static class StoreHealth
                 + (isFolder ? "Mount the directory again, or move it back." : HealthCodes.StoreDown.Remedy)),
         };
 
-    // Rounded down, because the reader plans with it.
+    // The time is rounded down, because an operator plans with it and must not expect more time than is left.
     private static string InWords(long ms) => ms switch
     {
         < Minute => "less than a minute",

@@ -16,7 +16,8 @@ internal sealed class AdminCall(
 {
     public const int MaxInlineBodyBytes = 64 * 1024;
 
-    // The target exists as raw text, as a path and as decoded parameters, with two bytes for each character.
+    // The request's URL is in memory three times: as raw text, as a path and as decoded parameters. Each copy takes two
+    // bytes for each character.
     private const int BytesPerTargetCharacter = 6;
 
     private ResponseBuffer? _output;
@@ -50,7 +51,8 @@ internal sealed class AdminCall(
     /// <summary>Gives the request a line in the log output. Call it once, before the change starts.</summary>
     public void LogAsChange() => new ChangeLine(http, caller, logger).WriteWithResponse();
 
-    /// <summary>Holds a part of a limit until the request ends, for the user or else for the address.</summary>
+    /// <summary>Takes one place of a limit, such as that of open streams, until the request ends. The place counts
+    /// against the share of the user, or of the caller's address if there is no user.</summary>
     /// <exception cref="AdminHttpException">The caller's share is used up.</exception>
     public void Hold(FairLimit limit) => http.Response.RegisterForDispose(limit.TryTake(Budget.Key.Owner)
         ?? throw new AdminHttpException(503, AdminHttpException.LimitCode, limit.ExplainTo(Budget.Key.Owner)));
@@ -147,7 +149,7 @@ internal sealed class AdminCall(
             {
                 Array.Resize(ref bytes, length);
 
-                // A sender can delay the end of a body until after its user is removed.
+                // Check the login again, because a sender can delay the end of a body until after its user was removed.
                 return IsLoggedIn is null || await IsLoggedIn(this)
                     ? bytes
                     : throw new AdminHttpException(401, 40101, "The session has ended");

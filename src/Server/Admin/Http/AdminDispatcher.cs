@@ -74,7 +74,8 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         {
             if (!http.Response.HasStarted)
             {
-                http.Response.StatusCode = StatusCodes.Status499ClientClosedRequest; // for the line of a change
+                // The client has gone, but the request's line in the server log (ChangeLine) shows this status.
+                http.Response.StatusCode = StatusCodes.Status499ClientClosedRequest;
             }
         }
         catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status408RequestTimeout)
@@ -133,7 +134,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         using IDisposable scope = call.Caller.Enter();
         http.Response.Headers.CacheControl = "no-store";
 
-        // Only the registry knows which of its requests are changes.
+        // Log each change. The registry logs its own, because only it knows which of its requests change something.
         if (route.IsChange && route.Role != AdminRole.None && route.Right != Right.OfRegistry && !call.IsDryRun)
         {
             call.LogAsChange();
@@ -173,7 +174,8 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
             return response;
         }
 
-        ResponseBuffer output = call.NewOutput(isExempt: route.IsChange); // the change is done
+        // The response to a change is never rejected for its size, because the change has already been made.
+        ResponseBuffer output = call.NewOutput(isExempt: route.IsChange);
         try
         {
             using Utf8JsonWriter json = new(output);
@@ -189,7 +191,8 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         }
     }
 
-    // A loopback or shared address can lead to the wrong node, which would forward the call again without end.
+    // Rejects a call that another node has meant for a third one. A loopback or shared admin address can lead to the
+    // wrong node, which would otherwise forward the call again without end.
     private void CheckNode(HttpRequest request)
     {
         if (request.Headers[NodeHeader] is [{ } meant] && meant != $"{nodeId}")

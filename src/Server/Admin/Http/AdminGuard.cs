@@ -12,7 +12,8 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
 {
     private const string Bearer = "Bearer ";
 
-    // Containers of Docker Desktop and Podman reach the host by the last two. No web site can own a name in .internal.
+    // Containers of Docker Desktop and Podman reach their host by the last two names. They are safe, because no web
+    // site can own a name in .internal.
     private static readonly string[] LocalNames = ["", "localhost", "host.docker.internal", "host.containers.internal"];
 
     private readonly KnownToken[] _tokens =

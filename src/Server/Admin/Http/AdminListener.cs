@@ -115,8 +115,8 @@ internal sealed class AdminListener : IAsyncDisposable
             }
             catch (Exception error) when (error is SocketException or ArgumentException)
             {
-                // The peer disconnected, or no file descriptor is free. On macOS, a socket for both families reports
-                // the first with an ArgumentException.
+                // The peer has disconnected, or no file descriptor is free. On macOS, a socket that listens for both
+                // IPv4 and IPv6 reports the disconnect with an ArgumentException.
                 conditions.Raise(
                     SocketListener.NotAccepting, Url, new($"{Url}: failed to accept a connection: {error.Message}"));
                 await Task.Delay(AcceptBackoff);
@@ -132,10 +132,12 @@ internal sealed class AdminListener : IAsyncDisposable
         {
             accepted.NoDelay = true;
 
-            // The socket remembers both. If the web server asked first after a reset, it would stop accepting.
+            // Read both addresses now, so that the socket caches them. Otherwise the web server could be the first to
+            // ask after the peer has reset the connection, and the error would stop it from accepting connections.
             _ = (accepted.LocalEndPoint, accepted.RemoteEndPoint);
 
-            // The start is slow, and this can be the thread that serves the sockets of Kafka clients.
+            // Start the web server on the thread pool. Its start is slow, and the current thread can be the one that
+            // serves the sockets of Kafka clients.
             if (await Task.Run(ensureStarted))
             {
                 await _accepted.Writer.WriteAsync(accepted, _stop.Token);

@@ -19,7 +19,7 @@ internal static class AdminPath
         // A target that came through a proxy starts with "scheme://host".
         IEnumerable<string> segments = rawTarget.Split('?', 2)[0].Split('/').Skip(rawTarget.StartsWith('/') ? 1 : 3);
 
-        // The colon belongs to routes such as {id}:abort.
+        // Leave colons unescaped, because they are part of routes such as {id}:abort.
         return "/" + string.Join('/', segments.Select(segment => Escape(Uri.UnescapeDataString(segment))))
             .Replace("%3A", ":", StringComparison.Ordinal);
     }

@@ -29,14 +29,16 @@ internal static class AdminTls
         {
             ServerCertificateContext = own?.Context ?? users.Security.ServerCertificate,
             ClientCertificateRequired = asks,
-            AllowTlsResume = !asks, // a resumed session lacks the client's intermediates
+            // A resumed TLS session lacks the client's intermediate certificates, so its certificate cannot be checked.
+            AllowTlsResume = !asks,
             CertificateChainPolicy = CertificateTrust.PolicyOf(authorities ?? []),
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
                 (certificate is X509Certificate2 client ? Identify(client, chain) : !asks || options.Tokens.Count > 0)
                 || options.HasUsers, // the client may still log in with a password
         };
 
-        // The cluster's authority comes first, so that naming it for both does not make every user an admin.
+        // Try the certificate as that of a cluster user first. If the operator names the same CA for users and for
+        // admins, that must not make every user an admin.
         bool Identify(X509Certificate2 client, X509Chain? chain) => users.AcceptCertificate(connection, client, chain)
             || (IsTrusted(client, chain, authorities) && connection.TryAdd(AdminItem, null));
     }
@@ -55,7 +57,8 @@ internal static class AdminTls
                         && broker.Check(peer, chain!.ChainPolicy.ExtraStore, CertificateUsage.Server) is null))),
     };
 
-    // Kafka's rule that an anchor never expires does not apply to admins. Nodes call with their server certificates.
+    // Kafka's listeners trust a CA of the trust store even after it has expired. Here an expired CA does not count. The
+    // certificate's usage is not checked, because nodes call each other with their server certificates.
     private static bool IsTrusted(
         X509Certificate2 certificate, X509Chain? presented, X509Certificate2Collection? authorities) =>
         authorities is not null && CertificateUsage.CheckDates(certificate) is null && CertificateTrust.Check(

@@ -12,7 +12,8 @@ internal sealed class AdminTransport(IReadOnlyList<AdminListener> listeners) : I
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         new(new BoundListener(listeners.First(listener => listener.LocalEndPoint.Equals(endpoint))));
 
-    // A socket for both families reports an IPv4 address as ::ffff:a.b.c.d, which checks and logs must not see.
+    // A socket that listens for both IPv4 and IPv6 reports an IPv4 address as ::ffff:a.b.c.d. Checks and logs need the
+    // plain IPv4 address.
     private static EndPoint? Unmapped(EndPoint? endpoint) =>
         endpoint is IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped
             ? new IPEndPoint(mapped.Address.MapToIPv4(), mapped.Port)

@@ -14,8 +14,8 @@ internal sealed class ChangeLine(HttpContext http, AdminCaller caller, ILogger l
     private readonly IPAddress _sender = UserLogins.AddressOf(http);
     private bool _isWritten;
 
-    /// <summary>Writes the line when the status is known: at the start of the response, which for a stream is long
-    /// before its end, or at the end of a request without one.</summary>
+    /// <summary>Writes the line as soon as the status is known, which is when the response starts. A stream can last
+    /// much longer than that. If the request gets no response, the line is written when it ends.</summary>
     public void WriteWithResponse()
     {
         http.Response.OnStarting(WriteOnce);
@@ -34,7 +34,8 @@ internal sealed class ChangeLine(HttpContext http, AdminCaller caller, ILogger l
         return Task.CompletedTask;
     }
 
-    // The query can be the change: permanent=true, or the filter of a deletion. Escaping keeps the line one line.
+    // The line includes the query, because that can decide what is changed, as permanent=true or the filter of a
+    // deletion does. Escaping keeps a caller from putting a line break into the log.
     private string Target()
     {
         string raw = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;

@@ -6,8 +6,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Server.Admin.Http;
 
-/// <summary>The sessions of browsers. A cookie is signed with the secret of its login, so it holds on every node that
-/// has this secret, and ends when the secret changes. Thread-safe.</summary>
+/// <summary>The login sessions of the console's users. A session's cookie is signed with the secret of its login, such
+/// as the admin token. So it is valid on every node that has this secret, and ends when the secret changes.
+/// Thread-safe.</summary>
 /// <param name="keysOfUser">Returns the keys that a user's cookie can be signed with.</param>
 internal sealed class ConsoleSessions(
     string clusterId, IReadOnlyDictionary<string, AdminRole> tokens,
@@ -44,7 +45,8 @@ internal sealed class ConsoleSessions(
     public SessionOwner? Find(HttpContext http) =>
         _cookie.Read(http).Select(one => Verify(http, one.Value)).OfType<Session>().FirstOrDefault(IsOpen)?.Owner;
 
-    /// <summary>Takes the session from the browser. This node also rejects a copy of it from now on.</summary>
+    /// <summary>Logs a browser out by deleting its cookie. This node also rejects any copy of that cookie from now
+    /// on.</summary>
     public void End(HttpContext http)
     {
         EndSent(http);
@@ -112,7 +114,7 @@ internal sealed class ConsoleSessions(
             return null;
         }
 
-        // The cookie names no role. It has that of the token which signed it.
+        // The cookie names no role. A token's session gets the role of the token whose signature matches.
         string user = Encoding.UTF8.GetString(ScramAlgorithm.Decode(name) ?? []);
         IEnumerable<(SessionOwner Owner, string Key)> signers = name.Length == 0
             ? tokens.Select(token => (new SessionOwner(null, token.Value), token.Key))
@@ -148,7 +150,8 @@ internal sealed class ConsoleSessions(
             IsOpen[session] = isOpen;
             if (IsOpen.Count > MaxPerOwner)
             {
-                // Forgetting a logout must not undo it.
+                // Forget the oldest session. If it was logged out, its cookie would become valid again, so end all
+                // sessions that are at least as old.
                 (Session oldest, bool wasOpen) = IsOpen.MinBy(static one => one.Key.StartMs);
                 IsOpen.Remove(oldest);
                 EndedUntilMs = wasOpen ? EndedUntilMs : Math.Max(EndedUntilMs, oldest.StartMs);

@@ -13,7 +13,7 @@ internal static class EffectReview
     /// responses have none, and those of v3 have a fixed form.</summary>
     public const string Header = "KRaftSharp-Warning";
 
-    // Proxies take about 4 KiB of headers.
+    // Many proxies accept only about 4 KiB of response headers, so the warnings must stay below that.
     private const int MaxCharacters = 3000;
     private const int MaxOfOne = 1000;
 

@@ -94,7 +94,8 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
         events.Add(told, RefusalPace, $"{refusal.Status} {Actor.User} {Actor.Host} {request}");
     }
 
-    /// <summary>The User-Agent stands for the client id.</summary>
+    /// <summary>Describes the sender of a request for an event. Its User-Agent takes the place of Kafka's client
+    /// id.</summary>
     private static Actor ActorOf(HttpContext http, string? user)
     {
         string agent = EventLog.Cut(http.Request.Headers.UserAgent.ToString())!;

@@ -68,7 +68,8 @@ internal static class JsonBody
         return expected is null ? "" : $". This must be {expected}";
     }
 
-    // The serializer does not check the items of lists. The key and value of a record may hold any JSON.
+    // True if a list contains null, which the serializer does not check. The key and the value of a record are skipped,
+    // because they may hold any JSON.
     private static bool HasNullItem(ReadOnlySpan<byte> json)
     {
         Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = AdminJson.MaxDepth });

@@ -43,7 +43,9 @@ internal static class KestrelSetup
 
         void Configure(ListenOptions listen, bool isHttps)
         {
-            // HTTP/2 has no data rate per request, which streams need, and multiplies the connection limit.
+            // Serve only HTTP/1. With HTTP/2, Kestrel cannot set a minimum data rate for one request, which the
+            // streaming routes need. And each connection could carry many requests, which would evade the limit of
+            // connections.
             listen.Protocols = HttpProtocols.Http1;
             listen.Use(next => async connection =>
             {

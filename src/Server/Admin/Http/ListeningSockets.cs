@@ -7,7 +7,8 @@ namespace KRaftSharp.Server.Admin.Http;
 /// <summary>Binds the socket of any listener as Java does: 0.0.0.0 and :: both serve IPv4 and IPv6.</summary>
 internal static class ListeningSockets
 {
-    /// <param name="sharesPort">True if another listener has the port, for the other family (KIP-797).</param>
+    /// <param name="sharesPort">True if another listener has the same port, one for IPv4 and one for IPv6
+    /// (KIP-797).</param>
     /// <exception cref="SocketException">The address cannot be bound.</exception>
     public static Socket Bind(IPEndPoint endpoint, bool sharesPort) => Bind(
         endpoint, sharesPort, Socket.OSSupportsIPv6 && !PrefersIPv4(Environment.GetEnvironmentVariable("KAFKA_OPTS")));
@@ -23,14 +24,16 @@ internal static class ListeningSockets
             }
             catch (SocketException error) when (error.SocketErrorCode != SocketError.AddressAlreadyInUse)
             {
-                // Some systems create IPv6 sockets but cannot bind them, or have no sockets for both families.
+                // Some systems create IPv6 sockets but cannot bind them, or have no sockets that serve both IPv4 and
+                // IPv6. Bind only IPv4 then.
             }
         }
 
         return Create(endpoint, isDual: servesBoth && endpoint.Address.Equals(IPAddress.IPv6Any));
     }
 
-    // A node behind a firewall that has only IPv4 rules relies on this option.
+    // Java's option to listen only on IPv4 is honored, because a node behind a firewall that has only IPv4 rules relies
+    // on it.
     private static bool PrefersIPv4(string? javaOptions) =>
         javaOptions?.Contains("-Djava.net.preferIPv4Stack=true", StringComparison.Ordinal) == true;
 

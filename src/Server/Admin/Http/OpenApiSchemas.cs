@@ -13,7 +13,7 @@ internal sealed class OpenApiSchemas
 {
     private static readonly JsonSchemaExporterOptions Leaves = new() { TreatNullObliviousAsNonNullable = true };
 
-    // Without a format, generators take 32 bits, which hold no offset or timestamp.
+    // Without a format, code generators choose 32-bit types, which are too small for an offset or a timestamp.
     private static readonly Dictionary<Type, string> Formats = new()
     {
         [typeof(int)] = "int32",
@@ -77,7 +77,8 @@ internal sealed class OpenApiSchemas
         };
     }
 
-    // A type argument does not tell whether it can be null. The default user in a quota's entity is.
+    // The type of a dictionary does not tell whether its values can be null, so strings are declared nullable. For
+    // example, a null name in a quota's entity stands for the default user.
     private JsonObject ValuesOf(JsonTypeInfo map)
     {
         JsonObject schema = Of(map.ElementType!, map.Options);

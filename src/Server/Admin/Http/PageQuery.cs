@@ -19,7 +19,7 @@ internal sealed class PageQuery(AdminCall call)
     /// <summary>True if a key is on this page or a later one.</summary>
     public bool IsAhead(string key) => _after is null || string.CompareOrdinal(key, _after) > 0;
 
-    /// <summary>True if this can hold for a key that starts with the prefix.</summary>
+    /// <summary>True if a key that starts with the prefix can be on this page or a later one.</summary>
     public bool MayBeAhead(string prefix) => IsAhead(prefix) || _after!.StartsWith(prefix, StringComparison.Ordinal);
 
     /// <summary>Returns the page and the link to the next one. It never holds more items than the page has.</summary>

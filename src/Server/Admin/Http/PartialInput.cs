@@ -23,7 +23,8 @@ internal sealed class PartialInput(ConnectionContext connection, MemoryLease mem
 
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
-        // The transport limits only the bytes that have not been examined.
+        // The transport's own limit covers only the bytes that Kestrel has not examined yet. So count those that it has
+        // examined but not consumed.
         if (!memory.TryResize(consumed.Equals(examined) ? 0 : _buffer.Slice(consumed, examined).Length))
         {
             connection.Abort();

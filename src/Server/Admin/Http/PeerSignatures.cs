@@ -29,7 +29,8 @@ internal sealed class PeerSignatures(IReadOnlyDictionary<string, AdminRole> toke
         return new(Scheme, $"{stamp}.{Convert.ToBase64String(Mac(token, stamp, nodeId, method, url.PathAndQuery))}");
     }
 
-    /// <summary>Returns the role of the token that signed a request. The dispatcher checks the node.</summary>
+    /// <summary>Returns the role of the token that signed a request, or None. <c>AdminDispatcher</c> checks separately
+    /// that the request is meant for this node.</summary>
     public AdminRole RoleOf(HttpContext http)
     {
         (HttpRequest request, long now) = (http.Request, Now);

@@ -9,8 +9,8 @@ internal static class RequestFields
 {
     private const int MaxWarningLength = 200;
 
-    // Every change may have these. The check has its own rule for dry runs, and a request that lacks force is
-    // rejected by the guard that needs it.
+    // Every route that changes something accepts these parameters. FieldCheck has its own rule for dry runs. And if
+    // force is misspelt, the guard that needs it rejects the request anyway.
     private static readonly string[] Common = ["dry_run", "validate_only", "force"];
 
     /// <summary>Checks the parts of a request that the route's handler does not read.</summary>
@@ -74,7 +74,8 @@ internal static class RequestFields
         }
     }
 
-    /// <summary>Adds a Warning header (RFC 7234) for each text, which may hold any name of the caller's.</summary>
+    /// <summary>Adds a Warning header (RFC 7234) for each text. A text can quote a name that the caller has sent, so it
+    /// is shortened, and characters that a header cannot hold are replaced.</summary>
     public static void Warn(this HttpContext http, IEnumerable<string> warnings)
     {
         foreach (string warning in warnings)

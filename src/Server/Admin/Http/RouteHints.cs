@@ -20,7 +20,8 @@ internal static class RouteHints
         return best is null ? "" : $" Did you mean {string.Join(" or ", best.Take(3))}?";
     }
 
-    // The prefix is the part that callers most often guess, so it does not count.
+    // Splits a path, and drops a prefix such as /api/v1 or /v3/clusters/ID. Callers most often guess that part, so it
+    // does not count in the comparison.
     private static string[] SegmentsOf(string path)
     {
         string[] segments = [.. path.Split(['/', ':'], MaxSegments, StringSplitOptions.RemoveEmptyEntries)

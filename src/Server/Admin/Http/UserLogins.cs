@@ -94,7 +94,8 @@ internal sealed class UserLogins(
     public int CountOf(string user) =>
         Sessions.CountOf(user) + _logins.Values.Count(one => one.User == user && IsValid(one));
 
-    /// <summary>Ends the sessions of a user. Those of a PLAIN user would outlast its SCRAM credentials.</summary>
+    /// <summary>Ends the sessions of a user. Deleting its SCRAM credentials is not enough, because a session that began
+    /// with a PLAIN password would stay valid.</summary>
     public void EndAllOf(string user)
     {
         Sessions.EndAllOf(user);
@@ -112,8 +113,8 @@ internal sealed class UserLogins(
         }
     }
 
-    // A secret of the nodes is part of each key. Without it, a cookie would allow guessing the password, and a copy of
-    // the metadata would allow making a cookie.
+    // Each key that signs a cookie also contains a secret of the nodes. Without it, someone who has a cookie could
+    // guess the password offline, and someone who has a copy of the metadata could forge a cookie.
     private IEnumerable<string> SessionKeysOf(HttpContext http, string user) =>
         security.SecretsOf(user, CertificateOf(http)) is { Length: > 0 } secrets
             ? options.Tokens.Where(static token => token.Value == AdminRole.Admin).Select(static token => token.Key)
@@ -180,8 +181,9 @@ internal sealed class UserLogins(
         time.GetElapsedTime(login.Start).TotalMilliseconds < ConsoleSessions.LifetimeMs
         && login.Secrets == security.SecretsOf(login.User, login.Certificate);
 
-    // With a keyed hash, neither the table nor the time of a lookup reveals a secret. A login that needed a
-    // certificate is not found without one.
+    // Returns the key under which a verified login is cached. It is a keyed hash, so neither the table nor the time of
+    // a lookup reveals a password. It includes the listeners that trust the client's certificate, so a login that
+    // needed a certificate is not found without one.
     private string KeyOf(HttpContext http, string secret) => Convert.ToHexString(HMACSHA256.HashData(
         _key.Value, Encoding.UTF8.GetBytes($"{string.Join(',', CertificateOf(http)?.SaslListeners ?? [])} {secret}")));
 

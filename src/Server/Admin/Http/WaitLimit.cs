@@ -2,7 +2,8 @@ using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Http;
 
-/// <summary>The limits of a route that waits: its time, and the number of its requests at once.</summary>
+/// <summary>Limits the requests to a route that waits for something: how long each may wait, and how many may wait at
+/// once.</summary>
 internal sealed class WaitLimit(TimeProvider time)
 {
     private const int DefaultMs = 30_000;

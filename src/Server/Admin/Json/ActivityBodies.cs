@@ -5,7 +5,7 @@ using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Server.Admin.Json;
 
-/// <summary>A question for events or clients. The tool, the routes and the nodes share it.</summary>
+/// <summary>A query for events or clients. The CLI, the HTTP routes and the calls between nodes share it.</summary>
 /// <param name="Kinds">None means all.</param>
 /// <param name="Limit">The number of the newest events. 0 means all.</param>
 internal sealed record ActivityQuery(
@@ -22,7 +22,8 @@ internal sealed record ActivityQuery(
         && Is(Topic, one.Topic) && Is(Group, one.Group) && (Is(Client, one.Client) || Is(Client, one.WaitedFor))
         && !(After ?? []).Any(cursor => cursor.Node == one.Node && cursor.Id >= one.Id);
 
-    // A client that is refused has never used the topic, and is the one that the reader looks for.
+    // A client also matches by the topic or group of its last error. A client that is always refused has never used the
+    // topic, but it is the one that an operator looks for.
     public bool Matches(ClientReport one) => one.LastSeenMs >= SinceMs && Is(Client, one.Client)
         && (Is(Topic, one.LastError?.Topic) || one.Writes.Concat(one.Reads).Any(use => use.Name == Topic))
         && (Is(Group, one.LastError?.Group) || one.Groups.Any(use => Is(Group, use.Name)));

@@ -45,7 +45,8 @@ public sealed record UnreachableNode(int Node, long SinceMs, string Cause);
 /// <param name="MetadataTimeMs">The time of the node's newest metadata record, or null if it has read none.</param>
 public sealed record ControllerOutage(string Message, bool IsMajorityLost, long? MetadataTimeMs);
 
-/// <summary>A broker's last complete scan for damage, and what it has found and repaired since its start.</summary>
+/// <summary>A broker's last complete scan for corruption (scrubbing), and what it has found and repaired since its
+/// start.</summary>
 public sealed record NodeScan(int Node, long? CompletedMs, long DamagedLogs, long RepairedLogs, long RebuiltIndexes);
 
 /// <summary>The overall health status and its reasons.</summary>

@@ -2,8 +2,8 @@ using System.Text.Json;
 
 namespace KRaftSharp.Server.Admin.Json;
 
-/// <summary>Writes long strings in segments. Written at once, they would need six times their size for escapes.
-/// </summary>
+/// <summary>Writes long strings in segments. For a string that is written at once, the JSON writer reserves six times
+/// its size, in case each character needs an escape.</summary>
 internal static class JsonSegments
 {
     private const int SegmentBytes = 8 * 1024;

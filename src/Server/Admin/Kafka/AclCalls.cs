@@ -34,7 +34,8 @@ internal sealed class AclCalls(KafkaGateway kafka)
             isDryRun);
     }
 
-    // The real request is rejected before it reaches the controller's logic.
+    // A broker without an authorizer rejects a real change before it reaches the controller. A dry run uses only the
+    // controller's logic, so it sends a describe request to get the same error.
     private Task RequireAuthorizerAsync(bool isDryRun) =>
         isDryRun ? DescribeAsync(new AclFilter { ResourceType = AclResourceType.Cluster }) : Task.CompletedTask;
 }

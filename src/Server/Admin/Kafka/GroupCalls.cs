@@ -161,7 +161,8 @@ internal sealed class GroupCalls(KafkaGateway kafka)
             return listed;
         }
 
-        // A broker that has not yet learned of its new role lists nothing. Only a request for the group shows that.
+        // A broker that has not yet learned that it is the coordinator lists no group, and reports no error. A request
+        // for this one group does return an error then, so ask that way before concluding that the group is missing.
         DescribeGroupsRequest request = new() { Groups = [group] };
         ErrorCode error = await kafka.CallAsync(
             coordinator, request, (DescribeGroupsResponse response) => response.Groups[0].ErrorCode);

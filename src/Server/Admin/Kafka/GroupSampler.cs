@@ -11,7 +11,8 @@ internal sealed class GroupSampler(KafkaGateway kafka, GroupCalls calls, OffsetC
 {
     private const int GroupsPerRequest = 500;
 
-    // A description has the subscription and the assignment of each member.
+    // Descriptions are asked for in smaller chunks, because each has the subscription and the assignment of every
+    // member.
     private const int DescriptionsPerRequest = 100;
 
     /// <exception cref="AdminHttpException">The coordinator does not respond, or is loading.</exception>

@@ -28,7 +28,8 @@ internal sealed class KafkaGateway(
     private const long RetryTimeoutMs = 5000;
     private static readonly TimeSpan ElectionWait = TimeSpan.FromMilliseconds(700);
 
-    // A fenced broker may be silent, and no later fencing would end the call.
+    // A call to an unresponsive broker usually ends when that broker is fenced. That cannot happen to one that is
+    // fenced already, so calls to it get a shorter timeout.
     private static readonly TimeSpan FencedTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>This node's metadata image.</summary>
@@ -199,7 +200,8 @@ internal sealed class KafkaGateway(
 
     private static bool IsForwarded(IApiMessage request) => ApiTable.Get(request.Key)!.IsForwardable;
 
-    // Responses come in order, so requests that wait for a controller or for a store have their own connections.
+    // Chooses the connection for a request. The responses on one connection come in order, so requests that may wait
+    // for a controller or for object storage get their own connections, and do not delay the others.
     private string LaneOf(IApiMessage request) => request switch
     {
         FetchRequest fetch when fetch.Topics.Exists(topic => IsTiered(topic.Topic)) => "admin-tiered",
@@ -208,7 +210,8 @@ internal sealed class KafkaGateway(
         _ => IsForwarded(request) ? "admin-forwarded" : "admin-http",
     };
 
-    // Topic ids come from this node's image, so a broker that does not know one is behind.
+    // Retries while brokers are unavailable. UNKNOWN_TOPIC_ID is retried too: the id comes from this node's metadata,
+    // so a broker that does not know it is only behind.
     private async Task<T> RetryAsync<T>(Func<Task<T>> send, Func<bool>? mayRetry = null)
     {
         Backoff? backoff = null;
@@ -221,7 +224,8 @@ internal sealed class KafkaGateway(
             catch (AdminHttpException error) when ((error.Status == 503 || error.Error == ErrorCode.UnknownTopicId)
                 && !error.IsLasting && mayRetry?.Invoke() != false)
             {
-                // The time counts from the first failure, which may be the end of a long wait for a fencing.
+                // The retry timeout counts from the first failure, because the first attempt may have waited long,
+                // until an unresponsive broker was fenced.
                 backoff ??= new Backoff(time, BackoffMs, MaxBackoffMs) { TimeoutMs = RetryTimeoutMs };
                 if (!await backoff.WaitAsync())
                 {

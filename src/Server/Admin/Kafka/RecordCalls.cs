@@ -48,7 +48,8 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, Effecti
 
         ProduceRequest request = PeerMessages.Produce(topic, target, builder.Build(), KafkaGateway.RequestTimeout);
 
-        // The request is not idempotent, so only a broker that has written nothing allows a retry.
+        // The request is not idempotent, so a retry could store the record twice. Retry only if no request was sent, or
+        // if the broker's error shows that it has written nothing.
         bool isUnwritten = true;
         return await kafka.AtLeaderAsync(topicName, target, SendAsync, () => isUnwritten);
 

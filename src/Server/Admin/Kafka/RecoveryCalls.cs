@@ -9,7 +9,8 @@ internal static class RecoveryCalls
 {
     private const int TimeoutMs = 2000;
 
-    /// <summary>Describes the first of those partitions, or returns null if the active controller does not.</summary>
+    /// <summary>Describes the first partitions without a leader, or returns null if the active controller gives no
+    /// description.</summary>
     public static async Task<OfflinePartitionsData?> TryDescribeAsync(KafkaGateway kafka, int maxPartitions)
     {
         try

@@ -22,7 +22,8 @@ internal sealed class RetentionCalls(KafkaGateway kafka, ConfigCalls configs, Of
     public async Task<IReadOnlyDictionary<string, IReadOnlyList<ConfigEntry>>> DescribeConfigsAsync(
         ConfigResourceType type, IReadOnlyCollection<string> names, IReadOnlyCollection<string>? keys)
     {
-        // Only a broker describes its own configs, and one denied topic would fail a request for all.
+        // Ask only for the topics that the caller may describe, because one denied topic would fail the request for
+        // all. Ask for brokers one by one, because only a broker itself can describe its configs.
         IEnumerable<string[]> batches = type == ConfigResourceType.Topic
             ? names.Where(name => caller.Allows(
                 Quorum.Acls.AclOperation.DescribeConfigs, Quorum.Acls.AclResourceType.Topic, name)).Chunk(500)

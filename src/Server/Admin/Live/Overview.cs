@@ -108,7 +108,8 @@ internal sealed class Overview(AdminServices services)
             return null;
         }
 
-        // This node may have started after the broker's end, and then knows only the record of its fencing.
+        // The time since which this node cannot reach the broker is too late if this node started after the broker
+        // stopped. The metadata record that fenced the broker is older then, so take the earlier of the two.
         return services.Tail.Last(int.MaxValue, onlyDecisions: true, [nameof(BrokerRegistrationChangeRecord)])
             .Where(entry => entry.Record is BrokerRegistrationChangeRecord { Fenced: 1 } change
                 && change.BrokerId == broker.Id)

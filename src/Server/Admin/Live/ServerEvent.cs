@@ -14,7 +14,8 @@ internal sealed class ServerEvent
 
     public ServerEvent(string name, byte[] data) => (Name, Bytes, _data) = (name, data.Length, new(data));
 
-    // The first reader makes the JSON, because that is too slow for the quorum's strand.
+    // The JSON is made only when the first subscriber reads the event. This constructor runs in a callback of the
+    // quorum, which must not be delayed by that work.
     private ServerEvent(IReadOnlyList<MetadataEntry> entries, long bytes) =>
         (Name, Bytes, _entries, _data) = ("metadata", bytes, entries, new(() => JsonOf(entries)));
 

@@ -10,7 +10,8 @@ namespace KRaftSharp.Server.Admin.Live;
 /// When all running nodes say so, the whole cluster is being stopped, and they need not wait.</remarks>
 internal sealed class StoppingNodes(TimeProvider time)
 {
-    /// <summary>A notice expires, because its node may have started again.</summary>
+    /// <summary>The time after which a node's notice that it is stopping expires, because that node may have started
+    /// again.</summary>
     public static readonly TimeSpan NoticeLifetime = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<int, long> _noticedAt = new();

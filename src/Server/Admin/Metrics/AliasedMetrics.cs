@@ -29,7 +29,8 @@ internal sealed class AliasedMetrics(IMetricsSource source, IReadOnlyList<string
         _ => null,
     };
 
-    // The samples of a metric must be contiguous, so the copies wait until it ends.
+    // Prometheus needs all samples of a metric in one block. So this sink passes a metric on, keeps its samples, and
+    // writes them again under the aliases when the next metric begins.
     private sealed class CopyingSink(MetricsSink target, IReadOnlyList<string> sets) : MetricsSink
     {
         private readonly List<(double Value, string[] Labels)> _samples = [];
@@ -56,7 +57,7 @@ internal sealed class AliasedMetrics(IMetricsSource source, IReadOnlyList<string
         {
             foreach (string alias in _current.Aliases)
             {
-                // Prometheus requires the suffix _total on a counter.
+                // Prometheus requires the suffix _total on a counter, so an alias without it is declared untyped.
                 bool isUntyped = _current.Type == "counter" && !alias.EndsWith("_total", StringComparison.Ordinal);
                 target.Metric(alias, isUntyped ? "untyped" : _current.Type, _current.Help, _current.Labels);
                 _samples.ForEach(sample => target.Sample(alias, sample.Value, sample.Labels));

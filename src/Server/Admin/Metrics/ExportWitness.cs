@@ -6,7 +6,7 @@ namespace KRaftSharp.Server.Admin.Metrics;
 /// <param name="failed">Gets the cause in words.</param>
 internal sealed class ExportWitness(HttpClient inner, Action<string> failed) : HttpMessageHandler
 {
-    // The SDK blocks on a thread of its own.
+    // The SDK calls this blocking overload on a thread of its own, so waiting here holds up nothing else.
     protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
         SendAsync(request, cancellationToken).GetAwaiter().GetResult();
 

@@ -115,7 +115,9 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         }
     }
 
-    /// <summary>Looks into the lag behind each offset that has not moved. The smallest is most likely empty.</summary>
+    /// <summary>Marks the lags that hold no record for their group, such as a lone transaction marker. It reads behind
+    /// each committed offset that has not moved. The time is limited, so the smallest lags come first: they are the
+    /// most likely to be empty.</summary>
     private async Task FindEmptyLagsAsync(GroupSnapshot[] groups)
     {
         var before = _last.Groups.Where(group => group.Members > 0)

@@ -10,7 +10,8 @@ internal sealed class IdleMetrics(TimeProvider time, Func<(double Cores, double 
     public const string Network = "kafka_network_socketserver_networkprocessoravgidle_percent";
     public const string Handlers = "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent";
 
-    // Several scrapers can call in quick succession, and CPU time has a resolution of 10 ms.
+    // The values are computed at most this often. Several scrapers can call in quick succession, and CPU time has a
+    // resolution of only 10 ms.
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();

@@ -85,8 +85,9 @@ internal sealed class OtlpExport : IAsyncDisposable
         _isExporting = true;
         try
         {
-            // The SDK makes one request of all that it observes, so it observes one part at a time. It forgets the
-            // last value of a counter that is absent, which it needs for a delta.
+            // The SDK sends all that it observes in one request, so it is shown one part of the snapshot at a time. To
+            // export deltas, it needs the last value of each counter, and it forgets that of a counter which is absent.
+            // So in that mode every part repeats all counters.
             bool isAccepted = true;
             foreach (MetricsSnapshot part in Prepare().Split(MaxRequestBytes, repeatsCounters: _sendsDeltas))
             {
@@ -133,7 +134,8 @@ internal sealed class OtlpExport : IAsyncDisposable
         {
             if (_series.TryGetValue(name, out (int Limit, HashSet<int> Seen) series))
             {
-                // A series that has disappeared still occupies its slot. The margin covers hash collisions.
+                // A series that has disappeared still counts towards the SDK's limit. Series are counted here by their
+                // hashes, so the margin of 10 % allows for collisions.
                 series.Seen.UnionWith(family.SeriesHashes);
                 isOutgrown |= series.Seen.Count > series.Limit * 0.9;
                 continue;
@@ -159,7 +161,8 @@ internal sealed class OtlpExport : IAsyncDisposable
         return snapshot;
     }
 
-    // Disposing exports, which must neither repeat the last part nor show new series to the old limits.
+    // The provider exports once more when it is disposed. Publish an empty snapshot first, so that this export neither
+    // repeats the last part nor puts new series under the old limits.
     private void DisposeProvider()
     {
         Publish(new MetricsSnapshot());
@@ -213,7 +216,7 @@ internal sealed class OtlpExport : IAsyncDisposable
     {
         lock (_lock)
         {
-            // Other listeners, such as dotnet-counters, observe between exports.
+            // Other listeners of the meter, such as dotnet-counters, read between exports, and need a fresh snapshot.
             if (!_isExporting && _time.GetElapsedTime(_takenAt) > MaxSnapshotAge)
             {
                 Publish(Collect());

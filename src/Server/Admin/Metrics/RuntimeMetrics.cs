@@ -50,7 +50,7 @@ internal sealed class RuntimeMetrics : IMetricsSource
 
         try
         {
-            // The entries of /proc/self/fd are links, which would cost a system call each.
+            // On Linux, list fdinfo. The entries of /proc/self/fd are links, which would cost a system call each.
             return new FileSystemEnumerable<bool>(
                 OperatingSystem.IsLinux() ? "/proc/self/fdinfo" : "/dev/fd", static (ref _) => true,
                 new EnumerationOptions { AttributesToSkip = 0 }).Count();

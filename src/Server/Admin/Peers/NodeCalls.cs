@@ -14,10 +14,11 @@ internal sealed class NodeCalls(KafkaNode node, TimeProvider time)
     private const sbyte BrokerEndpoint = 1;
     private const sbyte ControllerEndpoint = 2;
 
-    // Long enough for the first report of a busy node. A lost node is not asked, and so does not cost this time.
+    // The wait for a report, which is long enough for the first report of a busy node. Callers do not ask a node that
+    // is known to be unreachable, so such a node does not cost this time.
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    // A broker that is fenced, or has no controller, may not serve its listener yet.
+    // The wait for a broker that is fenced or has no controller, and so may not serve its listener yet.
     public static readonly TimeSpan ShortPatience = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The brokers and the voters, this node included.</summary>

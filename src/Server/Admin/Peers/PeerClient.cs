@@ -15,7 +15,8 @@ internal sealed class PeerClient(AdminOptions options, NodeSecurity security, Pe
     private HttpClient? _http;
     private (TlsStores? Own, TlsStores? Broker) _stores;
 
-    /// <param name="isSameHost">True if the peer runs on this machine. Otherwise a loopback URL is not its own.</param>
+    /// <param name="isSameHost">True if the peer runs on this machine. Only then does a loopback URL lead to that peer,
+    /// so that a secret may be sent to it over plain HTTP.</param>
     public async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, int nodeId, Uri url, bool isSameHost, CancellationToken cancellation)
     {
@@ -41,7 +42,8 @@ internal sealed class PeerClient(AdminOptions options, NodeSecurity security, Pe
         lock (_lock)
         {
             (TlsStores? Own, TlsStores? Broker) stores = (security.HttpsStores(), security.BrokerStores);
-            // After a renewal, the old client finishes its requests and its idle connections time out.
+            // After a certificate was renewed, make a new client. The old one is not disposed: it finishes its
+            // requests, and its idle connections time out.
             if (_http is null || _stores != stores)
             {
                 SocketsHttpHandler handler = new()

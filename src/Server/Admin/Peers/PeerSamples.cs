@@ -34,7 +34,8 @@ internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvi
     private async Task<(NodeSample? Sample, int? Silent, int? Foreign)> AskAsync(
         int id, BrokerRegistration? broker, bool isExpected, bool checksNextStart)
     {
-        // A dedicated controller does not probe brokers, and may have no login for them.
+        // If this node is a dedicated controller, it does not count a missing sample of a broker as a failure. It does
+        // not probe brokers, and may have no credentials for them.
         isExpected &= broker is null || (node.Config.IsBroker && !broker.IsFenced);
         TimeSpan patience = isExpected ? NodeCalls.Patience : NodeCalls.ShortPatience;
         using CancellationTokenSource limit = new(patience, time);
@@ -46,7 +47,8 @@ internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvi
             return (null, isExpected ? id : null, null);
         }
 
-        // An older release has only the route. Apache Kafka has neither.
+        // A broker of an older release sends its sample only over the HTTP route. Apache Kafka sends none in either
+        // way.
         sample ??= broker is null ? null : await endpoints.TryGetAsync(
             id, "/v1/node", AdminJson.Default.NodeSample, cancellation: limit.Token);
         return (sample, null, sample is null && isExpected ? id : null);

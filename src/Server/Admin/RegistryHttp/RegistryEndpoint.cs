@@ -50,7 +50,8 @@ internal sealed class RegistryEndpoint(
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            http.Response.StatusCode = StatusCodes.Status499ClientClosedRequest; // for the line of a change
+            // The client has gone, but the request's line in the server log (ChangeLine) shows this status.
+            http.Response.StatusCode = StatusCodes.Status499ClientClosedRequest;
         }
         catch (Exception error) when (error is not (IOException or OperationCanceledException))
         {
@@ -63,7 +64,8 @@ internal sealed class RegistryEndpoint(
     private static void CheckBrowser(HttpContext http)
     {
         HttpRequest request = http.Request;
-        // A page can replace User-Agent, but it cannot remove Origin from a write.
+        // Detect a browser by either header. A web page can replace User-Agent, but it cannot remove Origin from a
+        // write.
         bool isBrowser = request.Headers.Origin.Count > 0
             || request.Headers.UserAgent.ToString().StartsWith("Mozilla/", StringComparison.Ordinal);
         bool isRebound = isBrowser && !request.IsHttps && IPAddress.IsLoopback(http.Connection.LocalIpAddress!)

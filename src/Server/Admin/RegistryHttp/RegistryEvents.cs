@@ -10,7 +10,7 @@ internal sealed class RegistryEvents(AdminCall call, EventLog events)
 {
     private static readonly EventPace RefusalPace = new(perPeriod: 1, maxKeys: 100);
 
-    /// <summary>True once the request is known to ask for a change. A lookup that fails is no news.</summary>
+    /// <summary>True once the request is known to ask for a change. A lookup that fails gives no event.</summary>
     public bool IsWrite { get; set; }
 
     public void Tell(RegistryResponse response)
@@ -23,7 +23,7 @@ internal sealed class RegistryEvents(AdminCall call, EventLog events)
                 isApart: same.First().IsRegistration);
         }
 
-        // The registry's own message can repeat a part of the body.
+        // The event leaves out the registry's own error message, because that can repeat a part of the request's body.
         if (IsWrite && response.Status >= 400)
         {
             TellFailure(response.Status, response.Status == 409 ? "It conflicts with what is registered" : null);

@@ -23,7 +23,8 @@ internal static class RegistryExchange
 
     private const string NoDryRun = "The schema registry has no dry run. Use its compatibility check";
 
-    // These parameters shape a response, or Confluent's clients send them with every write of some kind.
+    // These query parameters are accepted on every write. They only shape the response, or Confluent's clients always
+    // send them with some kind of write.
     private static readonly string[] Common = ["format", "referenceFormat", "findTags", "context", "dryRun", "forward"];
 
     /// <summary>The registry's API as routes of the admin endpoint, for the console.</summary>
@@ -102,7 +103,8 @@ internal static class RegistryExchange
         }
     }
 
-    // The bodies of these errors are those of Confluent's registry, so the hints go into headers.
+    // The bodies of the errors 404 and 405 must match those of Confluent's registry, so the hints about similar routes
+    // go into headers.
     private static void NameRoutes(HttpContext http, string target)
     {
         string method = HttpMethods.IsHead(http.Request.Method) ? "GET" : http.Request.Method;
@@ -125,7 +127,8 @@ internal static class RegistryExchange
         AclOperation operation = isWrite ? AclOperation.Write : AclOperation.Read;
         try
         {
-            call.Caller.Require(operation, AclResourceType.Topic, SchemasTopic.Name); // users, with the audit log
+            // This checks the ACLs of a user, and writes the audit log. The role of a token's holder is checked below.
+            call.Caller.Require(operation, AclResourceType.Topic, SchemasTopic.Name);
         }
         catch (AdminHttpException denial) when (denial.Status == 403)
         {

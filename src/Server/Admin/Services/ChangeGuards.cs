@@ -12,7 +12,8 @@ namespace KRaftSharp.Server.Admin.Services;
 /// </summary>
 internal sealed class ChangeGuards(AdminServices services, AdminCall call)
 {
-    // A leader that hangs must not keep its topic from being deleted.
+    // The count of a topic's records is given up after this time, so that an unresponsive leader cannot keep the topic
+    // from being deleted.
     private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(3);
 
     public async Task ReviewDeletionAsync(Metadata.TopicImage topic, Func<string, Task<IEnumerable<string>>> writersOf)

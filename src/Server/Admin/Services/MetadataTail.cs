@@ -83,7 +83,8 @@ internal sealed class MetadataTail : IQuorumListener
         }),
     ];
 
-    /// <summary>Returns the newest retained records of a topic, without those of a deleted namesake.</summary>
+    /// <summary>Returns the newest retained records of a topic, without those of a deleted topic that had the same
+    /// name.</summary>
     public IReadOnlyList<MetadataEntry> HistoryOf(TopicImage topic, int max)
     {
         List<MetadataEntry> entries = [.. Read(onlyDecisions: true, types: []).Where(entry => entry.Record switch

@@ -98,7 +98,7 @@ internal sealed class UnreadRecords(AdminServices services)
                     return new UnreadRecord(false, null);
                 }
 
-                // The records of an open transaction wait for the group too.
+                // At an open transaction, go on with uncommitted records, because the group has not read those either.
                 (offset, onlyCommitted) = (page.NextOffset, page.NextOffset < page.LastStableOffset);
             }
             catch (AdminHttpException error) when (error.Error == ErrorCode.OffsetOutOfRange)

@@ -125,7 +125,8 @@ internal sealed record GroupRow(
             _ when Behind.IsCaughtUp(emptyLag) => (GroupProgress.CaughtUp, "Caught up"),
             _ when Behind.Counted <= emptyLag => partial,
 
-            // The state is from the last sample, and the members are from now.
+            // No members in a Stable group mean that they have just left: the state is from the last sample, and the
+            // number of members is current.
             { HasStopped: true } or { Members: 0, State: "Stable" } or { Members: 0, Rate: null or 0 }
                 or { Rate: 0, AwaitsCommit: false } => (GroupProgress.NoProgress, "No progress"),
             { Rate: null or 0 } => (GroupProgress.Measuring, "Measuring"),

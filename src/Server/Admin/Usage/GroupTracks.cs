@@ -62,13 +62,15 @@ internal sealed class GroupTracks(TimeProvider time)
             GroupPurposes.Of(one.ProtocolType), [.. leftOut[one.Id]]));
     }
 
-    /// <summary>Adds what only the assignments show to a group of the last sample.</summary>
+    /// <summary>Completes a group of the last sample with what its members' assignments show: topics that nobody reads,
+    /// partitions that only wait behind another one, and the slowest member.</summary>
     public GroupUsage WithMembers(GroupUsage group, IReadOnlyList<AdminGroupMember> members)
     {
         group = MarkUnassigned(group, members);
         return (MayHaveQueue(group) ? MarkQueued(group, members) : group) with
         {
-            // Members do not help each other, so the sums of a group hide one with a busy partition.
+            // Judge each member by itself. Members do not help each other, so the group's total lag can shrink while
+            // one member with a busy partition falls behind.
             Slowest = members.Select(member => PaceOf(group.Id, member))
                 .Where(one => one.Rate > 0 && one.Lag > one.Rate * StallMs / 1000).MaxBy(one => one.SecondsLeft()),
         };
@@ -115,9 +117,11 @@ internal sealed class GroupTracks(TimeProvider time)
         group.Topics.SelectMany(one => one.Stalled ?? []).Max(one => (long?)one.SinceMs) is { } sinceMs
         && _moving.GetValueOrDefault(group.Id, []).Any(one => one.Reach.PassedMs < sinceMs);
 
-    /// <summary>Marks the stalled partitions whose member still moves, and has not moved past them.</summary>
-    /// <remarks>A client hands out the fetched records of one partition before those of the next. A member has moved
-    /// past a partition if, wherever it moves, it reads records that came after this one began to wait.</remarks>
+    /// <summary>Marks a stalled partition as queued if its member is still working through an older backlog in another
+    /// partition. Such a partition only waits for its turn, and is not stuck.</summary>
+    /// <remarks>A client hands out the fetched records of one partition before those of the next. A partition stays
+    /// stuck if, in all partitions where its member makes progress, that member already reads records that arrived
+    /// after this partition began to wait.</remarks>
     /// <param name="members">Without any assignment, as in a rebalance, the group counts as one member.</param>
     private GroupUsage MarkQueued(GroupUsage group, IReadOnlyList<AdminGroupMember> members)
     {
@@ -170,7 +174,8 @@ internal sealed class GroupTracks(TimeProvider time)
         long done = position.Offset;
         if (group.IsShare)
         {
-            // Records after the start offset can be done. Lag and end are not read together, so this value jitters.
+            // A share group can finish records beyond its start offset, so its progress is the end minus the lag. These
+            // two are not read at the same moment, so the value jitters. It may not fall while the group has members.
             done = Math.Max(end - lag ?? done, hadMembers ? before?.Done ?? 0 : 0);
         }
 

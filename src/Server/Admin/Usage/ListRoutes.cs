@@ -163,7 +163,8 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         return AdminResponse.Ok(new(total, offset, missing, rows), UsageJson.Default.ListPageGroupRow);
     }
 
-    /// <summary>Adds the brokers that are down with groups that no other has taken over.</summary>
+    /// <summary>Returns the brokers whose figures are missing: those that sent none, and the replicas of any partition
+    /// of the offsets topic that has no leader, because nobody reports its groups.</summary>
     private int[] Missing(IEnumerable<NodeUsage> silent) =>
     [
         .. silent.Select(node => node.Node)
@@ -219,7 +220,8 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                 await services.Unread.FindAsync(topic, stall.Partition, stall.Offset, stall.End, limit.Token);
             emptyLag += record is { Exists: false } ? stall.Lag : 0;
 
-            // After a marker, the lag was there before the record.
+            // The partition may have had lag before its first unread record arrived, for example from a transaction
+            // marker. So count the wait from the later of the two times.
             long waitedMs = nowMs - Math.Max(stall.SinceMs, record?.TimestampMs is { } ms && ms <= nowMs ? ms : 0);
             if (stall.IsQueued)
             {
@@ -248,9 +250,10 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         }).Judge(emptyLag);
     }
 
-    /// <summary>Judges the groups without members again, if their lag has no record.</summary>
-    /// <remarks>A page can have a thousand of them, far back in their logs. So they are read one at a time, and the
-    /// small lags, which markers leave, come first.</remarks>
+    /// <summary>Judges a group without members again if its lag holds no record, only markers or aborted records. Such
+    /// a group has caught up.</summary>
+    /// <remarks>A page can have a thousand such groups, with offsets far back in their logs. So they are checked one at
+    /// a time within a time limit. The small lags come first, because a marker leaves a small lag.</remarks>
     private async Task JudgeIdleAsync(GroupUsage[] groups, GroupRow[] rows)
     {
         using CancellationTokenSource limit = new(IdleGroupsTimeout, services.Time);
@@ -281,7 +284,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
         }
     }
 
-    // While a group moves, two coordinators can report it.
+    // While a group moves to another coordinator, both can report it, so duplicates are dropped.
     private static IEnumerable<GroupUsage> VisibleGroups(AdminCall call, NodeUsage[] nodes) =>
         nodes.SelectMany(node => node.Groups ?? []).DistinctBy(one => one.Id)
             .Where(one => call.Caller.MayDescribeGroup(one.Id))

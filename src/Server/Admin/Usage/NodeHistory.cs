@@ -97,7 +97,9 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
                 // All nodes sample just after the start of a step, so that their series can be added.
                 long waitMs = TimeSeries.StepMs - (NowMs % TimeSeries.StepMs) + 50;
                 await Task.Delay(TimeSpan.FromMilliseconds(waitMs), services.Time, stopped);
-                _ = services.Sample(); // or the first live rates would be averages since the last visitor
+                // Keep the live sampler current. Otherwise the first rates that a visitor of the console sees would be
+                // averages over the whole time since the last visit.
+                _ = services.Sample();
                 Record(_sampler.Take(), await Usage.OfAsync(services.Node.Config.NodeId, CostFactor));
                 services.Node.Conditions.Clear(Unsampled, "the history");
             }
@@ -117,7 +119,7 @@ internal sealed class NodeHistory(AdminServices services) : IDisposable
         var mirrors = services.Node.Mirrors().DescribeLocal().GroupBy(topic => topic.Mirror).ToArray();
         lock (_lock)
         {
-            // The totals drop when a topic is deleted.
+            // The rates can be negative, because the node's totals drop when a topic is deleted.
             _node.Add(
                 node.TimeMs, Math.Max(0, node.BytesIn), Math.Max(0, node.BytesOut), Math.Max(0, node.MessagesIn),
                 node.Requests, produce?.P50, produce?.P99, fetch?.P50, fetch?.P99, node.Cpu, node.MemoryBytes,

@@ -53,7 +53,8 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
 
     private async ValueTask<AdminResponse> GroupAsync(AdminCall call)
     {
-        // The series are sums over all topics of the group.
+        // A group's series are sums over all its topics, so a user sees them only if it may describe each of those
+        // topics.
         string id = call.Route("group_id");
         bool isVisible = call.Caller.User is null || call.Caller.Allows(AclOperation.ClusterAction)
             || (await history.Usage.OfGroupAsync(id)).SelectMany(node => node.Groups ?? [])

@@ -30,7 +30,7 @@ internal sealed class TieringRoutes(AdminServices services)
         Dictionary<TopicPartition, TierSizes> sizes =
             tiering is null ? [] : await TierCalls.DescribeAsync(services.Kafka, call.Caller, topic.Name);
 
-        // An error names the store.
+        // An error can name the store's address, so it is shown only to a caller who may describe the cluster.
         bool showsErrors = call.Caller.Allows(AclOperation.Describe);
         List<PartitionTiering> partitions = [];
         for (int index = 0; tiering is not null && index < topic.Partitions.Count; index++)

@@ -80,7 +80,8 @@ internal sealed class ConfigRoutes(AdminServices services)
         services.Scope(call);
         Resource resource = of(call);
 
-        // An internal key is described only while it is set.
+        // Reject an unknown topic key with 404. Look in the table first, because a broker describes an internal key
+        // only while it is set.
         if (resource.Type == ConfigResourceType.Topic && !TopicConfigs.All.TryGet(call.Route("name"), out _))
         {
             await FindAsync(resource, call.Route("name"));
@@ -143,7 +144,8 @@ internal sealed class ConfigRoutes(AdminServices services)
         List<(Resource, DescribedConfig)> entries = [];
         foreach (Resource[] some in topics.Chunk(TopicsPerCall).TakeWhile(_ => entries.Count <= page.Size))
         {
-            // The turn waits for the line's rest. The broker's work for the call is outside of it.
+            // The broker's work for this call runs outside any turn, so charge the caller for it here. The trivial turn
+            // that follows makes a caller wait who has used up its share of CPU time.
             services.Budget.ShortTurns.Charge(call.Budget.Key, GarbagePerTopic * some.Length);
             string[] names = await call.Budget.RunAsync(() => Array.ConvertAll(some, one => one.Name));
             entries.AddRange(

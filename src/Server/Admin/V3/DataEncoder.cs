@@ -112,7 +112,8 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
         IdHeader = idHeader,
     };
 
-    // A header can name a JSON Schema of another registry, and the JSON is then the right payload as it is.
+    // True if this cluster's registry has the schema that the record's header names. If it has not, the header may name
+    // a JSON Schema of another registry, and the JSON is then already the right payload.
     private async ValueTask<bool> IsKnownAsync(bool isKey, byte[]? idHeader) => idHeader is not null && MayReadSchemas
         && (await services.Registry.Api.CreateDecoderAsync()).Knows(topic, isKey, idHeader);
 

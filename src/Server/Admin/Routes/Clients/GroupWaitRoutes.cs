@@ -77,7 +77,8 @@ internal sealed class GroupWaitRoutes(AdminServices services) : IGroupSource
                 new GroupMember(one.Id, one.ClientId, one.Host) { Assignment = [.. one.Assignment.Select(Of)] })],
         };
 
-    // The wait outlasts the errors that a client would retry.
+    // Converts a retriable error to a KafkaException, as a client would throw it. GroupWait goes on waiting after
+    // those.
     private static async Task<T> AskAsync<T>(Func<Task<T>> ask)
     {
         try

@@ -41,7 +41,8 @@ internal sealed class ResetFacts(AdminServices services, AdminCaller caller) : I
         }
         catch (AdminHttpException)
         {
-            return []; // they only serve as suggestions
+            // The groups only serve as suggestions for a misspelt name, so the reset can do without them.
+            return [];
         }
     }
 

@@ -75,7 +75,8 @@ internal sealed class TransactionRoutes(AdminServices services)
             {
                 TransactionalId = transaction.TransactionalId,
 
-                // transaction.max.timeout.ms can be lower than the usual timeout.
+                // Ask for no more than the transaction's own timeout, because transaction.max.timeout.ms can be lower
+                // than AbortTimeoutMs, and the coordinator would then reject the request.
                 TransactionTimeoutMs = Math.Min(AbortTimeoutMs, transaction.TimeoutMs),
                 ProducerId = -1,
                 ProducerEpoch = -1,

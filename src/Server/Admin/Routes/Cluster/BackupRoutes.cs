@@ -11,15 +11,16 @@ using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Routes.Cluster;
 
-/// <summary>The route for the points of backups. A backup leaves no trace in the cluster, so it reads their stores.
-/// </summary>
-/// <remarks>Only the node's own file names them, because the node reads with its own rights.</remarks>
+/// <summary>The route that lists the restore points of backups. A backup leaves no trace in the cluster, so the route
+/// reads them from object storage.</summary>
+/// <remarks>Only the node's config file can name the backups, and no request can, because the node reads them with its
+/// own credentials.</remarks>
 internal sealed class BackupRoutes(AdminServices services)
 {
     private const int MaxPoints = 10;
     private const int TimeoutSeconds = 10;
 
-    // Requests share a read, so that a store that hangs holds only one.
+    // Concurrent requests share one read of each backup, so that a store that hangs does not pile up reads.
     private readonly Dictionary<string, Task<BackupData>> _reads = [];
 
     public IEnumerable<AdminRoute> Routes =>
@@ -34,7 +35,8 @@ internal sealed class BackupRoutes(AdminServices services)
 
     private async Task<BackupData> DescribeAsync(string url)
     {
-        string name = $"An invalid URL in {OwnConfigs.BackupUrls}"; // Its text can hold a secret.
+        // An invalid URL is not repeated in the response, because its text can hold a secret.
+        string name = $"An invalid URL in {OwnConfigs.BackupUrls}";
         try
         {
             StoreAddress address = StoreAddress.Parse(url);

@@ -10,7 +10,8 @@ using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Routes.Cluster;
 
-/// <summary>Routes that give the console's forms the rules of the tool. They change nothing.</summary>
+/// <summary>Routes that let the console's forms use the same rules as the CLI, such as that for units. They change
+/// nothing.</summary>
 internal sealed class FormRoutes(AdminServices services)
 {
     public IEnumerable<AdminRoute> Routes =>

@@ -58,7 +58,8 @@ internal sealed class QuorumRoutes(AdminServices services)
         else if (await services.Watch.ProbeControllerAsync(new(body.VoterId, controller.Host, controller.Port))
             is { } lost)
         {
-            // The leader calls the new voter first, and gives up with this error.
+            // In a real change, the leader calls the new voter first, and gives up with this error. The dry run does
+            // the same.
             throw AdminHttpException.Of(
                 ErrorCode.RequestTimedOut, $"Node {lost.Node} at {controller.Host}:{controller.Port} {lost.Cause}");
         }

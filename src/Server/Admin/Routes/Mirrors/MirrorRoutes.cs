@@ -47,7 +47,8 @@ internal sealed class MirrorRoutes(AdminServices services)
             Query = ChangeQuery,
         };
 
-    // An error of the source is no error of the caller's own login or rights, so it is never 401 or 403.
+    // An error of the source cluster is never returned as 401 or 403, because those would blame the HTTP caller's own
+    // login or permissions.
     private static AdminHttpException ErrorOf(MirrorAction action, ErrorCode error, string message) => error switch
     {
         ErrorCode.ResourceNotFound => AdminHttpException.NotFound(message),

@@ -27,7 +27,7 @@ internal sealed class DrainRoutes(AdminServices services)
         if (services.Balancer.Board.Options.IsEnabled && image.Cluster.IsActive(broker)
             && plan.All(move => move.To is not null))
         {
-            // The automatic mode would fill the empty broker again.
+            // Cordon the broker, because the automatic balancer would otherwise fill it with replicas again.
             await services.Configs.AlterAsync(
                 ConfigResourceType.Broker, $"{broker}", [new(BalanceConfigs.Cordon, BalanceConfigs.AllDirs)],
                 call.IsDryRun);
@@ -54,7 +54,8 @@ internal sealed class DrainRoutes(AdminServices services)
         var partitions = (from topic in image.Topics.InNameOrder
                           from partition in topic.Partitions
                           select (Key: (Topic: topic.Name, Id: partition.Key), State: partition.Value)).ToList();
-        // A partition that is being reassigned only counts as load of the other brokers.
+        // A partition that is being reassigned must not be moved again. Hide its replica on the drained broker from the
+        // planner, so that it counts only as load of the other brokers.
         var plan = Planner.Plan(
             NodeCluster.BrokersOf(image),
             partitions.ToDictionary(one => one.Key, IReadOnlyList<int> (one) =>

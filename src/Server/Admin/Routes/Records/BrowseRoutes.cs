@@ -118,7 +118,7 @@ internal sealed class BrowseRoutes(AdminServices services)
         catch (Exception error)
             when (error is BudgetException or AdminHttpException { Status: 413 } && found.Count > 0 && page is not null)
         {
-            // The page ends here, and the request for the next one gets the error.
+            // Return the records so far as a shorter page. The request for the next page then gets the error.
         }
 
         RecordsData empty = new(

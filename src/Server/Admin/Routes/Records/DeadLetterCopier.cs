@@ -70,7 +70,8 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
 
         bool Take(in RecordView record, int leaderEpoch)
         {
-            // A large record is alone in its page, and also pays for the batch that writes it.
+            // The first record is always taken, and a large one is alone in its page. It leases twice its size, to
+            // cover the batch in which it is written again.
             if (records.Count == 0)
             {
                 memory.Resize(2 * RecordPage.SizeOf(record));
@@ -104,7 +105,7 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
 
     private bool IsPermanent(AdminHttpException error, DeadLetter letter) => error.Error switch
     {
-        // The record that it refers to is gone, or too large to read.
+        // The original record that the dead letter refers to is gone, or is too large to read.
         ErrorCode.None or ErrorCode.OffsetOutOfRange => error.Status is 400 or 404 or 413,
         ErrorCode.UnknownTopicOrPartition => letter.NeedsOrigin(target)
             && services.Image.Topics.Partition(letter.Origin.Topic, letter.Origin.Partition) is null,

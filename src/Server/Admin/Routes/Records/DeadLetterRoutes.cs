@@ -12,7 +12,8 @@ using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Routes.Records;
 
-/// <summary>The route that replays dead letters. It shares its progress with the tool's command.</summary>
+/// <summary>The route that replays dead letters. It stores its progress in the same group as the CLI's command, so each
+/// continues where the other has stopped.</summary>
 internal sealed class DeadLetterRoutes(AdminServices services)
 {
     private readonly ConcurrentDictionary<string, bool> _running = new();
@@ -107,7 +108,7 @@ internal sealed class DeadLetterRoutes(AdminServices services)
         {
             foreach (((string topic, int index), ReplayProgress progress) in all)
             {
-                // The position does not advance at an open transaction.
+                // The loop also ends if a page makes no progress, which happens at an open transaction.
                 for (long before = -1; before < progress.Next && progress.Remaining > 0 && letters.Count < max;)
                 {
                     before = progress.Next;

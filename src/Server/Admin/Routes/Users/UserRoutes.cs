@@ -62,7 +62,7 @@ internal sealed class UserRoutes(AdminServices services)
 
         services.Guards(call).ReviewPassword(user);
 
-        // One request may change only one credential of a user.
+        // Send one request for each mechanism, because a request may change only one credential of a user.
         foreach (ScramAlgorithm algorithm in Named(body.Mechanism))
         {
             byte[] salt = RandomNumberGenerator.GetBytes(32);

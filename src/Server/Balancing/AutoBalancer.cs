@@ -109,7 +109,7 @@ internal sealed class AutoBalancer : IDisposable
         }
         catch (OperationCanceledException)
         {
-            // Another node is the active controller now, and continues.
+            // Another node has become the active controller, and its balancer continues the run.
         }
         catch (KafkaException error)
         {
@@ -182,7 +182,8 @@ internal sealed class AutoBalancer : IDisposable
         return permit.Rest == Rest.Off ? permit with { Rate = rate } : permit;
     }
 
-    /// <summary>True if the tool that owns a run has not reacted for long, although its moves need it.</summary>
+    /// <summary>True if the CLI that owns a run has not reacted for a long time, although its moves need a reaction,
+    /// for example because one has ended.</summary>
     private async Task<bool> IsAbandonedAsync(RunRecord record)
     {
         ClusterState state = await _cluster.DescribeAsync(topics: []);

@@ -19,7 +19,7 @@ internal static class AutoRules
     public static RunPermit Decide(
         IReadOnlyList<PlacementBroker> brokers, BalanceOptions options, Func<int, long> fencedMsOf)
     {
-        // A drained broker is stopped on purpose.
+        // Leave out cordoned brokers. They are being drained, so one that is fenced was stopped on purpose.
         PlacementBroker[] members = [.. brokers.Where(broker => !broker.IsCordoned)];
         int[] fenced = [.. members.Where(broker => broker.IsFenced).Select(broker => broker.Id)];
         RunPermit permit = new(options.ThrottleBytes);

@@ -27,8 +27,9 @@ internal sealed class BalanceBoard(Func<MetadataImage> image, TimeProvider time)
     public IReadOnlyList<RunHead> Plans { get; private set; } = [];
 
     /// <summary>Returns the decision of the automatic mode.</summary>
-    /// <remarks>A fence counts from the last change of the registration that this node has seen. A new controller thus
-    /// continues the count, and a broker that restarts begins it again.</remarks>
+    /// <remarks>The time for which a broker has been fenced counts from the last change of its registration that this
+    /// node has seen. So a new active controller continues the count, and a broker that restarts begins it
+    /// again.</remarks>
     public RunPermit Permit(ClusterState state)
     {
         (BalanceOptions options, ClusterImage cluster) = (Options, image().Cluster);

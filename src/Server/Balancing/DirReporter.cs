@@ -33,7 +33,7 @@ internal sealed class DirReporter : IDisposable
         DescribeLogDirsRequest request = BrokerDisks.Request(null);
         NodeCluster.RequestsOf(_node).Send<DescribeLogDirsResponse>(id, request, short.MaxValue, dirs =>
         {
-            // The next report makes up for a failure.
+            // If the broker could not describe its directories, send nothing. The next report follows in a few seconds.
             if (dirs is not null)
             {
                 AssignReplicasToDirsRequest carrier =

@@ -48,7 +48,7 @@ internal sealed class NodeBalancer : IMetadataSubscriber, IDisposable
     /// <summary>Null unless this node is the active controller, and there is work.</summary>
     public AutoBalancer? Active { get; private set; }
 
-    /// <summary>Returns the cluster for reading.</summary>
+    /// <summary>Returns a view of the cluster that refuses all changes.</summary>
     public IBalanceCluster NewView() => new NodeCluster(_node, Board, static () => false);
 
     /// <summary>Counts the plans that began while this node was the active controller.</summary>

@@ -66,7 +66,8 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
 
     public async Task<BrokerDisks> DescribeDirsAsync(int broker, IReadOnlyCollection<TopicPartition>? partitions)
     {
-        // A report from before the end of a move would hide its bytes from a plan.
+        // For a new plan, wait for the broker's next report. The present one may be from before the end of a move, and
+        // would then lack the bytes of the moved replica.
         BrokerDisks? earlier = partitions is null ? board.ReportOf(broker) : null;
         while (earlier is not null && ReferenceEquals(board.ReportOf(broker), earlier))
         {
@@ -101,7 +102,7 @@ internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool>
         pending?.End(response, Balancer);
         await node.Environment.OtherThread;
 
-        // The next step must see this change.
+        // Wait until this node's metadata has the change, because the balancer's next step reads it from there.
         long end = controller.CommittedEndOffset;
         await node.WaitForOffsetAsync(end, Timeout);
         await node.Environment.OtherThread;

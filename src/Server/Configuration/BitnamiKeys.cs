@@ -8,7 +8,8 @@ internal static class BitnamiKeys
 {
     public const string Prefix = "cfg.";
 
-    // packaging/image/bitnami has the same list. Any other variable is often a leftover in a file for another image.
+    // The keys that show that a config was written for Bitnami's image. Any other KAFKA_CFG_ variable is often only a
+    // leftover in a file for another image. packaging/image/bitnami has the same list.
     private static readonly string[] Describing =
         ["process.roles", "listeners", "advertised.listeners", GivenKeys.Voters, GivenKeys.BootstrapServers];
 
@@ -57,7 +58,8 @@ internal static class BitnamiKeys
             {
                 string rest = key[dotted.Length..].Replace("scram.sha.", "scram-sha-", StringComparison.Ordinal);
 
-                // With the listeners A and A_SSL, only the rest shows whose key listener.name.a.ssl.client.auth is.
+                // With the listeners A and A_SSL, a key that begins with listener.name.a.ssl. could belong to either.
+                // So rename it only if the rest after the listener's name is a known setting.
                 if (BrokerConfigs.All.TryGet(SecurityConfigRules.WithoutMechanism(rest), out _))
                 {
                     Rename(key, GivenKeys.PrefixOf(listener) + rest);

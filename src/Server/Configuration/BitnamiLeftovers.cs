@@ -38,7 +38,8 @@ internal sealed class BitnamiLeftovers
             EnvironmentProperties.Parse((list ?? "").Split(',').Select(name => KeyValuePair.Create(name, name)));
         foreach ((string key, string name) in written.Where(one => IsLeftover(one.Key)))
         {
-            // The image has merged two spellings that have the same value.
+            // The user has set the variable both with and without CFG, to the same value, and our image has merged the
+            // two. That needs no warning.
             if (written.ContainsKey(BitnamiKeys.Prefix + key) && !source.ContainsKey(BitnamiKeys.Prefix + key))
             {
                 continue;
@@ -69,7 +70,8 @@ internal sealed class BitnamiLeftovers
         }
         catch (NodeConfigException error) when (_names.Count > 0)
         {
-            // The node can need some leftovers, so the removal of all is the last attempt.
+            // The node may need some of the leftovers. So first try without one at a time, beginning with those that
+            // the error names, and only then without all of them.
             string[] named = [.. _names.Keys.Where(key => error.Message.Contains(key, StringComparison.Ordinal))];
             string[][] attempts = [.. named.Union(_names.Keys).Select(key => new[] { key }), [.. _names.Keys]];
             if (Array.Find(attempts, keys => ErrorWithout(keys) is null) is not { } dropped)

@@ -30,7 +30,8 @@ internal sealed class BitnamiLogins(GivenKeys given, BitnamiVariables variables,
         bool hasFile = new JaasEntries(sources.Variable("KAFKA_OPTS")).File is { } file && sources.IsFile(file);
         CheckClients(ofClients.Length > 0, hasFile || given.HasAnywhere(JaasEntries.Key), warnings);
 
-        // Only controllers write the first users, also those that serve no client.
+        // Only a controller writes the first SCRAM users into a new cluster. So collect them also on a node that has no
+        // listener for clients.
         AddScramUsers(ofClients);
         if (ofClients.Length > 0)
         {
@@ -164,8 +165,8 @@ internal sealed class BitnamiLogins(GivenKeys given, BitnamiVariables variables,
 
     private Login BrokerLogin(string mechanism) => NodeLogin("inter.broker", "user", mechanism);
 
-    /// <summary>Returns the login of this node at others, and makes it a SCRAM user if the mechanism needs that.
-    /// </summary>
+    /// <summary>Returns the credentials with which this node logs in to other nodes. For a SCRAM mechanism, it also
+    /// adds them to the first SCRAM users.</summary>
     private Login NodeLogin(string role, string defaultName, string mechanism)
     {
         string name = variables[$"{role}.user"] ?? defaultName;

@@ -38,7 +38,8 @@ internal sealed class BitnamiTls(
             }
         }
 
-        // Unlike Kafka, that image requires client certificates by default. SASL_SSL does not read this key.
+        // Unlike Kafka, Bitnami's image requires client certificates by default. A SASL_SSL listener does not read this
+        // key, so the default is added only if another TLS listener exists.
         bool isRead = listeners.Any(listener => !given.UsesSasl(listener));
         Add(ClientAuth, variables["tls.client.auth"] ?? (isRead ? "required" : null));
     }

@@ -78,7 +78,8 @@ internal sealed class NodeInput(IConfigSources sources)
             SingleNodeRules.CheckDefaultVoter(given);
         }
 
-        // A file without listeners has Kafka's default, as it has in Kafka.
+        // If the key listeners is still unset here, the node comes from a config file and gets Kafka's default
+        // listener. That is not checked, because Kafka accepts such a file too.
         if (!hasListeners && given["listeners"] is not null)
         {
             CheckDefaultListeners(given, variables);
@@ -113,7 +114,8 @@ internal sealed class NodeInput(IConfigSources sources)
         return isBitnami ? true : null;
     }
 
-    // The file can be a pipe, whose second read would block.
+    // Returns a function that resolves a key's config provider again. It uses LimitedSources, because the provider's
+    // file can be a pipe, whose second read would block.
     private Func<string> ReaderOf(string key) => () =>
         Resolve([new(key, _properties[key])], new LimitedSources())[key] is { Length: > 0 } value
         && value != _properties[key]

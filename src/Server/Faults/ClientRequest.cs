@@ -113,8 +113,8 @@ internal sealed class ClientRequest(
         return !_isAbandoned;
     }
 
-    /// <summary>Goes on after a wait, or ends if that returns false. As in Kafka, the later requests of the connection
-    /// wait behind this one. Call it before the first await.</summary>
+    /// <summary>Runs the next step after a wait, or closes the connection if the wait returns false. As in Kafka, the
+    /// later requests of the connection wait behind this one. Call it before the handler's first await.</summary>
     public async ValueTask<IApiMessage?> AfterAsync(Task<bool> wait, Func<ValueTask<IApiMessage?>> next)
     {
         context.RunsAlone = true;
@@ -123,7 +123,8 @@ internal sealed class ClientRequest(
             return Close();
         }
 
-        // A handler must begin on the strand of its connection.
+        // The wait has ended on another thread. Go back to the connection's strand, the queue that runs its callbacks
+        // one at a time, because a handler must begin there.
         TaskCompletionSource<Task<IApiMessage?>> begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
         context.Connection.Post!(() => begun.SetResult(BeginAsync()));
         return await await begun.Task;

@@ -12,6 +12,7 @@ internal abstract class Fault(FaultRule rule)
 
     public bool CanHit => !IsHealed && Hits < rule.Times;
 
-    /// <summary>Counts a hit. Returns false if the fault is healed or has had its last one.</summary>
+    /// <summary>Counts a hit. Returns false if the fault is healed, or has already had all the hits that its rule
+    /// allows.</summary>
     public abstract bool TryHit();
 }

@@ -95,7 +95,7 @@ internal sealed unsafe class FaultFile : IDisposable
         throw new ArgumentException($"the cluster has {Slots} faults, which is the limit; heal some first");
     }
 
-    /// <summary>No other member may be in use.</summary>
+    /// <summary>Unmaps the file. No other member may be in use at that time or afterwards.</summary>
     public void Dispose()
     {
         _view.Dispose();

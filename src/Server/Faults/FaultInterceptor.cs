@@ -32,14 +32,16 @@ internal sealed class FaultInterceptor(Func<IReadOnlyList<Fault>> faults, TimePr
         return drops(response) ? request.Close() : response;
     }
 
-    // A fetch that was parked when a fault began must not deliver the records that the test writes after that.
+    // A fetch can be parked while a fault begins, and must not deliver the records that the test writes after that. So
+    // if a new fault applies when the fetch returns, its response is dropped, and it is handled again.
     private async ValueTask<IApiMessage?> FetchAsync(ClientRequest request)
     {
         IReadOnlyList<Fault> before = faults();
         ValueTask<IApiMessage?> handling = ApplyAsync(request, before);
 
-        // After a commit has lost its connection, librdkafka 2.16 can retry it for minutes if its search for the
-        // coordinator waits behind a fetch. A test would blame the application for that.
+        // End a parked fetch early if another kind of request waits behind it. After a commit has lost its connection,
+        // librdkafka 2.16 can retry it for minutes if its search for the coordinator waits behind a fetch. A test would
+        // blame the application for that.
         request.Context.GiveWay = request.Context.OnAbandoned;
         IApiMessage? response = await handling;
         IReadOnlyList<Fault> now = faults();
@@ -57,7 +59,8 @@ internal sealed class FaultInterceptor(Func<IReadOnlyList<Fault>> faults, TimePr
             Fault fault = all[i];
             if (IsAimed(fault, request) && Refusals.IsOfFetchedPartitions(fault.Rule, request))
             {
-                // A fetch within a session does not name its partitions. Without one, the client names them all.
+                // A fetch within a session need not name its partitions, so the fault could not select them. Make the
+                // client give up its session, and create no new one. It then names all partitions in each fetch.
                 var fetch = (FetchRequest)request.Message;
                 if (fetch.SessionEpoch > 0)
                 {

@@ -20,7 +20,8 @@ internal enum FaultEffect
     /// <summary>Executes the request, and closes the connection whatever the result.</summary>
     DropResponse,
 
-    /// <summary>The same, but only after a success: the loss of an error would test nothing.</summary>
+    /// <summary>Executes the request, and closes the connection only after a success, because the loss of an error
+    /// response would test nothing.</summary>
     LoseAcknowledgement,
 
     /// <summary>Loses the requests between nodes.</summary>

@@ -90,7 +90,8 @@ internal static class Refusals
         ];
     }
 
-    // Clients drop a response without brokers unread.
+    // Put the error on each topic of a real Metadata response. A response with only the error would list no brokers,
+    // and clients drop such a response unread.
     private static async ValueTask<IApiMessage?> RefuseTopicsAsync(ClientRequest request, ErrorCode error)
     {
         var response = (MetadataResponse)(await request.RunAsync())!;

@@ -16,7 +16,8 @@ internal sealed class HeapWatch(IHeap heap, Func<HeapUser[]> users, ConditionBoa
     private const int WarningPercent = 80;
     private const int ReliefPercent = 75;
 
-    // The cost of a collection grows with the heap, and so does the pause between two. The end of a warning can wait.
+    // The pause between two forced collections grows with the heap, as their cost does. It is ten times as long during
+    // a warning, because it is not urgent to notice that the heap has room again.
     private const long HeapBytesPerPauseMs = 32 * 1024;
     private const int PausesWhileWarning = 10;
 
@@ -84,7 +85,8 @@ internal sealed class HeapWatch(IHeap heap, Func<HeapUser[]> users, ConditionBoa
             + $"{Amounts.Bytes(heap.LimitBytes)}. The largest known user is {Amounts.Of(largest.Count, largest.Noun)}, "
             + $"with about {Amounts.Bytes(Math.Min(largest.Bytes, liveBytes))}.";
 
-        // The remedy for a small user would lead away from the cause.
+        // If the largest known user has less than a tenth of the live data, it is not the cause, so its remedy would
+        // mislead.
         return new(text)
         {
             Remedy = largest.Bytes < liveBytes / 10 ? null : $"{largest.Remedy} Or restart the node with more memory.",

@@ -109,7 +109,8 @@ internal sealed class AdminPart(
         _registryServer.Start(node.Conditions);
     }
 
-    // Producers wait for a follower too. But the registry must not give way to its own writes.
+    // Counts the traffic to which HTTP work must give way (see CpuShare). Replication counts too, because producers
+    // wait for a follower. That of _schemas does not, or the registry would slow down for its own writes.
     private long CountTraffic() =>
         node.Listeners.Where(one => one.Kind == ListenerKind.Broker).Sum(one => one.Processor.ClientTraffic.Requests)
         + (node.Replicas?.Traffic.Where(one => one.Topic != SchemasTopic.Name).Sum(one => one.ReplicationBytesIn) ?? 0);
@@ -122,7 +123,8 @@ internal sealed class AdminPart(
 
     private async Task<byte[]?> ReportAsync(bool isFull)
     {
-        // The census of all partitions is too slow for a socket thread.
+        // The full report examines all partitions, which is too slow for a socket thread, so it runs on the thread
+        // pool.
         HealthResult? health = isFull
             ? (await Task.Run(() => new Overview(_services!.Value).TakeAsync(checksNextStart: true))).Health
             : (await new ReachabilityCheck(node).FindOutageAsync())?.Health([], []);
@@ -154,7 +156,8 @@ internal sealed class AdminPart(
         }
     }
 
-    /// <summary>Starts the metrics export once the node serves.</summary>
+    /// <summary>Starts the work that needs a node which has joined its cluster: the mirrors, the check of the next
+    /// start, and the history and export of metrics.</summary>
     public void OnJoined()
     {
         _mirrors.Start();

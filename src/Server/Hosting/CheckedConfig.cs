@@ -75,7 +75,8 @@ internal sealed class CheckedConfig
 
     private bool HasCertificate(NodeConfig config, AdminEndpoint endpoint)
     {
-        // Half of the admin endpoint's own pair is a mistake, which a listener's certificate would hide.
+        // If only one of the admin endpoint's certificate file and key file is set, that is a mistake. Falling back to
+        // a listener's certificate would hide it.
         bool wantsOwn = endpoint.Key == OwnConfigs.AdminListeners
             && (config.GetString(OwnConfigs.AdminCertificateFile) is not null
                 || config.GetString(OwnConfigs.AdminKeyFile) is not null);

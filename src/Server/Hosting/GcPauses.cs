@@ -4,7 +4,8 @@ namespace KRaftSharp.Server.Hosting;
 /// that the other nodes do not take it for unresponsive during a collection. See docs/internals/quorum.md.</summary>
 internal sealed class GcPauses
 {
-    // A blocking collection of a node with 100,000 partitions takes a second, and no shorter pause announces it.
+    // Predicts a pause from the size of the oldest generation. A blocking collection on a node with 100,000 partitions
+    // takes a second, and the pauses before it give no warning of that.
     private const long OldBytesPerMs = 2 * 1024 * 1024;
 
     private TimeSpan _total;

@@ -236,7 +236,8 @@ public sealed class KafkaServer : IAsyncDisposable
             limits, new RequestMemory(kind, _services.Time, limits.QueuedMaxRequestBytes),
             new ConnectionQuota(new ConnectionRates(NodeOptionsFactory.ClientWindows(config), brokers), brokers)
             {
-                // Clients must not shut out the connections of the quorum.
+                // Only the connections of broker listeners are limited by the disk's need for file descriptors.
+                // Controller listeners are exempt, so that clients cannot shut out the connections of the quorum.
                 Disk = kind == ListenerKind.Broker ? _services.Storage as DiskStorage : null,
             },
             _services.Time, _logger)
@@ -259,7 +260,8 @@ public sealed class KafkaServer : IAsyncDisposable
         ReceiveBufferBytes = BufferBytes(config, "socket.receive.buffer.bytes"),
     };
 
-    // Kafka's default of 100 KiB would be all that a connection carries in a round trip.
+    // Unless the operator has set a size, the operating system chooses it. Kafka's default of 100 KiB would limit a
+    // connection to that much in each round trip.
     private static int? BufferBytes(NodeConfig config, string key) =>
         config.IsSet(key) && config.GetInt(key) is > 0 and int bytes ? bytes : null;
 

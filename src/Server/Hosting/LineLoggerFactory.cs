@@ -31,7 +31,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
             lines.WriteCounts();
         }
 
-        // Each line has been flushed, and the caller owns the writer.
+        // The writer is neither flushed nor closed here: each line has been flushed, and the caller owns the writer.
         foreach (LineBurst burst in _bursts.Values)
         {
             burst.End();
@@ -71,7 +71,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
             {
                 if (_lostLines > 0)
                 {
-                    // The failed write can have left a part of its line.
+                    // Begin with a line break, because the failed write can have left a part of its line.
                     output.WriteLine();
                     output.WriteLine(Print(new LogLine(
                         time.GetLocalNow(), LogLevel.Warning, ServerRun.LoggerName, 0,

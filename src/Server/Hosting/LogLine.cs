@@ -21,7 +21,7 @@ internal readonly record struct LogLine(
 
     private static readonly string[] OwnNames = ["time", "level", "logger", "event_id", "message", "exception"];
 
-    // The default also escapes quotes and all that is not ASCII, which only HTML needs.
+    // The default encoder also escapes quotes and all characters outside ASCII, which only HTML needs.
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public string ToText()
@@ -29,7 +29,7 @@ internal readonly record struct LogLine(
         StringBuilder line = new(128);
         line.Append(CultureInfo.InvariantCulture, $"[{Time:yyyy-MM-dd HH:mm:ss.fff zzz}] {LogLevels.NameOf(Level)} ");
 
-        // The last words of a node can hold a stack.
+        // A critical message, which a node writes before it exits, can hold a stack trace, so it keeps its line breaks.
         Append(line, Message, keepsLines: Level == LogLevel.Critical);
         line.Append(" (").Append(Logger).Append(')');
         if (Error is not null)
@@ -69,7 +69,8 @@ internal readonly record struct LogLine(
     }
 
     /// <summary>Writes the names of the Elastic Common Schema, and the message's values under one key.</summary>
-    /// <remarks>Those are all text: an index gives a name one type, and two messages can differ in it.</remarks>
+    /// <remarks>The values are all written as text. An index gives each name one type, and two messages can have values
+    /// of different types under the same name.</remarks>
     public string ToEcs()
     {
         ArrayBufferWriter<byte> bytes = new(512);

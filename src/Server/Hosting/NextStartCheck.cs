@@ -38,7 +38,8 @@ internal sealed class NextStartCheck(
     /// <summary>Call it when the node has joined, because the check needs the current metadata.</summary>
     public void Start()
     {
-        // The node has just joined with these, so its peers or the ACLs evidently make up for them.
+        // Remember the mistakes between nodes that the running config has, and never report them. The node has just
+        // joined with them, so its peers or the ACLs evidently make up for them.
         _toleratedAtJoin = [.. BetweenNodes(node.Config, running, node.Image)];
         _timer = services.Time.CreateTimer(_ => Queue(isAskedFor: false), null, Interval, Interval);
     }
@@ -84,7 +85,8 @@ internal sealed class NextStartCheck(
             FindMistake(path => gone ??= path) is { } mistake ? $"The next start would fail: {mistake}" : null;
         Volatile.Write(ref _runningSinceMs, long.MaxValue);
 
-        // Some launchers delete a generated config or a secret after each start. Their nodes must be able to be Green.
+        // A deleted file gives only this warning, and no health finding. Some launchers delete a generated config or a
+        // secret after each start, and their nodes must be able to be Green.
         Warning = cause ?? (gone is null ? null : $"The next start needs {gone}, which has been deleted");
 
         // A regular check can meet a file that is half written, so its failure counts only if the next one fails too.
@@ -115,8 +117,9 @@ internal sealed class NextStartCheck(
     private static IEnumerable<string> BetweenNodes(NodeConfig config, NodeSecurity security, MetadataImage image) =>
         security.RejectedLogins(image).Concat(ServerCheck.ToleratedMistakes(config, security));
 
-    /// <summary>A controller that starts serves only super users until a leader has confirmed its ACLs. A rolling
-    /// restart works without that, because there is always a leader, but a start of all controllers does not.</summary>
+    /// <summary>Finds the mistake that controllers would deny each other's votes. A controller that starts serves only
+    /// super users until a leader has confirmed its ACLs. If the nodes are no super users, a rolling restart works,
+    /// because there is always a leader, but a start of all controllers does not.</summary>
     private string? FindDeniedVotes(NodeConfig next, NodeSecurity security)
     {
         AuthorizerOptions authorizer = AuthorizerOptions.From(next);
@@ -132,8 +135,9 @@ internal sealed class NextStartCheck(
                 + $"have a leader. Add {principal ?? "the nodes' principal"} to {OwnConfigs.SuperUsers} on each";
     }
 
-    // Listing thousands of partitions at each check would be wasteful, so it needs a sign that something has changed.
-    // A directory that is offline has a finding of its own.
+    // Listing thousands of partitions at each check would be wasteful. So check the directories only if the node's id,
+    // roles or directories have changed, or a directory lacks its meta.properties. An offline directory is no reason,
+    // because it has a health finding of its own.
     private List<string> InDirectories(NodeConfig next) =>
         Placement(next) != Placement(node.Config) || (!IsFormatted(next) && node.Disks.All(static one => one.IsOnline))
             ? StartBlocks.InDirectories(services.Storage, next)

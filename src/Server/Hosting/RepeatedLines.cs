@@ -8,7 +8,8 @@ internal sealed class RepeatedLines(TimeProvider time, Action<string> write)
 {
     public static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    // Clients choose parts of the lines. Those beyond this number are written each time.
+    // The number of different lines that are remembered. Clients choose parts of the lines, so it needs a limit. Any
+    // further line is written each time.
     private const int MaxLines = 1000;
 
     private readonly Lock _lock = new();

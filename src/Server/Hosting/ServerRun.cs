@@ -91,7 +91,7 @@ public static class ServerRun
         }
         catch (Exception error) when (loggers.IsJson)
         {
-            // The caller would print it as text.
+            // Log the error here as JSON, because the caller would print it as plain text.
             BrokerLogMessages.FatalError(logger, config.NodeId, error.GetType().Name, error);
             return Failed;
         }
@@ -129,10 +129,12 @@ public static class ServerRun
         HostingLogMessages.Serving(logger, config.NodeId, addresses);
     }
 
-    // Its message tells an operator what to do, and a stack would hide that.
+    // True for an error whose message tells an operator what to do. It is logged without a stack trace, which would
+    // hide that message.
     private static bool IsRefusal(Exception error) => error is NodeConfigException or HistoryConflictException;
 
-    // Closed logs need no recovery at the next start. The process must end even if closing fails or hangs.
+    // Shut the node down, because logs that were closed need no recovery at the next start. The wait is limited,
+    // because the process must end even if closing fails or hangs.
     private static async Task CloseAfterFailedStartAsync(KafkaServer server) =>
         await Task.WhenAny(server.DisposeAsync().AsTask(), Task.Delay(TimeSpan.FromSeconds(30)));
 

@@ -60,7 +60,8 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
             if (voter.NodeId != config.NodeId || config.Listeners.Any(own =>
                 own.Port == voter.Port && (own.Host == voter.Host || voter.Host is "localhost" or "127.0.0.1")))
             {
-                continue; // A conflict at an address of this node has failed the bind.
+                // The address is one of this node's own. If another process had it, the bind would already have failed.
+                continue;
             }
 
             using IRpcChannel channel = transport.Open(voter, "id-check");
@@ -95,7 +96,8 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
     {
         lock (_lock)
         {
-            // A login that has worked before probably waits for its provider, which can start long after the node.
+            // If the node has joined before and has no response to its registration, it probably waits for its login
+            // provider, which can start long after the node. It then does not count as stuck.
             bool waitsForProvider = LoginProvider is not null && HasJoinedBefore && _registration is null;
 
             // As in Kafka, a controller waits for the other voters. It gives up only if it can never join.
@@ -152,7 +154,8 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
     }
 
     /// <summary>Tests if a broker's copy of the metadata log is no prefix of the controllers' log.</summary>
-    /// <remarks>A broker epoch is the offset of the registration, so a copy that reaches beyond it has it.</remarks>
+    /// <remarks>A broker's epoch is the offset of its registration in the controllers' log. So if the broker's copy
+    /// reaches beyond that offset and lacks the registration, it is a copy of another log.</remarks>
     private bool HasOtherHistory() => !config.IsController && (_hasLaterEpoch
         || (_registration == ErrorCode.None && Image() is var image && image.Provenance.EndOffset > _brokerEpoch
             && image.Cluster.Broker(config.NodeId)?.Epoch != _brokerEpoch));

@@ -27,7 +27,7 @@ internal sealed class StopSignals : IDisposable
 
     public void Dispose()
     {
-        // First, because Windows removes no handler while one is running.
+        // Release a waiting signal handler first, because Windows removes no handler while one is running.
         _disposed.TrySetResult();
         Array.ForEach(_signals, static signal => signal.Dispose());
         _wait?.Unregister(null);

@@ -76,7 +76,8 @@ public static class StorageRecovery
         return (left, exit.Kept);
     }
 
-    // Earlier releases have mixed histories, which leaves records that contradict each other.
+    // Returns null if the metadata cannot be replayed. Earlier releases could mix two histories in one log, which
+    // leaves records that contradict each other.
     private static MetadataImage? TryRead(IStorage storage, string directory)
     {
         try

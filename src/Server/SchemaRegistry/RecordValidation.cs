@@ -18,13 +18,14 @@ namespace KRaftSharp.Server.SchemaRegistry;
 
 /// <summary>Decides whether a validated topic accepts a batch, and on which thread that is checked.</summary>
 /// <remarks>The cost of a check is unknown beforehand: a pattern can take a second for a record of 30 bytes. So a check
-/// begins on the connection's thread, and begins again elsewhere whenever it outgrows its budget: in the pool, on the
-/// threads for large batches, and last on those for work that is out of proportion to its batch. Each connection has
-/// one batch at a time there.</remarks>
+/// begins on the connection's thread with a small budget of steps. Whenever it exceeds its budget, it begins again with
+/// a larger one: first in the thread pool, then on the threads for large batches, and last on the threads for work that
+/// is out of proportion to its batch. Each connection has only one batch at a time on those threads.</remarks>
 internal sealed class RecordValidation(
     KafkaNode node, LocalRegistry registry, ReplicaManager replicas, TimeProvider time) : IRecordValidation
 {
-    // About 1 ms for all batches of one receive, and 20 ms for one batch in the pool.
+    // The budgets in steps. InlineSteps is about 1 ms, for all batches that one read from the socket has brought.
+    // PoolSteps is about 20 ms, for one batch in the thread pool.
     private const long InlineSteps = 5000;
     private const long PoolSteps = 100_000;
     private const long MaxLargeSteps = ValidationBudget.MaxSteps / 4;
@@ -81,13 +82,16 @@ internal sealed class RecordValidation(
         BatchCheck check = await CheckAsync(context, validator, batch, IfUnknown.Stop);
         if (check.End == CheckEnd.Unknown)
         {
-            // A topic that only reports must not slow its producers down during an outage.
+            // A record names a schema that this node does not know, so read the registry again. But if the registry is
+            // known to be unavailable, a topic that only reports does not wait for it, so that its producers are not
+            // slowed down.
             string? outage = validator.OnlyReports && _reads.IsAway
                 ? "it is away"
                 : await _reads.ReadAfterAsync(context.ReceivedAtMs);
             if (outage is not null && !validator.OnlyReports)
             {
-                // All clients retry this error. Kafka also uses it while a transaction's coordinator is away.
+                // NOT_ENOUGH_REPLICAS is used because all clients retry it. Kafka also uses it while a transaction's
+                // coordinator is unavailable.
                 return new(
                     ErrorCode.NotEnoughReplicas,
                     $"The schema of a record cannot be looked up in the topic {SchemasTopic.Name}: {outage}", []);
@@ -96,7 +100,8 @@ internal sealed class RecordValidation(
             check = await CheckAsync(context, validator, batch, outage is null ? IfUnknown.Refuse : IfUnknown.Pass);
         }
 
-        // The log refuses a batch that was damaged on its way, with an error that the producer retries.
+        // A batch with a wrong checksum was corrupted on its way, so its records may be valid. Leave it to the log,
+        // which refuses it with an error that the producer retries.
         if (check is { End: CheckEnd.Complete, Count: 0 } || !ViewOf(batch.Span).IsCrcValid())
         {
             return null;
@@ -112,7 +117,7 @@ internal sealed class RecordValidation(
             ? new(time, offload, Math.Clamp(environment.Cores / 2, 1, MaxThreadsOfAQueue))
             : null;
 
-    // PassesAtOnce lets the log refuse a batch without a header.
+    // The header can be parsed here, because PassesAtOnce passes any other batch on to the log, which refuses it.
     private static RecordBatchView ViewOf(ReadOnlySpan<byte> batch) =>
         RecordBatchView.TryParse(batch, out RecordBatchView view) ? view : default;
 
@@ -158,13 +163,15 @@ internal sealed class RecordValidation(
             bool isLate = time.MonotonicMs() - context.ReceivedAtMs > MaxWaitMs;
             BatchCheck result = isLate ? new(CheckEnd.Late, null, 0) : Check(steps);
 
-            // The append and the connection's next requests must not keep that thread.
+            // Leave the thread for costly checks, so that the append and the connection's next requests do not occupy
+            // it.
             await node.Environment.OtherThread;
             return result;
         }
     }
 
-    /// <summary>Counts and tells a refusal instead of applying it. Returns null.</summary>
+    /// <summary>For a topic that only reports: counts the invalid records and adds an event. Returns null, so that the
+    /// batch is accepted.</summary>
     private BatchRefusal? Report(RequestContext context, Partition partition, BatchRefusal refusal, int count)
     {
         partition.Traffic.SchemaMismatched(count);
@@ -189,7 +196,7 @@ internal sealed class RecordValidation(
             (registry, configs));
     }
 
-    /// <summary>The topics that got records under one image of the configs. Null for a topic without validation.
-    /// </summary>
+    /// <summary>The validators of the topics that have received records under one image of the configs. The validator
+    /// is null for a topic without validation.</summary>
     private sealed record Validators(ConfigsImage Configs, ConcurrentDictionary<string, TopicValidator?> ByTopic);
 }

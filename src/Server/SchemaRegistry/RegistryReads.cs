@@ -24,8 +24,9 @@ internal sealed class RegistryReads(KafkaNode node, LocalRegistry registry, Time
     /// <summary>True if the last read has failed.</summary>
     public bool IsAway => _isAway;
 
-    /// <summary>True if a record must wait for a read, because the copy may lack a deletion or a newer version. Reads
-    /// in the background prevent that while records keep coming. No record waits for a registry that is away.</summary>
+    /// <summary>True if a record must wait for a read of the registry, because this node's copy may lack a deletion or
+    /// a newer version. While records keep coming, this method starts reads in the background, so that the copy never
+    /// gets that old. If the last read has failed, no record waits.</summary>
     public bool IsOutdatedAt(long nowMs)
     {
         long ageMs = nowMs - _last.StartMs;

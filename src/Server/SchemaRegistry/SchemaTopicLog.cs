@@ -78,7 +78,8 @@ internal sealed class SchemaTopicLog(KafkaNode node, Func<bool> hasJoined) : ISc
             throw new RegistryException(50001, "The topic _schemas must have one partition. Create it again");
         }
 
-        // A new leader's high watermark can be behind. It rejects this request until it has caught up (KIP-207).
+        // After each change of the leader, ask once for the latest offset. A new leader's high watermark can be behind,
+        // so a fetch could miss schemas, but it rejects this request until it has caught up (KIP-207).
         long leadership = (long)image.Id.Low + image.Partitions[0].LeaderEpoch;
         if (Interlocked.Read(ref _checkedLeadership) != leadership)
         {

@@ -3,18 +3,18 @@ using KRaftSharp.Registry;
 
 namespace KRaftSharp.Server.SchemaRegistry;
 
-/// <summary>The point at which a check of a batch has ended.</summary>
+/// <summary>The reason why a check of a batch has ended.</summary>
 internal enum CheckEnd
 {
     Complete,
 
-    /// <summary>At a record that a newer registration could make valid.</summary>
+    /// <summary>The check has stopped at a record that a newer registration could make valid.</summary>
     Unknown,
 
     /// <summary>The records together need more work than the budget has.</summary>
     OverBudget,
 
-    /// <summary>Before its start, because the client has given up meanwhile.</summary>
+    /// <summary>The check was not begun, because it waited so long that the client has given up.</summary>
     Late,
 }
 
@@ -77,7 +77,8 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
 
         _stepsPerRecord = Math.Max(1, budget.UsedSteps / Math.Max(1, index));
 
-        // The log skips the contents of compressed records, so it could accept one that was not checked here.
+        // Refuse a malformed record here. The log does not parse the contents of compressed records, so it could accept
+        // one that was not validated.
         if (records.Error != RecordErrorKind.None)
         {
             Add("it is malformed");

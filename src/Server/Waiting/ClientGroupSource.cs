@@ -13,7 +13,8 @@ internal sealed class ClientGroupSource(KafkaAdmin admin, Func<KafkaConsumer> ne
     private readonly HashSet<(TopicPartition, long)> _withRecord = [];
     private GroupType[] _types = [GroupType.Classic, GroupType.Consumer, GroupType.Share, GroupType.Streams];
 
-    // Only the coordinator is asked. A list of the groups would give the type, but fails while any broker is down.
+    // Tries each type of group at the coordinator, beginning with the type that was found last. A list of all groups
+    // would give the type at once, but it fails while any broker is down.
     public async Task<GroupDescription?> DescribeAsync(string group, CancellationToken cancellation)
     {
         foreach (GroupType type in _types)
@@ -83,7 +84,8 @@ internal sealed class ClientGroupSource(KafkaAdmin admin, Func<KafkaConsumer> ne
         }
         catch (KafkaException error) when (error.Code == ErrorCode.TopicAuthorizationFailed)
         {
-            // A user who may only describe the topic has nothing but its offsets.
+            // A user who may only describe the topic cannot read it. Go by the offsets then, and assume that the lag
+            // has a record.
         }
 
         _withRecord.Add((partition, start));

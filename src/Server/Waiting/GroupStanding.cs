@@ -38,13 +38,14 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
     /// <summary>False during a rebalance, in which the group does not show what it reads.</summary>
     public bool IsSettled => Group?.State is "Stable" or "Empty";
 
-    /// <param name="topics">Empty for the topics of its members, or without members for those with offsets.</param>
+    /// <param name="topics">The topics to read. If it is empty, they are the topics of the group's members, or for a
+    /// group without members the topics in which it has offsets.</param>
     public static async Task<GroupStanding> ReadAsync(
         IGroupSource source, string id, IReadOnlyCollection<string> topics, CancellationToken cancellation)
     {
         GroupDescription? group = await source.DescribeAsync(id, cancellation);
 
-        // The offsets come first, so that they cannot be newer than the ends.
+        // Read the committed offsets before the log ends, so that no offset can be newer than the end of its partition.
         Dictionary<TopicPartition, GroupOffset> offsets =
             group is null ? [] : await source.OffsetsAsync(group, cancellation);
         IEnumerable<string> read = group is { Members.Count: > 0, Type: not GroupType.Streams }

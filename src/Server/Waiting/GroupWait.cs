@@ -11,7 +11,8 @@ namespace KRaftSharp.Server.Waiting;
 /// <param name="Topics">The topics on which it must catch up. Empty for those that it reads.</param>
 internal sealed record GroupWait(string Group, int? Members, IReadOnlyCollection<string> Topics)
 {
-    // A pause is a tenth of the time so far: a short wait ends promptly, and a long one costs the cluster little.
+    // The pause between two polls is a tenth of the time waited so far. So a short wait ends promptly, and a long one
+    // costs the cluster little.
     private const int PausesPerWait = 10;
     private const double MinPauseMs = 4;
     private const double MaxPauseMs = 250;

@@ -8,9 +8,9 @@ using KRaftSharp.Tiering;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>The list of the parts that are added to each node: tiered storage and mirrors. They are in projects above
-/// Broker, so the node cannot create them itself. Simulated nodes use the same list. See docs/internals/design.md.
-/// </summary>
+/// <summary>The list of the parts that are added to each node: tiered storage, mirrors and the schema registry. They
+/// are in projects above Broker, so the node cannot create them itself. Simulated nodes use the same list. See
+/// docs/internals/design.md.</summary>
 internal static class NodeParts
 {
     /// <param name="store">Null for a node without tiered storage.</param>

@@ -16,20 +16,26 @@ internal sealed record LogCut(TopicPartition Partition, Uuid TopicId, string Dir
     /// <summary>The log start offset, which may be inside the first batch.</summary>
     public long LogStartOffset { get; init; }
 
-    /// <summary>The end of a segment whose file stays in the log.</summary>
+    /// <summary>The batches from the start of the cut to the end of their segment, or all batches of a segment that a
+    /// repair replaces. They must be copied, because the log still uses that segment's file.</summary>
     public SegmentTail? Tail { get; init; }
 
-    /// <summary>The later segments, which leave the log whole. Their files may be moved to the stray log.</summary>
+    /// <summary>The later segments, which are removed from the log entirely. Their files may be moved to the stray
+    /// log.</summary>
     public IReadOnlyList<LogSegment> Segments { get; init; } = [];
 
-    /// <summary>False for files that were never a part of the log.</summary>
+    /// <summary>False if nothing is truncated, and the cut only moves away segment files that lie in the log's
+    /// directory but do not belong to the log (see <c>ForeignSegments</c>).</summary>
     public bool IsOfLog { get; init; } = true;
 
-    /// <summary>The high watermark, and the digest of the batch before it, if the cut takes that batch.</summary>
+    /// <summary>The high watermark and a hash of the last committed batch, if the cut removes that batch and it is
+    /// readable. <c>CommittedCuts</c> reports the loss until the log has that batch again or the stray log is
+    /// deleted.</summary>
     public (long EndOffset, long Digest)? Committed { get; init; }
 
-    /// <summary>Returns the rest of the file from the first intact batch at or after a damaged position, or null if
-    /// there is none.</summary>
+    /// <summary>Returns the rest of the file from an intact batch after a damaged position. If there is none and the
+    /// bytes had been flushed, it tries the batch at that position too, because only its offset may be wrong. Returns
+    /// null if nothing can be saved.</summary>
     /// <param name="wasFlushed">True if the damaged bytes had been flushed, so that the whole rest of the file is
     /// searched. Otherwise a crash can explain the damage, and only the batch right after it is tried.</param>
     public static SegmentTail? TailAfterDamage(IStorageFile file, long damagedAt, bool wasFlushed)

@@ -150,9 +150,11 @@ internal sealed class BrokerRole
 
     private ProduceHandler Produce => field ??= new(_replicas, new TransactionalProduce(_transactions.Verifier));
 
-    /// <summary>Fixes the order in which the parts start.</summary>
+    /// <summary>Adds the given parts to the broker's own, and sets the order in which all of them start. They stop in
+    /// the reverse order.</summary>
     /// <exception cref="NodeConfigException">The config enables tiered storage, and no part supplies it.</exception>
-    /// <param name="parts">The parts that projects above Broker add, such as tiered storage and mirrors.</param>
+    /// <param name="parts">The parts from the projects that reference this one, such as tiered storage and
+    /// mirrors.</param>
     public void Adopt(IReadOnlyList<IBrokerPart> parts) =>
         _parts = _replicas.HasTier || !TieringOptions.IsEnabled(_core.Config)
             ? [Scans, _cleaner, .. parts, _directories, _transactions, _groups, _shares, _stalls]
@@ -208,8 +210,9 @@ internal sealed class BrokerRole
             await part.StopAsync();
         }
 
-        // The remaining steps flush files, which a strand's callback must not do. The last await may have ended in such
-        // a callback, so move to a thread that may flush.
+        // The remaining steps block while they flush files. The last await may have resumed inside a callback of a
+        // Strand, which runs callbacks one at a time on a borrowed thread, and so must not block. With a real disk,
+        // awaiting this empty action moves the method to a thread of the pool.
         await _core.Environment.Storage.RunFlushesAsync(static () => { });
         await _replicas.ShutdownAsync();
         _heartbeats.Dispose();

@@ -2,7 +2,8 @@ using Spectre.Console;
 
 namespace KRaftSharp.Cli.Output;
 
-/// <summary>Writes some columns of a report below each other, without borders.</summary>
+/// <summary>Writes chosen columns of a report as a table without borders. Each row is one line, and its cells are
+/// padded so that the columns line up.</summary>
 /// <param name="widths">The width of each column of the report. A longer cell moves the rest of its line.</param>
 /// <param name="kept">The indexes of the columns to write.</param>
 internal sealed class AlignedLines(Report report, List<int> kept, int[] widths, string margin = "")

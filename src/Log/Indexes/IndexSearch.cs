@@ -2,9 +2,11 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Log.Indexes;
 
-/// <summary>Finds the entries on both sides of a number, and reads few pages of the index for that.</summary>
-/// <remarks>A part that is unreadable or has only zeros counts as too high, so the result is then an earlier entry.
-/// Apache Kafka pads the index of an active segment with zeros, and a power loss can leave some too.</remarks>
+/// <summary>Searches a segment's offset index or time index for the last entry at or below a target, and the first
+/// entry above it. The caller first passes the newest entries, which are in memory, to <c>Narrow</c>. If that does not
+/// settle the search, <c>Finish</c> reads a few pages of the file.</summary>
+/// <remarks>A part that is unreadable or is padding counts as too high, so the result is then an earlier entry. Apache
+/// Kafka pads the index of an active segment with zeros, and a power loss can leave some too.</remarks>
 /// <param name="isByValue">True to compare the second number of each entry.</param>
 internal struct IndexSearch(long target, bool isByValue, int entrySize, int count)
 {
@@ -27,7 +29,8 @@ internal struct IndexSearch(long target, bool isByValue, int entrySize, int coun
 
     public readonly bool IsDone => Count >= _high;
 
-    /// <summary>Narrows the search by adjacent entries, of which the first has the given slot.</summary>
+    /// <summary>Narrows the search with a run of consecutive entries.</summary>
+    /// <param name="first">The number of the run's first entry within the whole index.</param>
     public void Narrow(ReadOnlySpan<byte> entries, int first)
     {
         _high = entries.Length < entrySize ? first : _high;
@@ -35,6 +38,9 @@ internal struct IndexSearch(long target, bool isByValue, int entrySize, int coun
         {
             int middle = (low + high) >>> 1;
             var entry = IndexEntry.At(entries, middle, entrySize);
+
+            // Only the first entry of an index can have the value 0, so a later entry with that value is padding. The
+            // first entry is padding only if its key is 0 too.
             bool isPadding = entry.Value == 0 && (first + middle > 0 || entry.Key == 0);
             if (!isPadding && NumberOf(entry) <= target)
             {
@@ -69,7 +75,9 @@ internal struct IndexSearch(long target, bool isByValue, int entrySize, int coun
             return (Count + _high) >>> 1;
         }
 
-        // Positions and relative offsets begin near 0. Only the first page tells where timestamps begin.
+        // Interpolation needs a lower bound. Positions and relative offsets begin near 0, but timestamps can begin
+        // anywhere. So a search by timestamp (the time index has the larger entries) that has no Floor yet takes the
+        // target as its bound, which makes it read the first page next.
         long origin = !isByValue && entrySize > sizeof(long) ? target : 0;
         double lowest = Floor is { } floor ? NumberOf(floor) : origin;
         double share = (target - lowest) / Math.Max(1, NumberOf(above) - lowest);

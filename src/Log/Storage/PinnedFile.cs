@@ -3,12 +3,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KRaftSharp.Log.Storage;
 
-/// <summary>A descriptor that keeps a file's blocks after its deletion, so that they can be freed in steps.</summary>
+/// <summary>Keeps a deleted file open, so that <c>DeletionPacer</c> can free its disk blocks a few at a time. If a
+/// large file were freed at once, the flushes of all other files on that disk would have to wait.</summary>
 /// <remarks>The file system frees the rest when the descriptor closes, also at a crash. Only for 64-bit Linux, which
 /// can tell whether any process still reads the file.</remarks>
 internal sealed partial class PinnedFile(SafeFileHandle handle) : IDisposable
 {
     private const long MinBytes = 1 << 20;
+
+    // Linux's values for fcntl: F_SETSIG, SIGURG, F_SETLEASE, F_WRLCK and F_UNLCK.
     private const int SetSignal = 10;
     private const int UrgentSignal = 23;
     private const int SetLease = 1024;
@@ -20,8 +23,9 @@ internal sealed partial class PinnedFile(SafeFileHandle handle) : IDisposable
 
     /// <summary>True if the file is open or mapped elsewhere, in this process or another, or if that is unknown.
     /// </summary>
-    /// <remarks>Only the sole user of a file gets a write lease. A broken lease sends a signal, so one is chosen that
-    /// does not end the process.</remarks>
+    /// <remarks>Linux grants a write lease only if nobody else has the file open, so this takes a lease and gives it
+    /// back. If someone opens the file meanwhile, Linux sends SIGIO, which would end the process. So the code first
+    /// asks for SIGURG instead, which is ignored by default.</remarks>
     public bool MayHaveReaders => Control(handle, SetSignal, UrgentSignal) != 0
         || Control(handle, SetLease, WriteLease) != 0 || Control(handle, SetLease, NoLease) != 0;
 

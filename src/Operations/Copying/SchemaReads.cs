@@ -19,6 +19,8 @@ internal static class SchemaReads
     private const int FetchBytes = 1 << 20;
 
     private static readonly TopicPartition Partition = new(SchemasTopic.Name, 0);
+
+    // These versions of Fetch identify a topic by its name. Later versions need the topic's id.
     private static readonly VersionRange WithNames = new(4, 12);
 
     /// <summary>The item for a source without that topic.</summary>
@@ -41,6 +43,9 @@ internal static class SchemaReads
         while (at.Offset < end)
         {
             Piece piece = await admin.Calls.EachAsync([Partition], fetch, cancellation).SingleValueAsync();
+
+            // A fetch can bring no batches and only advance the check of a gap in the offsets (see ForeignRead). The
+            // position then stays, and only its Gap changes. A fetch that makes no progress at all fails in BatchesOf.
             at = (piece.Batches is [] ? at : new(Add(ids, piece.Batches, at.Offset))) with { Gap = piece.Gap };
         }
 

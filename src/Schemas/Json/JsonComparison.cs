@@ -3,7 +3,11 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
 
-/// <summary>Checks that a JSON Schema accepts the documents of another one, keyword by keyword.</summary>
+/// <summary>Checks, keyword by keyword, that the reader's JSON Schema accepts the documents that the writer's schema
+/// allows.</summary>
+/// <remarks>The names of the differences, such as TYPE_CHANGED, follow Confluent's schema registry. So does the order
+/// of the properties, which is that of a Java hash set. <c>Limit.Step</c> and <c>Limit.Charge</c> count the work, and
+/// throw if a schema needs too much. <c>Charge</c> counts a text by its length and returns it.</remarks>
 internal sealed class JsonComparison(ComparisonOptions options) : GraphComparison<JsonShape>(options.Limit)
 {
     private static readonly (JsonKind Kind, string Keyword, string Name)[] Bounds =
@@ -73,6 +77,8 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
     private bool ReadsOtherKind(JsonShape reader, JsonShape writer) => (reader, writer) switch
     {
         ({ Kind: JsonKind.True }, _) or (_, { Kind: JsonKind.False }) => true,
+        // Confluent's converter for Kafka Connect marks binary data in this way. Two schemas with that mark count as
+        // compatible even if their JSON types differ.
         _ when (reader.Keywords.Get("connect.type"), writer.Keywords.Get("connect.type")) is ("bytes", "bytes") => true,
         (CombinationShape read, _) when read.Kind != JsonKind.AllOf || read.Branches.Count == 1 =>
             read.Branches.Exists(branch => Reads(branch, writer)),
@@ -86,6 +92,10 @@ internal sealed class JsonComparison(ComparisonOptions options) : GraphCompariso
         Limit.Step(reader.Branches.Count + writer.Branches.Count);
         (List<JsonShape> readers, List<JsonShape> writers) = (Branches.Of(reader), Branches.Of(writer));
         (int read, int written) = (readers.Count, writers.Count);
+
+        // The keyword may change between allOf, anyOf and oneOf in four cases: the reader uses anyOf; both sides have
+        // one branch; the reader uses oneOf and the writer has one branch; or the reader has one branch and the writer
+        // uses allOf.
         if (reader.Kind != writer.Kind && (reader.Kind, read, writer.Kind, written) is not
             ((JsonKind.AnyOf, _, _, _) or (_, 1, _, 1) or (JsonKind.OneOf, _, _, 1) or (_, 1, JsonKind.AllOf, _)))
         {

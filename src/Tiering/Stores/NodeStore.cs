@@ -52,7 +52,8 @@ internal sealed class NodeStore : IDisposable
 
     public LayoutOptions Layout { get; }
 
-    /// <summary>False for a store that the host has supplied, which cannot be wrong or out of reach.</summary>
+    /// <summary>False if the config names no store, and the program that embeds the node, such as a test cluster, has
+    /// supplied one. Such a store needs no connection test.</summary>
     public bool IsConfigured => _place is not null;
 
     /// <summary>Ends when the store is disposed.</summary>
@@ -135,8 +136,9 @@ internal sealed class NodeStore : IDisposable
 }
 
 /// <summary>The objects that a <see cref="NodeStore"/> works with.</summary>
-/// <param name="Open">Opens the store of an address, and may create its folder. No address means the host's store.
-/// </param>
+/// <param name="Open">Opens the store at an address, or the store of the embedding program if the address is null. The
+/// second argument allows the first write to create a missing folder. It is false for the store that has last passed
+/// the test on this node.</param>
 /// <param name="Storage">The file system of the node's directories.</param>
 internal sealed record StoreServices(
     Func<StoreAddress?, bool, IObjectStore> Open, IStorage Storage, TimeProvider Time, ILogger Logger);

@@ -19,7 +19,8 @@ internal sealed class CopyProbe(TierServices services)
     /// <remarks>The URLs of two brokers can lead to different places, such as a local folder on each machine.</remarks>
     public bool SharesStoreWith(int broker) => broker == services.BrokerId || _seenBrokers.ContainsKey(broker);
 
-    /// <summary>Notes the brokers whose copies a listing shows.</summary>
+    /// <summary>Remembers each broker that has uploaded a segment which is both in the catalog (<c>listed</c>) and
+    /// among the store's objects (<c>listing</c>). Such a broker uses the same store as this node.</summary>
     public void Note(RemoteSegmentList listed, IReadOnlyDictionary<string, ObjectEntry> listing)
     {
         foreach (RemoteSegment segment in listed.All.Where(one => one.State == RemoteSegmentState.CopyFinished
@@ -29,7 +30,9 @@ internal sealed class CopyProbe(TierServices services)
         }
     }
 
-    /// <summary>Returns the reason why a copy cannot be read, or null. It reads the manifest and two bytes.</summary>
+    /// <summary>Returns the reason why an uploaded segment cannot be read, or null. It reads the object that describes
+    /// the segment (its manifest), and then one byte each of the records and of the indexes, which shows that both
+    /// exist and have the right sizes.</summary>
     /// <param name="listing">The objects of the partition, if they were just listed. That saves the reads.</param>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
     public async Task<string?> FindFaultAsync(
@@ -52,8 +55,9 @@ internal sealed class CopyProbe(TierServices services)
         return null;
     }
 
-    /// <summary>Tests that the store has all finished copies of some offsets, before another one of them is deleted.
-    /// </summary>
+    /// <summary>Tests that the store really has every segment that the catalog lists as copied and that overlaps these
+    /// offsets. A caller checks this before it deletes an unfinished or unlisted upload of the same records, which
+    /// might be their only copy.</summary>
     public async Task<bool> HasCopiesAsync(RemoteSegmentList listed, long firstOffset, long lastOffset)
     {
         foreach (RemoteSegment segment in listed.All.Where(one => one.State == RemoteSegmentState.CopyFinished

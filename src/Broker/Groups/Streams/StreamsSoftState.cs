@@ -11,13 +11,19 @@ internal sealed class StreamsSoftState
     /// <summary>The last resolved topology; null after loading.</summary>
     public ConfiguredTopology? Topology { get; set; }
 
-    /// <summary>The topics that the metadata hash was last compared with; null after loading.</summary>
+    /// <summary>The cluster's topics from which <c>CheckedHash</c> was computed; null until the first check after the
+    /// coordinator has loaded the group.</summary>
+    /// <remarks>The group stores a hash of the metadata of the topics that its topology uses, and starts a new epoch
+    /// when that hash changes. A heartbeat need not compute it again while the cluster's topics are
+    /// unchanged.</remarks>
     public TopicsImage? CheckedTopics { get; set; }
 
     /// <summary>The hash of the topology's topics in <c>CheckedTopics</c>.</summary>
     public long CheckedHash { get; set; }
 
-    /// <summary>Grows when an endpoint or its tasks change.</summary>
+    /// <summary>Grows when a member's endpoint changes, or the tasks of a member that has one. An endpoint is the host
+    /// and port at which a member answers queries of its state (<c>application.server</c>). A member whose heartbeat
+    /// has another number is sent the current endpoints and their partitions.</summary>
     public int EndpointEpoch { get; set; }
 
     /// <summary>The member that requested an application shutdown, or null.</summary>

@@ -17,6 +17,8 @@ internal sealed class ShareFetchHandler(
     ShareGroups shares, ReplicaManager replicas, Func<MetadataImage> image) : IFeatureHandler
 {
     private const short WithRenewal = 2;
+
+    // The value of ShareAcquireMode with which MaxRecords is a strict limit (KIP-1206).
     private const sbyte RecordLimit = 1;
 
     public bool IsEnabled => shares.IsEnabled;
@@ -88,6 +90,8 @@ internal sealed class ShareFetchHandler(
             return ErrorCode.UnsupportedVersion;
         }
 
+        // Apache Kafka throws an exception without an error code of its own for an unknown acquire mode, and for a
+        // partition that occurs twice in the request that opens a session (epoch 0). That means UNKNOWN_SERVER_ERROR.
         if (fetch.ShareAcquireMode is < 0 or > RecordLimit
             || (fetch.ShareSessionEpoch == 0 && HasDuplicates(fetch)))
         {

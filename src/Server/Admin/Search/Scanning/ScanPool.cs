@@ -4,8 +4,9 @@ namespace KRaftSharp.Server.Admin.Search.Scanning;
 
 /// <summary>The threads that scan records for all searches of topics on a node (see <c>SearchRun</c>). They start on
 /// demand and end when idle.</summary>
-/// <remarks>They run at normal priority: a starved thread would delay each garbage collection, and so all clients.
-/// </remarks>
+/// <remarks>The threads keep their normal priority, because a starved thread would delay each garbage collection, and
+/// so all clients. On Linux, each step runs under the scheduling policy SCHED_BATCH (<c>BatchPolicy</c>), so that a
+/// scan which wakes from a pause does not interrupt a thread that serves a request.</remarks>
 internal sealed class ScanPool(CpuShare share, int maxThreads)
 {
     private const int MaxRemoteScans = 8;

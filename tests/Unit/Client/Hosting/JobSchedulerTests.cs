@@ -12,8 +12,8 @@ public sealed class JobSchedulerTests
     public static TheoryData<int, bool> Workers => new() { { 1, false }, { 1, true }, { 8, false }, { 8, true } };
 
     /// <summary>Only a later success shows that a job is bad, so the queue gets a good job every ten seconds.
-    /// All jobs must be finished within 20 minutes more than the outage lasts, or within 45 if a run of bad jobs fills
-    /// the window.</summary>
+    /// All jobs must be finished within 20 minutes more than the outage lasts, or within 45 if more than a quarter
+    /// of them are bad.</summary>
     [Fact]
     [Trait("Category", "Slow")]
     public void Queue_AnyMixOfBadJobsSlowJobsAndOutages_HandlesTheGoodAndGivesUpTheBad()
@@ -40,7 +40,7 @@ public sealed class JobSchedulerTests
                 return queue.NowMs < endMs || bad.Contains(job) ? failure : Outcome.Success;
             };
 
-            long limitMs = outageMs + ((runLength > 2000 ? 45 : 20) * Minute * 1000);
+            long limitMs = outageMs + ((bad.Count > queue.End / 4 ? 45 : 20) * Minute * 1000);
             while (!queue.Run(10, () => queue.IsEmpty) && queue.NowMs < limitMs)
             {
                 queue.End++;

@@ -10,6 +10,7 @@ internal sealed class ModelQueue
     private const int Attempts = 5;
     private const int Window = 2000;
     private const long StepMs = 500;
+    private const long WaitCheckMs = 50;
     private const long CheckMs = 10_000;
 
     private readonly QueueWorkerOptions _options;
@@ -116,7 +117,13 @@ internal sealed class ModelQueue
 
     private void Advance(Instance instance)
     {
-        instance.Jobs.EndWaits(Now).ToList().ForEach(job => Release(instance, (int)job.Record.Offset));
+        // Ending the waits looks at each kept job. Doing that after each of thousands of calls would only cost time.
+        if (NowMs >= instance.NextWaitCheckMs || _calls.Count == 0)
+        {
+            instance.NextWaitCheckMs = NowMs + WaitCheckMs;
+            instance.Jobs.EndWaits(Now).ToList().ForEach(job => Release(instance, (int)job.Record.Offset));
+        }
+
         for (int room = instance.Jobs.Limit - instance.Held.Count; room > 0; room--)
         {
             int job = _released.Count > 0 ? _released.Min : _next;
@@ -216,6 +223,8 @@ internal sealed class ModelQueue
         public int Index => index;
 
         public JobScheduler Jobs => jobs;
+
+        public long NextWaitCheckMs { get; set; }
 
         public HashSet<int> Held { get; } = [];
 

@@ -200,9 +200,12 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
 
     private Fate FateOf(UnsavedEvent one, Work.Difference difference, Work now, bool hasNewEvents)
     {
+        // A rollback has undone all work of the event. But if the application then asks for a save that has nothing
+        // else to write, it may mean this very event, such as one that a catch block has added before the rollback.
         if (one.IsUndone && difference.Remaining == 0)
         {
-            return Fate.Dropped;
+            bool isAskedFor = !isSave && work.Changes is [] && now is { Part: null, Changes: [] } && !hasNewEvents;
+            return isAskedFor ? Fate.Unclear : Fate.Dropped;
         }
 
         // A rollback has undone the writes of the transaction, but EF Core keeps the unsaved changes. The event may
@@ -234,7 +237,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
 
         // All work of the event is gone, so it is dropped. But if the application has made a similar change or run a
         // statement without adding a new event, that may be the failed change in a new form.
-        if (difference.Remaining == 0 && work.Writes <= EarlierWrites.Announced)
+        if (difference.Remaining == 0 && work.StandsAlone)
         {
             return (difference.HasSimilar || now.HasWrittenSince(work)) && !hasNewEvents ? Fate.Unclear : Fate.Dropped;
         }

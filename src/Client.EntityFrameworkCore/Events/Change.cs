@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -6,13 +7,17 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 
 /// <summary>A snapshot of an unsaved insert, update or delete of one of the application's entities. After a failure, it
 /// shows whether a later save makes the same change again.</summary>
-/// <remarks>It leaves out times and versions, because each attempt may set those anew.</remarks>
+/// <remarks>It leaves out times and random concurrency tokens, because each attempt may set those anew.</remarks>
 internal sealed class Change
 {
     private readonly EntityEntry _entry;
     private readonly int _values;
 
-    // The columns that an update writes, and those of them to which it gives a new value.
+    // True for an insert, and for an update of any column that is no concurrency token.
+    private readonly bool _setsValues;
+
+    // The columns that an update writes, and those of them to which it gives a new value. For an insert, the second
+    // list holds the concurrency tokens.
     private readonly IProperty[] _written;
     private readonly List<(IProperty Column, object? Value)> _updates = [];
 
@@ -24,17 +29,20 @@ internal sealed class Change
         PropertyEntry[] all = [.. Type.GetFlattenedProperties().Select(entry.Property)];
         _written = [.. all.Where(property => property.IsModified).Select(property => property.Metadata)];
         PropertyEntry[] telling = Array.FindAll(all, IsTelling);
-        bool setsOthers = telling.Any(property => property is { IsModified: true, Metadata.IsConcurrencyToken: false });
+        _setsValues = State == EntityState.Added
+            || telling.Any(property => property is { IsModified: true, Metadata.IsConcurrencyToken: false });
         bool hasOriginals = Type.GetChangeTrackingStrategy() != ChangeTrackingStrategy.ChangingAndChangedNotifications;
         HashCode values = default;
-        foreach (PropertyEntry property in telling.Where(property => !IsVersion(property, setsOthers)))
+        foreach (PropertyEntry property in telling)
         {
             if (!property.Metadata.IsConcurrencyToken)
             {
                 values.Add(ValueOf(property));
             }
 
-            if (property.IsModified && !(hasOriginals && Equals(property.CurrentValue, property.OriginalValue)))
+            bool isUpdated =
+                property.IsModified && !(hasOriginals && Equals(property.CurrentValue, property.OriginalValue));
+            if (isUpdated || (State == EntityState.Added && property.Metadata.IsConcurrencyToken))
             {
                 _updates.Add((property.Metadata, ValueOf(property)));
             }
@@ -53,9 +61,11 @@ internal sealed class Change
     public string? Key { get; }
 
     /// <summary>True if this change writes the same values as an earlier one. It compares a hash of the ordinary
-    /// values, and each concurrency token that the earlier change has set as an amount, such as a balance.</summary>
+    /// values, and each concurrency token that the earlier change has set.</summary>
+    /// <remarks>A token can be an amount, such as a balance, or a version that each attempt raises. It counts as a
+    /// version if it has grown by exactly one, and the change has other values that tell what it does.</remarks>
     public bool HasValuesOf(Change old) => _values == old._values && old._updates.TrueForAll(
-        update => !update.Column.IsConcurrencyToken || HasValue(update));
+        update => !update.Column.IsConcurrencyToken || HasValue(update) || (_setsValues && HasNextVersion(update)));
 
     /// <summary>Returns true if this change of the same row does an earlier one again. An insert can have become an
     /// update. After a reload, an update need not set a column that has the wanted value already.</summary>
@@ -66,15 +76,14 @@ internal sealed class Change
     private static object? ValueOf(PropertyEntry property) =>
         property.CurrentValue is byte[] bytes ? Convert.ToBase64String(bytes) : property.CurrentValue;
 
+    private static long? NumberOf(object? value) =>
+        value is int or long or uint or short ? Convert.ToInt64(value, CultureInfo.InvariantCulture) : null;
+
     private bool HasValue((IProperty Column, object? Value) update) =>
         Equals(ValueOf(_entry.Property(update.Column)), update.Value);
 
-    // True for a concurrency token that only counts versions. A token can also be an amount, such as a balance. So an
-    // integer token counts as a version only in an insert, or if it does not fall while other columns are set.
-    private bool IsVersion(PropertyEntry property, bool setsOthers) =>
-        property is { Metadata.IsConcurrencyToken: true, CurrentValue: int or long or uint or short }
-        && (State == EntityState.Added
-            || (setsOthers && ((IComparable)property.CurrentValue).CompareTo(property.OriginalValue) >= 0));
+    private bool HasNextVersion((IProperty Column, object? Value) update) =>
+        NumberOf(_entry.Property(update.Column).CurrentValue) - NumberOf(update.Value) == 1;
 
     // True for a property whose value stays the same when the application repeats a change. The foreign keys of an
     // insert do not, because they can change when the database generates the key of the parent.

@@ -171,6 +171,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         else if (work is not null)
         {
             _attempts.Remember(new(written, [], work, isSave: true));
+            part.AnnouncedTypes = [.. work.Changes.Select(change => change.Type)];
         }
 
         // The relay is woken when the events are committed. A transaction from UseTransaction can be committed by its

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>What the log says about events whose fate the outbox had to decide.</summary>
+/// <summary>The text of the log for events whose fate the outbox had to decide.</summary>
 internal sealed record EventNotice(string Text)
 {
     public static readonly EventNotice Dropped =

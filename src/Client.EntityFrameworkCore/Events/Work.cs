@@ -14,6 +14,7 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
 {
     private readonly int _statements = statements;
     private readonly EarlierWrites _writes = part?.Writes ?? EarlierWrites.None;
+    private readonly HashSet<IEntityType> _announcedTypes = part?.AnnouncedTypes ?? [];
     private Dictionary<object, Change>? _byEntity;
     private ILookup<(IEntityType, string?), Change>? _byKey;
 
@@ -24,8 +25,13 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
 
     public ExecutionStrategy? Strategy { get; init; } = ExecutionStrategy.Current;
 
-    /// <summary>What the transaction had written by then, unless a rollback has undone it.</summary>
+    /// <summary>The writes of the transaction by then, unless a rollback has undone them.</summary>
     public EarlierWrites Writes => part is { IsUndone: true } ? EarlierWrites.None : _writes;
+
+    /// <summary>True if no earlier write of the transaction is likely to be what an event of these changes describes.
+    /// That holds in a loop, where the last save had changes of the same type and brought its own events.</summary>
+    public bool StandsAlone => Writes == EarlierWrites.None || (Writes == EarlierWrites.Announced
+        && (_announcedTypes.Count == 0 || Changes.Exists(change => _announcedTypes.Contains(change.Type))));
 
     public static bool HasChanges(DbContext db) => EntriesOf(db).Any();
 
@@ -94,7 +100,7 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
     private static IEnumerable<EntityEntry> EntriesOf(DbContext db) => db.ChangeTracker.Entries()
         .Where(entry => entry is { State: not EntityState.Unchanged, Entity: not KafkaOutboxRow });
 
-    /// <summary>What has become of the work by the time of a later save.</summary>
+    /// <summary>The difference between the work of a failed attempt and that of a later save.</summary>
     /// <param name="Remaining">The number of earlier changes that the save writes.</param>
     /// <param name="GivenUp">The other earlier changes.</param>
     internal sealed record Difference(int Remaining, List<Change> GivenUp)

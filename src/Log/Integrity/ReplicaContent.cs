@@ -1,6 +1,6 @@
 namespace KRaftSharp.Log.Integrity;
 
-/// <summary>What a <c>ReplicaCursor</c> finds at an offset of a replica during a repair.</summary>
+/// <summary>The content that a <c>ReplicaCursor</c> finds at an offset of a replica during a repair.</summary>
 internal enum ReplicaContent
 {
     /// <summary>An intact batch, perhaps after a gap.</summary>

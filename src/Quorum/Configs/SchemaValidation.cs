@@ -15,8 +15,8 @@ public enum ValidationMode
 /// <param name="AllowsPlainJson">True if JSON without a schema id is checked, rather than refused.</param>
 public sealed record ValidatedSide(bool IsKey, string Strategy, bool AllowsPlainJson);
 
-/// <summary>What the configs of a topic demand of its records. Redpanda's names win over Confluent's, as they do in
-/// Redpanda.</summary>
+/// <summary>The checks that the configs of a topic demand for its records. Redpanda's names win over Confluent's, as
+/// they do in Redpanda.</summary>
 /// <param name="Context">The registry's context that has the subjects, or null for the default one.</param>
 /// <param name="Sides">At least one.</param>
 public sealed record SchemaValidation(ValidationMode Mode, string? Context, IReadOnlyList<ValidatedSide> Sides)

@@ -4,7 +4,7 @@ using KRaftSharp.Log.Storage;
 
 namespace KRaftSharp.Tiering.Ownership;
 
-/// <summary>What a broker last knew about the owner of its store. <c>StoreTenure</c> explains the tokens, and
+/// <summary>A broker's last knowledge of the owner of its store. <c>StoreTenure</c> explains the tokens, and
 /// <c>CatalogProgress</c> the progress.</summary>
 /// <param name="IsRefused">True if it has found another cluster's token, and none of its own since.</param>
 /// <param name="Tokens">The last token of its cluster, and the token that it was about to write.</param>

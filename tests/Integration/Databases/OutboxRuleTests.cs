@@ -22,16 +22,19 @@ public sealed class OutboxRuleTests() : Shop(null)
         ("event x; item a; query fails; event x; item b; save", "x x"),
         ("event x; fail; event y; save", "x y, warned"),
         ("sell a; event x; fail; sell b; event x; save", "x x, warned"),
+        ("sell a; raise 10; event x; fail; raise 10; event x; save", "x x, warned"),
         ("begin; savepoint; item a; event x; savepoint; update; undo; save; commit", "x"),
         ("begin; item a; event x; fail; commit; save", "x"),
 
         // The work is done again.
         ("item a; event x; fail; event x; fail; event x; save", "x, warned"),
+        ("sell a; raise 1; event x; fail; raise 1; event x; fail; raise 1; event x; save", "x, warned"),
         ("begin; update; item a; event x; fail; roll back; begin; update; event x; save; commit", "x, warned"),
         ("sell a; event x; conflict; sell a; event y; conflict; sell a; event z; save", "z, warned"),
 
         // The work is gone.
         ("item a; event x; fail; detach a; item b; event y; save", "y, warned"),
+        ("begin; item a; event x; save; item b; event y; fail; detach b; save; commit", "x, warned"),
         ("begin; update; event x; roll back; item a; save", "warned"),
         ("begin; event x; savepoint; item a; save; undo; commit", ""),
         ("item a; event x; fail; clear; item b; save", ""),
@@ -41,6 +44,8 @@ public sealed class OutboxRuleTests() : Shop(null)
         ("sell a; item b; event x; fail; detach b; save", "x, warned"),
         ("item a; save; event x; item b; fail; detach b; save", "x, warned"),
         ("item a; item b; event x; fail; detach b; save", "refused"),
+        ("begin; sell a; event x; save; item b; event y; fail; detach b; save; commit", "refused"),
+        ("begin; update; event x; roll back; save", "refused"),
         ("sell a; item b; event x; conflict; save", "refused"),
         ("begin; update; item a; event x; roll back; save", "refused"),
         ("item a; event x; fail; event y; save", "refused"),
@@ -138,6 +143,7 @@ public sealed class OutboxRuleTests() : Shop(null)
                 ["item", var name] => db.AddAsync(items[name]).AsTask(),
                 ["event", var text] => Do(() => scope.GetRequiredService<IOutbox<string, string>>().Add("k", text)),
                 ["sell", var buyer] => Do(() => product.Buyer = buyer),
+                ["raise", var amount] => Do(() => product.Version += int.Parse(amount)),
                 ["detach", var name] => Do(() => db.Entry(items[name]).State = EntityState.Detached),
                 ["clear"] => Do(db.ChangeTracker.Clear),
                 ["accept"] => Do(db.ChangeTracker.AcceptAllChanges),

@@ -17,8 +17,7 @@ namespace KRaftSharp.Backup.Creating;
 /// <param name="takesOver">True if the user has said that this cluster is the rightful one.</param>
 internal sealed class BackupOwner(BackupPoint? previous, string[] brokers, bool takesOver)
 {
-    private bool HasOtherBrokers =>
-        previous?.Brokers is [_, ..] before && brokers.Length > 0 && !before.Intersect(brokers).Any();
+    private bool HasOtherBrokers => previous?.IsFromOtherBrokers(brokers) == true;
 
     // True if these are the brokers from before the last change of addresses. If a clone has managed to add a point,
     // the original must still be able to continue its backup.
@@ -50,19 +49,19 @@ internal sealed class BackupOwner(BackupPoint? previous, string[] brokers, bool 
         }
     }
 
-    /// <summary>Checks the plans before the copy. They show from the logs' ends and leader epochs whether the cluster
-    /// still has the saved records, so most clones are refused before they have copied anything.</summary>
+    /// <summary>Refuses a cluster that lacks saved records of a topic, if it also has other addresses.</summary>
     /// <exception cref="BackupException">The backup has records of another cluster with this id.</exception>
-    public void Check(List<PartitionPlan> plans, string store) => Check(
-        plans.ToLookup(plan => plan.Topic.Name, plan => (plan.Partition.Partition, plan.Previous?.Series)), store);
-
-    /// <summary>Checks the new point after the copy. By then, the copy has also compared the last saved batches with
-    /// the cluster's, which can reveal a clone that the plans did not.</summary>
-    /// <exception cref="BackupException">The backup has records of another cluster with this id.</exception>
-    public void Check(BackupPoint point, string store) => Check(
-        point.Topics.SelectMany(topic => topic.Partitions.Select((one, index) => (topic.Name, index, one.Series)))
-            .ToLookup(one => one.Name, one => (one.index, (int?)one.Series)),
-        store);
+    public void CheckLoss(string topic, string store)
+    {
+        if (HasOtherBrokers && !IsReturn && !takesOver)
+        {
+            throw new BackupException(
+                $"{store} belongs to another cluster with this id: its newest restore point is from the brokers "
+                + $"{string.Join(",", previous!.Brokers!)}, and has records of topic {topic} that this cluster "
+                + "lacks. No restore point was added",
+                "give a clone its own backup. If this cluster replaces that one, add --take-over once");
+        }
+    }
 
     /// <summary>Returns the <see cref="BackupPoint.Change"/> of the new point, and warns if the addresses have just
     /// changed.</summary>
@@ -78,20 +77,5 @@ internal sealed class BackupOwner(BackupPoint? previous, string[] brokers, bool 
                 ? "Two clusters with one id use this backup: stop the job of the clone"
                 : "If that cluster still exists, this one is its clone and needs its own backup"));
         return new BrokerChange(previous.Time, previous.Brokers!, IsReturn || takesOver);
-    }
-
-    private void Check(ILookup<string, (int Partition, int? Series)> logs, string store)
-    {
-        if (HasOtherBrokers && !IsReturn && !takesOver && Array.Find(previous!.Topics, HasOtherLog) is { } other)
-        {
-            throw new BackupException(
-                $"{store} belongs to another cluster with this id: its newest restore point is from the brokers "
-                + $"{string.Join(",", previous.Brokers!)}, and has records of topic {other.Name} that this cluster "
-                + "lacks. No restore point was added",
-                "give a clone its own backup. If this cluster replaces that one, add --take-over once");
-        }
-
-        bool HasOtherLog(SavedTopic topic) => logs[topic.Name].Any(
-            log => topic.Partitions.ElementAtOrDefault(log.Partition) is { } saved && saved.Series != log.Series);
     }
 }

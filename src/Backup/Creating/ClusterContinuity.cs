@@ -69,6 +69,9 @@ internal sealed class ClusterContinuity(BackupPoint previous, string store, bool
         // Apache Kafka does not tell the time of its bootstrap. But its offsets topic outlasts the deletion of all
         // ordinary topics, so a cluster without the saved one is a new cluster.
         _ when previous.OffsetsTopicId is not null => false,
+
+        // A cluster that has neither a topic nor an address in common with the point is another one too.
+        _ when SavedIds.Any() && previous.IsFromOtherBrokers(cluster.Brokers) => false,
         _ => null,
     };
 }

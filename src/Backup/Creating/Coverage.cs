@@ -70,11 +70,21 @@ internal static class Coverage
         HashSet<PointLack> known = [.. previous is null ? [] : PointLack.Of(previous, next: null, previous.Time)];
         lacks.FindAll(lack => lack.IsLoss || !known.Contains(lack))
             .ForEach(lack => warn($"topic {lack.Topic}: {LackText.DetailOf(lack.Lack)}"));
+        VanishedRecords[] vanished = Array.FindAll(point.Vanished ?? [], one => !one.IsAccepted);
+        Array.ForEach(vanished, one => warn($"topic {one.Topic}: {one.Describe()}"));
+        if (vanished.Length > 0)
+        {
+            warn("to get the lost records back, run 'kraftsharp restore URL --topics TOPIC --rename TOPIC=NEW --until "
+                + "TIME' with that time. Afterwards, or to give them up, run 'kraftsharp backup create' once with "
+                + "--accept-loss. Until then, a prune keeps that restore point and all later ones");
+        }
+
         return point.Summary with
         {
             MissingTopics = dropped.Length + unmatched.Count,
             Unmatched = pattern.Unmatched(names).Count,
-            IncompleteTopics = lacks.Where(lack => lack.IsLoss).DistinctBy(lack => lack.Topic).Count(),
+            IncompleteTopics = lacks.Where(lack => lack.IsLoss).Select(lack => lack.Topic)
+                .Union(vanished.Select(one => one.Topic)).Count(),
         };
     }
 

@@ -14,7 +14,8 @@ namespace KRaftSharp.Backup.Creating;
 /// <remarks><see cref="PointRounds"/> can call <see cref="RunAsync"/> several times, each time with later ends. All
 /// these rounds share one index. If a partition's log changes during its copy, the attempt is dropped and the partition
 /// is planned again.</remarks>
-internal sealed class PointCopy(BackupArchive archive, IBackupSource source, PointPlanner planner, string run)
+internal sealed class PointCopy(
+    BackupArchive archive, IBackupSource source, PointPlanner planner, LossWatch losses, string run)
 {
     private const int Readers = 4;
     private const int MaxAttempts = 50;
@@ -189,9 +190,13 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
             }
 
             long from = Before(plan) is [.., var earlier] ? earlier.Pieces.To : plan.From;
-            PartitionCopy copy = new(
-                plan, source, new PieceWriter(writer, Interlocked.Increment(ref _attempts), from), archive.Services);
-            CopyEnd end = await copy.RunAsync(cancellation);
+            PartitionCopy copy = NewCopy(plan, from);
+
+            // A copy from the log start replaces the saved records, so it first asks whether the cluster has lost any.
+            // A log that has lost some must not stay in the saved series.
+            bool hasLost = !plan.Continues
+                && await losses.HasLostAsync(plan, one => NewCopy(one, one.From).RunAsync(cancellation), cancellation);
+            CopyEnd end = hasLost && plan.Previous is not null ? CopyEnd.Truncated : await copy.RunAsync(cancellation);
             if (end == CopyEnd.Complete)
             {
                 return copy;
@@ -203,5 +208,8 @@ internal sealed class PointCopy(BackupArchive archive, IBackupSource source, Poi
         }
 
         return null;
+
+        PartitionCopy NewCopy(PartitionPlan one, long from) => new(
+            one, source, new PieceWriter(writer, Interlocked.Increment(ref _attempts), from), archive.Services);
     }
 }

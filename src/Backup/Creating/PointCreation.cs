@@ -25,6 +25,10 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
     /// <summary>True to continue the backup of a cluster with the same id, which this one replaces.</summary>
     public bool TakesOver { get; init; }
 
+    /// <summary>True to accept the losses of saved records that earlier points have noted. A loss that this run finds
+    /// is never accepted, because the user cannot have seen it yet.</summary>
+    public bool AcceptsLoss { get; init; }
+
     public async Task<PointSummary> RunAsync(TopicPattern topics, CancellationToken cancellation)
     {
         SourceIdentity cluster = await source.IdentifyAsync(cancellation);
@@ -41,8 +45,9 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
         {
             await archive.WriteAsync(
                 BackupKeys.Started(run), Encoding.UTF8.GetBytes(archive.Services.Process + "\n"), cancellation);
-            point = await new PointRounds(archive, source, run, cluster) { TakesOver = TakesOver }
-                .RunAsync(topics, previous, cancellation);
+            PointRounds rounds =
+                new(archive, source, run, cluster) { TakesOver = TakesOver, AcceptsLoss = AcceptsLoss };
+            point = await rounds.RunAsync(topics, points, previous, cancellation);
 
             // The cluster is checked again, because a run waits for brokers that are down, and those can return as a
             // new cluster.

@@ -127,10 +127,11 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
                 ? ForeignLog.CompareEpochs(previous.Epoch, previous.End, end.LeaderEpoch, end.Offset)
                 : EpochVerdict.Kept;
 
-            // A log that starts earlier than in the previous point can be that of a new leader, or of a topic that was
-            // created again. Without topic ids, only the last saved batch could tell which, and a log that was empty
-            // has no such batch. So that log counts as a new one.
-            bool mayBeNew = plan.IsInDoubt && plan.Start < previous.Start && previous.Start == previous.End;
+            // A log that starts earlier than in the previous point can be that of a new leader, of a new disk, or of a
+            // topic that was created again. Only the last saved batch could tell which, and a log that was empty has no
+            // such batch. So that log counts as a new one if it starts at 0, or if the topic has no id.
+            bool mayBeNew = (plan.IsInDoubt || plan.Start == 0) && plan.Start < previous.Start
+                && previous.Start == previous.End;
             return plan.End < previous.End || verdict == EpochVerdict.Lost || mayBeNew ? Truncated(plan) : plan with
             {
                 Start = Math.Max(plan.Start, previous.Start),

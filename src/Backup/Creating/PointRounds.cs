@@ -25,24 +25,32 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
     /// <inheritdoc cref="PointCreation.TakesOver"/>
     public bool TakesOver { get; init; }
 
-    public async Task<BackupPoint> RunAsync(TopicPattern pattern, BackupPoint? previous, CancellationToken cancellation)
+    /// <inheritdoc cref="PointCreation.AcceptsLoss"/>
+    public bool AcceptsLoss { get; init; }
+
+    /// <param name="points">The points of the backup, of which <paramref name="previous"/> is the newest.</param>
+    public async Task<BackupPoint> RunAsync(
+        TopicPattern pattern, PointList points, BackupPoint? previous, CancellationToken cancellation)
     {
+        VanishedRecords[] earlier =
+            previous is null ? [] : await LossHistory.ReadAsync(archive, points, previous, cancellation);
         EarlierFiles files = await EarlierFiles.CheckAsync(archive, previous, BackupKeys.NumberOf(run), cancellation);
-        PointCopy copy = new(archive, source, _planner, run);
+        BackupOwner owner = new(previous, cluster.Brokers, TakesOver);
+        LossWatch losses = new(archive, source, topic => owner.CheckLoss(topic, archive.Name));
+        PointCopy copy = new(archive, source, _planner, losses, run);
         BackupPoint? point = previous;
         for (int round = 1; ; round++)
         {
             // The group offsets are read before the ends of the logs, so that no saved offset lies beyond the saved
             // records.
             SourceState state = await source.ReadStateAsync(pattern, point?.Groups ?? [], cancellation);
+            await (round == 1 ? losses.BeginAsync(previous, points, state.Topics, cancellation) : Task.CompletedTask);
             MirrorWait mirrors = new(source, archive.Services);
             await mirrors.BeforeEndsAsync(state.Topics, cancellation);
             var ends = await _planner.ReadSettledEndsAsync([.. state.Topics.SelectMany(one => one.All)], cancellation);
             long time = Math.Max(archive.Services.Time.WallClockMs(), (point?.Time ?? 0) + 1);
             Dictionary<string, SavedOrigin> origins = await mirrors.AfterEndsAsync(time, cancellation);
             List<PartitionPlan> plans = await _planner.PlanAsync(state.Topics, ends, point, round > 1, cancellation);
-            BackupOwner owner = new(previous, cluster.Brokers, TakesOver);
-            owner.Check(plans, archive.Name);
             await copy.RunAsync(
                 round > 1 ? plans : Coverage.Mend(plans, files, _planner.CopiedAgain, _warn), cancellation);
 
@@ -57,8 +65,9 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
                 }));
             if (isLast)
             {
-                owner.Check(point, archive.Name);
-                long lost = await CountLostAsync(copy, state, pattern, cancellation);
+                point = point with { Vanished = [.. CarriedOver(earlier, point, points), .. losses.Found] };
+                long lost = await CountLostAsync(copy, state, pattern, cancellation)
+                    + losses.Found.SelectMany(one => one.Ranges).Sum(range => range.End - range.First);
                 PointSummary summary = Coverage.CheckTopics(point, pattern, previous, _warn);
                 WarnOfGroups(point, previous);
                 return point with
@@ -82,6 +91,16 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
         join topic in point?.Topics ?? [] on offset.Topic equals topic.Name
         where offset.Offset < topic.Partitions.ElementAtOrDefault(offset.Partition)?.Start
         select $"{one.Id} (offset {offset.Offset} of {offset.Topic}-{offset.Partition})";
+
+    /// <summary>Returns the earlier notes on lost records that the new point keeps. A note stays until a user accepts
+    /// it, even if its topic is deleted, because the user may delete the topic in order to restore it. An accepted note
+    /// ends with the point that has the records, or when the topic is replaced.</summary>
+    private IEnumerable<VanishedRecords> CarriedOver(VanishedRecords[] earlier, BackupPoint point, PointList points) =>
+        from note in earlier
+        let isAccepted = note.IsAccepted || AcceptsLoss
+        where !isAccepted || (note.Point >= points.Numbers[0]
+            && !Array.Exists(point.Topics, topic => topic.Name == note.Topic && topic.Id != note.TopicId))
+        select note with { IsAccepted = isAccepted };
 
     private BackupPoint PointOf(SourceState state, long time, PointCopy copy, SavedTopic[] topics)
     {

@@ -32,6 +32,7 @@ internal static class BackupFiles
                 && All(topic.Origin?.Lacks ?? [], _ => true)
                 && All(topic.Partitions, partition => IsValid(partition, number)))
             && All(point.Absent ?? [], _ => true) && All(point.Brokers ?? [], _ => true)
+            && All(point.Vanished ?? [], one => All(one.Ranges, _ => true))
             && point.Topics.DistinctBy(topic => topic.Name).Count() == point.Topics.Length,
             key, "a topic is not valid");
         ThrowUnless(

@@ -35,6 +35,10 @@ internal sealed record BackupPoint(
     /// <summary>The topics that only earlier points have, unless they are known to be deleted.</summary>
     public PointLack[]? Absent { get; init; }
 
+    /// <summary>The saved records that the cluster has lost, at this point or before it. Null in a point of a release
+    /// before 0.7, so read them through <c>LossHistory</c>.</summary>
+    public VanishedRecords[]? Vanished { get; init; }
+
     /// <summary>The addresses of the brokers. They tell a cluster from its clone, which has the same ids.</summary>
     public string[]? Brokers { get; init; }
 
@@ -46,6 +50,11 @@ internal sealed record BackupPoint(
 
     /// <summary>The last time that a point was made from other brokers than the one before it, or null.</summary>
     public BrokerChange? Change { get; init; }
+
+    /// <summary>True if the addresses of this point and the given ones are both known, and have none in common.
+    /// </summary>
+    public bool IsFromOtherBrokers(string[] brokers) =>
+        Brokers is [_, ..] && brokers.Length > 0 && !Brokers.Intersect(brokers).Any();
 }
 
 /// <summary>A change of the brokers' addresses between two points. It can be the sign of a clone that uses this backup.
@@ -59,7 +68,8 @@ internal sealed record BrokerChange(long Time, string[] Brokers, bool IsFinal);
 /// list</c> need not read whole points.</summary>
 /// <param name="Time">Unix milliseconds. It rises with the number.</param>
 /// <param name="Bytes">The size of the batches that this point has added.</param>
-/// <param name="Lost">The number of offsets that the source had deleted before this point could save them.</param>
+/// <param name="Lost">The number of offsets that the source had deleted before this point could save them, and of
+/// the saved offsets that it has lost since the previous point.</param>
 internal sealed record PointSummary(int Number, long Time, string ClusterId, int Topics, long Bytes, long Lost)
 {
     /// <summary>The number of topics that the point lacks, although <c>--topics</c> asked for them, or the previous

@@ -23,6 +23,10 @@ internal sealed record PointChoice(
     /// <summary>The ways in which the chosen topics can differ from their originals at the time.</summary>
     public IReadOnlyList<PointLack> Lacks { get; private init; } = [];
 
+    /// <summary>The records of the chosen topics that the cluster had lost, and that only earlier points have.
+    /// </summary>
+    public VanishedRecords[] Vanished { get; private init; } = [];
+
     /// <summary>The last change of the cluster's addresses, if the backup still has a point from before it.</summary>
     public BrokerChange? Change { get; private init; }
 
@@ -82,6 +86,9 @@ internal sealed record PointChoice(
             return new(id, at, between, own.Count > 0, all.Except(own).ToHashSet())
             {
                 Lacks = [.. lacks.Where(lack => options.Topics.Matches(lack.Topic))],
+                Vanished = Array.FindAll(
+                    await LossHistory.ReadAsync(archive, points, at, cancellation),
+                    one => options.Topics.Matches(one.Topic)),
                 Change = at.Change?.Time >= oldest ? at.Change : null,
             };
         }

@@ -62,6 +62,7 @@ internal sealed class RestoreFacts(BackupArchive archive, PointChoice choice, Re
             .. (point.Unsaved ?? []).Select(part => PlanItem.LeftOut(
                 PlanKinds.Cluster, "", $"in this restore point, {part}", "Check if your applications need them")),
             .. choice.Lacks.Select(one => LackText.ItemOf(one.Topic, one.Lack)),
+            .. choice.Vanished.Select(one => one.ToItem()),
             .. PlanItem.Unmatched(
                 options.Topics, Array.ConvertAll(point.Topics, topic => topic.Name),
                 options.IsFromTier ? "Check --topics" : "Check --topics and --until"),

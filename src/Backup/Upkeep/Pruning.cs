@@ -17,7 +17,8 @@ internal sealed record PrunedTopic(string Name, long LastTime, bool IsReplaced);
 /// <remarks>
 /// <para>A file cannot be deleted by its age. If point 1 has saved the offsets 0 to 999 and the log still starts at 0,
 /// the newest point needs that file too. So a prune follows the indexes of all points that stay, and removes only the
-/// files that none of them reaches. The newest point that has any topics always stays.</para>
+/// files that none of them reaches. The newest point that has any topics always stays. So does a point with records
+/// that the cluster has lost, until a user accepts that loss.</para>
 /// <para>It first writes a mark that hides the removed points. So after a kill no point is visible that lacks its
 /// files, and the next prune finishes the work. See docs/internals/backup-format.md.</para>
 /// </remarks>
@@ -52,6 +53,9 @@ internal sealed class Pruning
     /// is no such point.</summary>
     public PointSummary? Spared { get; private init; }
 
+    /// <summary>The losses of the cluster because of which points stay that are old enough to be removed.</summary>
+    public VanishedRecords[] Holds { get; private init; } = [];
+
     public int Kept => _points.Numbers.Count(number => number > _lastRemoved);
 
     /// <summary>The size of the data files and indexes to remove.</summary>
@@ -64,8 +68,17 @@ internal sealed class Pruning
         PointList points = await archive.ListPointsAsync(cancellation);
         List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
         PointSummary? last = summaries.FindLast(one => one.Topics > 0) ?? summaries.LastOrDefault();
-        Pruning plan = new(archive, points, [.. summaries.TakeWhile(one => one.Time < beforeMs && one != last)])
+        List<PointSummary> old = [.. summaries.TakeWhile(one => one.Time < beforeMs && one != last)];
+        VanishedRecords[] holds = old.Count == 0 ? [] : Array.FindAll(
+            await LossHistory.ReadAsync(
+                archive, points, await archive.ReadPointAsync(points.Numbers[^1], cancellation), cancellation),
+            one => !one.IsAccepted && one.Point >= points.Numbers[0] && one.Point <= old[^1].Number);
+
+        // A prune can remove only the oldest points, so all points after a held one stay too.
+        old.RemoveAll(one => Array.Exists(holds, hold => hold.Point <= one.Number));
+        Pruning plan = new(archive, points, old)
         {
+            Holds = holds,
             Spared = last?.Time < beforeMs && last != summaries[^1] ? last : null,
         };
         await plan.FindNeededAsync(cancellation);

@@ -103,7 +103,10 @@ public sealed class KafkaNode
                     config, properties.ClusterId,
                     NodeStorage.ReadBootstrap(environment.Storage, _storage.MetadataDirectory)),
                 quorum, environment.Transport, NewStrand(), time, environment.Random.Fork(),
-                environment.Loggers.CreateLogger("kraftsharp.controller"), conditions));
+                environment.Loggers.CreateLogger("kraftsharp.controller"), conditions)
+            {
+                OnLoss = _core.Watching.OnLoss,
+            });
         }
 
         if (config.IsBroker)

@@ -54,6 +54,11 @@ internal sealed class NodeWatch(
     public void CountError(ApiKey api, ErrorCode error) =>
         _errors.AddOrUpdate((api, error), 1, static (_, count) => count + 1);
 
+    /// <summary>Adds the event of an election that can cost records. One lost disk can cause thousands of them, so they
+    /// are kept apart from the other changes.</summary>
+    public void OnLoss(string topic, string what) =>
+        events.Add(NodeEvent.OfTopic(EventKinds.Change, topic, what), isApart: true);
+
     public void OnLoginFailed(ConnectionContext connection, string reason) => events.Add(
         new NodeEvent(EventKinds.Refusal, $"listener {connection.ListenerName}", "refused to authenticate")
         {

@@ -3,6 +3,7 @@ using KRaftSharp.Backup.Format;
 using KRaftSharp.Backup.Upkeep;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
 
 namespace KRaftSharp.Cli.Backups;
 
@@ -25,6 +26,15 @@ internal static class BackupCommand
         BackupSession.TimeOf(point.Time), point.Topics, Cell.Bytes(point.Bytes),
         ((Cell)point.Lost).As(point.Lost > 0 ? Tone.Bad : Tone.Plain),
     ];
+
+    /// <summary>Names the losses that nobody has accepted.</summary>
+    public static void WarnOfLosses(ToolContext context, IEnumerable<VanishedRecords> losses)
+    {
+        foreach (VanishedRecords loss in losses.Where(one => !one.IsAccepted))
+        {
+            context.Warn($"topic {loss.Topic}: {loss.Describe()}");
+        }
+    }
 
     private static Command Verify(ClusterOptions options)
     {
@@ -98,6 +108,14 @@ internal static class BackupCommand
             context.Warn(
                 $"this removes the last restore point of {(topic.IsReplaced ? "an earlier " : "")}topic {topic.Name}, "
                 + $"from {BackupSession.TimeOf(topic.LastTime).Text}");
+        }
+
+        if (plan.Holds.Length > 0)
+        {
+            WarnOfLosses(context, plan.Holds);
+            context.Warn(
+                $"the restore points from {PointTime.TextOf(plan.Holds.Min(one => one.Time))} on stay, until "
+                + "'kraftsharp backup create --accept-loss' accepts that loss");
         }
 
         if (plan.Spared is { } spared)

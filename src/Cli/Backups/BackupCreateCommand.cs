@@ -31,6 +31,11 @@ internal sealed class BackupCreateCommand
         Description = "Continue the backup of a cluster with the same id, which this one replaces",
     };
 
+    private readonly Option<bool> _acceptLoss = new("--accept-loss")
+    {
+        Description = "Accept the loss of saved records that an earlier run has named, so that a prune may remove them",
+    };
+
     private readonly Option<string?> _topics = new("--topics")
     {
         Description = "Only the topics whose whole name matches this regular expression, or a list with commas",
@@ -49,7 +54,7 @@ internal sealed class BackupCreateCommand
         Command command = new("create", "Add a restore point: the new records, and the topics and group offsets of now")
         {
             create._url, create._topics, create._every, create._metrics, create._existing, create._takeOver,
-            create._maxStall,
+            create._acceptLoss, create._maxStall,
         };
         return command.Run(options, create.RunAsync);
     }
@@ -88,7 +93,8 @@ internal sealed class BackupCreateCommand
                         "the restore point was added, but it lacks a part of what you chose",
                         point.Unmatched > 0
                             ? "correct --topics, or give the user DESCRIBE on the missing topics"
-                            : "remove the cause that the warnings name, and add another restore point");
+                            : "remove the cause that the warnings name, or accept a loss as they say, and add another "
+                                + "restore point");
                 }
             }
 
@@ -102,6 +108,7 @@ internal sealed class BackupCreateCommand
                 PointCreation creation = new(session.Archive, source)
                 {
                     TakesOver = context.Value(_takeOver) && !hasAdded,
+                    AcceptsLoss = context.Value(_acceptLoss) && !hasAdded,
                 };
                 return await creation.RunAsync(topics, token);
             }

@@ -45,6 +45,11 @@ internal static class BackupListCommand
         List<PointSummary> summaries = await points.ReadSummariesAsync(archive, cancellation);
         context.Screen.Show(BackupCommand.Table(summaries));
 
+        BackupPoint? newest = null;
+        await PointList.ReadEachAsync(archive, [.. points.Numbers.TakeLast(1)], one => newest = one, cancellation);
+        BackupCommand.WarnOfLosses(
+            context, newest is null ? [] : await LossHistory.ReadAsync(archive, points, newest, cancellation));
+
         // Release 0.2 could add restore points without any topic. They protect nothing, so the metrics skip them.
         MetricsFile.Write(metrics, archive.Name, summaries.FindLast(point => point.Topics > 0));
         return summaries.Count == points.Numbers.Count ? 0 : CommandErrors.Failed;

@@ -63,13 +63,17 @@ internal static class MetricsFile
         text.Metric(TimeMetric, "gauge", "The time of the backup's newest restore point.");
         text.Sample(TimeMetric, (newest?.Time ?? 0) / 1000.0, "backup", backup);
         text.Metric(
-            LostMetric, "gauge", "The offsets that the cluster had deleted before that restore point could save them.");
+            LostMetric, "gauge",
+            "The offsets that the cluster had deleted before that restore point could save them, or has lost since the "
+            + "previous one.");
         text.Sample(LostMetric, newest?.Lost ?? 0, "backup", backup);
         text.Metric(TopicsMetric, "gauge", "The topics of that restore point.");
         text.Sample(TopicsMetric, newest?.Topics ?? 0, "backup", backup);
         text.Metric(MissingMetric, "gauge", "The topics that it lacks, although they were asked for or saved before.");
         text.Sample(MissingMetric, newest?.MissingTopics ?? 0, "backup", backup);
-        text.Metric(IncompleteMetric, "gauge", "Its topics that are behind their original, or may have wrong keys.");
+        text.Metric(
+            IncompleteMetric, "gauge",
+            "Its topics that lack saved records, are behind their original, or may have wrong keys.");
         text.Sample(IncompleteMetric, newest?.IncompleteTopics ?? 0, "backup", backup);
         text.Metric(UnsavedMetric, "gauge", "The other parts that it lacks, such as the offsets of a group.");
         text.Sample(UnsavedMetric, newest?.UnsavedParts ?? 0, "backup", backup);

@@ -61,6 +61,9 @@ public sealed class QuorumController : IQuorumListener
         _time = time;
         _logger = logger;
         _strand = strand;
+        conditions ??= ConditionLog.NewBoard(time, logger);
+        _committed = new CommittedState(options.BootstrapRecords);
+        RecoveryNews news = new(() => _committed.Image, logger, conditions, (topic, what) => OnLoss(topic, what));
         _state = new ControllerState(options, prng)
         {
             KRaftVersion = () => quorum.KRaftVersion,
@@ -68,18 +71,20 @@ public sealed class QuorumController : IQuorumListener
             WallClockMs = time.WallClockMs,
             ExpiryClockMs = time.ExpiryClockMs,
             MonotonicMs = time.MonotonicMs,
-            Recovered = (topic, index, found) => RecoveryLogMessages.Elected(logger, topic, index, found),
+            Recovered = news.Recovered,
+            Emptied = news.Emptied,
         };
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
-        _registrations = new RegistrationTracker(
-            _state, _sessions, logger, conditions ?? ConditionLog.NewBoard(time, logger));
+        _registrations = new RegistrationTracker(_state, _sessions, logger, conditions);
         _upgrade = new KRaftVersionUpgrade(quorum, _strand);
         _decisions = new ControllerDecisions(_state, _sessions);
         _schedule = new ControllerSchedule(options);
         _early = new EarlyFencing(_state, _sessions, transport, time, _strand, () => _isActive, Fence);
-        _committed = new CommittedState(options.BootstrapRecords);
         _timer = time.CreateTimer(_ => _strand.PostAndRun(OnTimer), null, Never, Never);
     }
+
+    /// <summary>Gets a topic and a statement for the node's events, when an election can cost records.</summary>
+    public Action<string, string> OnLoss { get; init; } = static (_, _) => { };
 
     /// <summary>True while this node is the active controller. Any thread.</summary>
     public bool IsActive => _isActive;

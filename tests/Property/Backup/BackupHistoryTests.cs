@@ -66,6 +66,7 @@ public sealed class BackupHistoryTests
 
         // Only the newest point and its data are left: no file can be removed unnoticed.
         world.Create();
+        world.Create(acceptsLoss: true);
         world.Prune(long.MaxValue);
         Assert.Equal(world.Store.Entries.Count, world.Verify().Files);
         CheckRestore(world, random, null);

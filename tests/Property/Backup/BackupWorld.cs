@@ -98,10 +98,11 @@ internal sealed class BackupWorld
     }
 
     /// <param name="killAfter">The number of calls to the store after which the tool is killed.</param>
-    public void Create(int killAfter = int.MaxValue)
+    public void Create(int killAfter = int.MaxValue, bool acceptsLoss = false)
     {
         var ends = Source.Load.Topics.Values.SelectMany(topic => topic.Logs).ToDictionary(log => log, log => log.End);
-        RunUntilKilled(killAfter, () => new PointCreation(Archive, Source).RunAsync(new TopicPattern(null), default));
+        PointCreation creation = new(Archive, Source) { AcceptsLoss = acceptsLoss };
+        RunUntilKilled(killAfter, () => creation.RunAsync(new TopicPattern(null), default));
         if (Numbers() is [.., var newest] && newest != Points.LastOrDefault()?.Point.Number)
         {
             BackupPoint point = Run(() => Archive.ReadPointAsync(newest, default));

@@ -49,6 +49,18 @@ public sealed class ClusterContinuityTests
     }
 
     [Fact]
+    public void Cluster_SharesNeitherATopicNorAnAddress_IsRefused()
+    {
+        Become(topicId: 1, founded: null, offsets: null);
+        _world.Source.Brokers = ["east:9092"];
+        Save();
+        Become(topicId: 2, founded: null, offsets: null);
+        _world.Source.Brokers = ["west:9092"];
+
+        Assert.Contains("same id", Assert.Throws<BackupException>(() => Save()).Message);
+    }
+
+    [Fact]
     public void Cluster_IsReplacedDuringARun_GetsNoPoint()
     {
         Become(topicId: 1, Early, offsets: null);

@@ -32,6 +32,9 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
     /// <summary>False for a cluster that tells neither topic ids nor the ends of epochs, as Kafka 2.1.</summary>
     public bool HasIds { get; set; } = true;
 
+    /// <summary>True if the clients and operators do nothing during a run.</summary>
+    public bool IsQuiet { get; set; }
+
     public string[] Brokers { get; set; } = [];
 
     public long? FoundedMs { get; set; } = 1;
@@ -76,7 +79,7 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
         SourceTopic[] listed = [.. Load.Topics.Where(one => topics.Matches(one.Key)).Select(topic => new SourceTopic(
             topic.Key, HasIds ? topic.Value.Id : Uuid.Zero, topic.Value.Logs.Count, 1,
             ConfigsOf(topic.Value.Logs[0])))];
-        Load.Run(random.Below(3), isDuringRun: true);
+        RunLoad(random.Below(3));
         return Task.FromResult(new SourceState(
             listed, [new("readers", SeenOffsets)], [new(2, "plain", 3, "User:alice", "*", 3, 3)],
             [new(new() { ["user"] = null }, "producer_byte_rate", 1024.5)]));
@@ -96,7 +99,7 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
         Dictionary<TopicPartition, long> offsets = [];
         foreach (TopicPartition partition in partitions)
         {
-            Load.Run(random.Below(3), isDuringRun: true);
+            RunLoad(random.Below(3));
             if (Load.LogOf(partition) is { } log)
             {
                 SeenLogs[partition] = log;
@@ -138,7 +141,7 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
     public Task<FetchedBatches> FetchAsync(
         SourceTopic topic, int partition, long offset, CancellationToken cancellation)
     {
-        Load.Run(random.Below(2), isDuringRun: true);
+        RunLoad(random.Below(2));
         if (Load.Topics.GetValueOrDefault(topic.Name) is not { } known || (HasIds && known.Id != topic.Id))
         {
             return Task.FromResult(new FetchedBatches(ErrorCode.UnknownTopicId));
@@ -168,6 +171,8 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
             ? new(ErrorCode.OffsetOutOfRange)
             : new(ErrorCode.None, new(bytes, log.End, log.Start)));
     }
+
+    private void RunLoad(int steps) => Load.Run(IsQuiet ? 0 : steps, isDuringRun: true);
 
     private byte[] Encode(SourceBatch batch)
     {

@@ -63,6 +63,27 @@ internal sealed class SourceLoad(Prng random, ManualTime time)
         log.Compact(_ => false);
     }
 
+    /// <summary>Takes some or all batches from a few logs, as new disks, old snapshots and unclean elections do.
+    /// </summary>
+    public void LoseDisks()
+    {
+        foreach (List<SourceLog> logs in Topics.Values.Select(topic => topic.Logs))
+        {
+            int index = random.Below(2 * logs.Count);
+            if (logs.ElementAtOrDefault(index) is not { } log)
+            {
+                continue;
+            }
+
+            // A snapshot of the controllers' disks repeats a leader epoch. A backup can then compare only the last
+            // saved batch, which the cleaner must not have removed.
+            int kept = random.Below(2) * random.Below(log.History.Count + 1);
+            bool repeatsEpoch = !log.IsCompacted && random.Below(3) == 0;
+            logs[index] = log.Shortened(kept, log.Epoch + (repeatsEpoch ? 0 : 1));
+            _writtenAt[logs[index]] = new(_writtenAt.GetValueOrDefault(log) ?? []);
+        }
+    }
+
     public void DeliverMarkersOfOldProducers()
     {
         while (_current[^1] is { IsCommit: not null, IsComplete: false } decided)

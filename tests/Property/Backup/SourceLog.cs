@@ -97,6 +97,19 @@ internal sealed class SourceLog(bool isCompacted)
             ? null
             : new(false) { History = History[..^batches], Live = Live[..^batches], Start = Start, Epoch = Epoch + 1 };
 
+    /// <summary>Returns the log of a disk that has only the first batches, or none.</summary>
+    public SourceLog Shortened(int batches, int epoch)
+    {
+        long end = batches > 0 ? History[batches - 1].NextOffset : 0;
+        return new(isCompacted)
+        {
+            History = History[..batches],
+            Live = Live.FindAll(batch => batch.BaseOffset < end),
+            Start = Math.Min(Start, end),
+            Epoch = epoch,
+        };
+    }
+
     /// <summary>Removes replaced and aborted records, and the tombstones and markers from before a time.</summary>
     /// <param name="isOld">Tells if a batch was written before <c>delete.retention.ms</c>.</param>
     public void Compact(Func<SourceBatch, bool> isOld)

@@ -20,13 +20,19 @@ internal sealed class ControllerBench
         ControllerOptions options = new() { NodeId = 1, ClusterId = ClusterId, MaxIdleIntervalMs = 0 };
         Controller = new QuorumController(
             configure?.Invoke(options) ?? options, Quorum, Transport, Strand, Time, new Prng(seed),
-            NullLogger.Instance);
+            NullLogger.Instance)
+        {
+            OnLoss = (topic, what) => Losses.Add($"{topic}: {what}"),
+        };
         Loader = new MetadataLoader(
             new MetadataLoaderOptions(), Quorum, new Strand(), Time, NullLogger.Instance);
         Quorum.Register(Loader);
         Controller.Start();
         Loader.Subscribe(Recorder);
     }
+
+    /// <summary>The events of elections that can cost records.</summary>
+    public List<string> Losses { get; } = [];
 
     public FakeQuorum Quorum { get; } = new(1);
 

@@ -27,6 +27,7 @@ internal static class OffBoard
             "TransactionLogMessages.MarkerFenced", "RecoveryLogMessages.Lossy", "RaftLogMessages.DamageAtStart",
             "RaftLogMessages.DamageFound", "BalanceLogMessages.Found", "HostingLogMessages.QuitIgnored",
             "HostingLogMessages.NotificationFailed", "RegistryLogMessages.Skipped", "ChannelSetup.LogSlow",
+            "RecoveryLogMessages.Emptied",
         ],
         ["It comments on the configuration, and no work fails"] =
         [

@@ -199,9 +199,17 @@ internal sealed class PartitionChangeBuilder(
     {
         if (_replicas is [var only])
         {
-            return mayLead(only)
-                ? (only, LeaderChoice.Recovered)
-                : (PartitionRegistration.NoLeader, LeaderChoice.Clean);
+            if (!mayLead(only))
+            {
+                return (PartitionRegistration.NoLeader, LeaderChoice.Clean);
+            }
+
+            if (HasLostAllMembers())
+            {
+                context.Emptied(partitionId, only);
+            }
+
+            return (only, LeaderChoice.Recovered);
         }
 
         // This is Kafka's rule. If some brokers cannot report their logs, the last leader is the best guess.
@@ -222,9 +230,23 @@ internal sealed class PartitionChangeBuilder(
             return (PartitionRegistration.NoLeader, LeaderChoice.Clean);
         }
 
-        context.Recovered(partitionId, found);
+        if (HasLostAllMembers() && found.Logs.Exists(log => log.BrokerId == found.Best && log.EndOffset == 0))
+        {
+            context.Emptied(partitionId, found.Best);
+        }
+        else
+        {
+            context.Recovered(partitionId, found);
+        }
+
         return (found.Best, found.IsComplete ? LeaderChoice.Recovered : LeaderChoice.Lossy);
     }
+
+    /// <summary>True if each replica that was last in sync has been replaced by an empty one. A crash moves a replica
+    /// from the ISR or the ELR to the last known ELR, and only a replacement removes it from there. Without ELR, the
+    /// controller does not keep that list.</summary>
+    private bool HasLostAllMembers() => context.HasElr
+        && partition.Isr.Concat(partition.Elr).Concat(partition.LastKnownElr).All(member => member == Replaced);
 
     private bool IsValidLeader(int replica) =>
         (_isr.Contains(replica) || (_isr.Count == 0 && _elr.Contains(replica))) && mayLead(replica);

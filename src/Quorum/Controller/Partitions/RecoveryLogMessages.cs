@@ -22,6 +22,10 @@ internal static partial class RecoveryLogMessages
         }
     }
 
+    [LoggerMessage(2452, LogLevel.Warning, "{Topic}-{Partition}: node {Leader} is elected with an empty log, because "
+        + "all replicas that were in sync have lost their disks. Any records of the partition are lost.")]
+    public static partial void Emptied(ILogger logger, string topic, int partition, int leader);
+
     [LoggerMessage(2450, LogLevel.Information,
         "{Topic}-{Partition}: no replica was in sync. Node {Leader} has the best log and is elected: {Logs}.")]
     private static partial void Recovered(ILogger logger, string topic, int partition, int leader, string logs);

@@ -36,6 +36,9 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>Called with topic and partition when a leader is chosen from reported logs.</summary>
     public Action<string, int, RecoveryCase> Recovered { get; init; } = static (_, _, _) => { };
 
+    /// <summary>Called with topic, partition and leader when a partition begins again with an empty log.</summary>
+    public Action<TopicImage, int, int> Emptied { get; init; } = static (_, _, _) => { };
+
     /// <summary>False in a dry run, in which an election must not wait for the brokers' reports.</summary>
     public bool ReceivesReports { get; init; } = true;
 
@@ -60,6 +63,7 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     {
         Reports = Reports,
         Recovered = (index, found) => Recovered(topic.Name, index, found),
+        Emptied = (index, leader) => Emptied(topic, index, leader),
     };
 
     /// <summary>Returns a topic's min.insync.replicas in an image, capped at its number of replicas.</summary>

@@ -33,6 +33,26 @@ public sealed class UncleanRecoveryTests
         Assert.Equal([1], Partition.Isr);
     }
 
+    [Theory]
+    [InlineData(true, true, 0, true)]
+    [InlineData(true, true, 50, false)]
+    [InlineData(true, false, 0, false)] // a replica that was in sync shows that there were no records
+    [InlineData(false, false, 0, false)]
+    public void EmptyLog_IsElected_IsALossOnlyIfAllMembersHaveNewDisks(
+        bool isFirstNew, bool isSecondNew, long otherEnd, bool isLoss)
+    {
+        AllFailAndTwoReturn();
+        Start(1, isFirstNew);
+        Start(2, isSecondNew);
+
+        Report(0, otherEnd);
+        Report(1, end: 0);
+        Report(2, end: 0);
+
+        Assert.True(Partition.HasLeader);
+        Assert.Equal(isLoss ? 1 : 0, _bench.Losses.Count(text => text.Contains("partition 0 begins again empty")));
+    }
+
     [Fact]
     public void OneReplicaIsAbsent_ThePartitionWaitsAndSaysForWhom()
     {

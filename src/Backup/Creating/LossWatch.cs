@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Backup.Archive;
+using KRaftSharp.Backup.Format;
+using KRaftSharp.Client;
+using KRaftSharp.Operations.ForeignLogs;
+using KRaftSharp.Protocol;
+
+namespace KRaftSharp.Backup.Creating;
+
+/// <summary>Finds the saved records that the cluster has lost, during one run of <c>backup create</c>. Thread-safe.
+/// </summary>
+/// <remarks>
+/// <para>A point that continues a saved log keeps its records. But a point that copies a log from its start has only
+/// what the cluster has now, and after a lost disk or an unclean election that is less. So before each such copy, this
+/// class asks whether the cluster still has the last saved batch. If it has not, the point gets a
+/// <see cref="VanishedRecords"/> note.</para>
+/// <para>Deliberate removals never fail that test. Retention and DeleteRecords raise the log start, compaction keeps
+/// offsets and leader epochs, and a topic that is created again has another id. See docs/internals/backup-format.md.
+/// </para>
+/// </remarks>
+/// <param name="onLoss">Gets the topic of each loss that is found. It can throw to end the run.</param>
+internal sealed class LossWatch(BackupArchive archive, IBackupSource source, Action<string> onLoss)
+{
+    // For each topic of the cluster, the last point that has saved it.
+    private readonly Dictionary<string, (PointSummary Point, SavedTopic Topic)> _saved = [];
+    private readonly ConcurrentDictionary<TopicPartition, VanishedRange> _found = [];
+
+    /// <summary>The notes on the losses that this run has found.</summary>
+    public VanishedRecords[] Found =>
+    [
+        .. from topic in _found.GroupBy(one => one.Key.Topic, one => one.Value)
+               .OrderBy(one => one.Key, StringComparer.Ordinal)
+           let saved = _saved[topic.Key]
+           select new VanishedRecords(
+               topic.Key, saved.Topic.Id, saved.Point.Number, saved.Point.Time,
+               [.. topic.OrderBy(range => range.Partition)]),
+    ];
+
+    /// <summary>Looks up what the backup has saved of the cluster's topics. Call it once, before any check.</summary>
+    public async Task BeginAsync(
+        BackupPoint? previous, PointList points, IReadOnlyList<SourceTopic> topics, CancellationToken cancellation)
+    {
+        if (previous is null)
+        {
+            return;
+        }
+
+        Dictionary<string, SourceTopic> current = topics.ToDictionary(topic => topic.Name);
+        Add(previous, previous.Topics);
+
+        // A run with other --topics can have left a topic out. The last point that has it is then an older one.
+        foreach (var absent in (previous.Absent ?? []).Where(one => current.ContainsKey(one.Topic))
+            .GroupBy(one => one.Lack.TimeMs, one => one.Topic))
+        {
+            if (await points.FindAsync(archive, absent.Key, cancellation) is { } last && last.Time == absent.Key)
+            {
+                await PointList.ReadEachAsync(
+                    archive, [last.Number], point => Add(point, point.Topics.IntersectBy(absent, one => one.Name)),
+                    cancellation);
+            }
+        }
+
+        void Add(BackupPoint point, IEnumerable<SavedTopic> saved)
+        {
+            foreach (SavedTopic topic in saved)
+            {
+                if (current.GetValueOrDefault(topic.Name) is not { } now || ForeignLog.IsOtherTopic(
+                    Uuid.TryParse(topic.Id, out Uuid id) ? id : Uuid.Zero, now.Id))
+                {
+                    continue;
+                }
+
+                // A topic has fewer partitions than before if the controllers have returned to an old disk snapshot.
+                _saved[topic.Name] = (point.Summary, topic);
+                foreach ((int index, SavedPartition gone) in topic.Partitions.Index().Skip(now.Partitions)
+                    .Where(one => one.Item.Start < one.Item.End))
+                {
+                    Note(new(topic.Name, index), gone.Start, gone.End);
+                }
+            }
+        }
+    }
+
+    /// <summary>Returns true if the log of a plan has lost saved records, and notes them.</summary>
+    /// <param name="read">Runs a copy that saves nothing.</param>
+    public async Task<bool> HasLostAsync(
+        PartitionPlan plan, Func<PartitionPlan, Task<CopyEnd>> read, CancellationToken cancellation)
+    {
+        TopicPartition partition = plan.Partition;
+        if (_saved.GetValueOrDefault(partition.Topic).Topic?.Partitions.ElementAtOrDefault(partition.Partition)
+            is not { } saved || Math.Max(saved.Start, plan.Start) >= saved.End)
+        {
+            return false;
+        }
+
+        // The first sign of a loss is that the log, or the leader epoch of the last saved batch, ends too early.
+        long keptEnd = plan.End;
+        Dictionary<TopicPartition, int> asked = new() { [partition] = saved.Epoch };
+        if (saved.Epoch >= 0
+            && (await source.ReadEpochEndsAsync(asked, cancellation)).TryGetValue(partition, out var end)
+            && ForeignLog.CompareEpochs(saved.Epoch, saved.End, end.LeaderEpoch, end.Offset) == EpochVerdict.Lost)
+        {
+            keptEnd = Math.Min(keptEnd, end.Offset);
+        }
+
+        // A cluster that has returned to a snapshot of all its disks uses its leader epochs again. Once its log has
+        // grown past the saved end, only the batches around that end show the loss.
+        PartitionPlan lastBatch = new(
+            plan.Topic, partition, plan.Start, saved.End, Math.Min(plan.TailEnd, saved.End + 1))
+        {
+            Previous = saved,
+            IsInDoubt = true,
+        };
+        if (keptEnd >= saved.End && await read(lastBatch) != CopyEnd.Truncated)
+        {
+            return false;
+        }
+
+        Note(partition, Math.Clamp(keptEnd, Math.Max(saved.Start, plan.Start), saved.End - 1), saved.End);
+        return true;
+    }
+
+    private void Note(TopicPartition partition, long first, long end)
+    {
+        onLoss(partition.Topic);
+        _found[partition] = new(partition.Partition, first, end);
+    }
+}

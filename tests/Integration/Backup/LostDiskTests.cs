@@ -1,0 +1,51 @@
+using KRaftSharp.Tests.Integration.Hosting;
+using KRaftSharp.Tests.Integration.Tool;
+
+namespace KRaftSharp.Tests.Integration.Backup;
+
+[Trait("Category", "Slow")]
+public sealed class LostDiskTests
+{
+    [Fact]
+    public async Task OnlyReplica_GetsANewDisk_IsNamedByTheHealthAndByEachBackupCommand()
+    {
+        await using FileCluster cluster = new(1);
+        (FileNode node, string backup) = (cluster.Nodes[0], $"{cluster.Folder}/backup");
+        node.Edit($"metadata.log.dir={node.Folder}/metadata");
+        await cluster.FoundAsync();
+        await cluster.UntilAsync("topics create orders --partitions 1");
+        Assert.Equal(0, (await cluster.RunAsync("produce orders", "1\n2\n3\n")).Code);
+        await cluster.UntilAsync($"backup create {backup}");
+
+        await cluster.KillAsync();
+        Directory.Delete($"{node.Folder}/data", recursive: true);
+        ToolRun format = await ToolCluster.RunLineAsync(
+            $"storage format --config {node.ConfigFile} --cluster-id files --ignore-formatted --no-initial-controllers",
+            "", "");
+        Assert.True(format.Code == 0, format.Error);
+        await cluster.StartAsync();
+        await cluster.UntilAsync("cluster health", run => run.Output.Contains("replicas-lost"));
+        await cluster.UntilAsync("events", run => run.Output.Contains("partition 0 begins again empty"));
+        Assert.Equal(0, (await cluster.RunAsync("produce orders", "a\nb\nc\nd\n")).Code);
+
+        await ExpectAsync(1, $"backup create {backup} --metrics-file {cluster.Folder}/metrics");
+        Assert.Matches(
+            "(?s)lost_offsets\\S* 3\n.*incomplete_topics\\S* 1\n",
+            await File.ReadAllTextAsync($"{cluster.Folder}/metrics"));
+        await ExpectAsync(0, $"backup list {backup}");
+        await ExpectAsync(0, $"backup prune {backup} --older-than 0s --execute");
+        string refusal = await ExpectAsync(1, $"restore {backup} --rename orders=old --execute");
+        string time = refusal.Split("--until ")[1].Split(',')[0];
+        await cluster.UntilAsync($"restore {backup} --rename orders=old --until {time} --execute");
+        await cluster.UntilAsync(
+            "consume old --from-beginning --until-end", run => run.Output.ReplaceLineEndings("") == "123");
+        Assert.Equal(0, (await cluster.RunAsync($"backup create {backup} --accept-loss")).Code);
+
+        async Task<string> ExpectAsync(int code, string line)
+        {
+            ToolRun run = await cluster.RunAsync(line);
+            Assert.True(run.Code == code && run.Error.Contains("the offsets 0 to 2 of partition 0"), run.Error);
+            return run.Error;
+        }
+    }
+}

@@ -166,7 +166,7 @@ groups:
         expr: max_over_time(kraftsharp_backup_newest_point_lost_offsets[6h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Records were deleted before the backup {{ $labels.backup }} could save them. Add restore points more often, or raise the retention."
+          summary: "Records were deleted before the backup {{ $labels.backup }} could save them, or the cluster has lost saved ones. The output of kraftsharp backup create names them."
       - alert: KafkaBackupLacksTopics
         expr: >-
           max_over_time(kraftsharp_backup_newest_point_missing_topics[6h]) > 0

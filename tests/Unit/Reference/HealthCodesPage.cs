@@ -30,6 +30,7 @@ internal static class HealthCodesPage
         ("disk-hanging", "[A disk that hangs](disks.md#a-disk-that-hangs)"),
         ("damaged-logs", "[Corrupt segments](disks.md#corrupt-segments)"),
         ("scan-incomplete", "[Scrubbing](disks.md#scrubbing)"),
+        ("replicas-lost", "[Restore lost records](../recover/backup.md#restore-lost-records)"),
         ("records-cut", "[Records that a replica truncates](disks.md#records-that-a-replica-truncates)"),
         ("restore-unfinished", "[Backup and restore](../recover/backup.md)"),
         ("mirror-.*", "[Mirror](../recover/mirror.md)"),

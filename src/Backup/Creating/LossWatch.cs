@@ -25,17 +25,6 @@ internal sealed class LossWatch(BackupArchive archive, IBackupSource source, Act
     private readonly Dictionary<string, (PointSummary Point, SavedTopic Topic)> _saved = [];
     private readonly ConcurrentDictionary<TopicPartition, VanishedRange> _found = [];
 
-    /// <summary>The notes on the losses that this run has found.</summary>
-    public VanishedRecords[] Found =>
-    [
-        .. from topic in _found.GroupBy(one => one.Key.Topic, one => one.Value)
-               .OrderBy(one => one.Key, StringComparer.Ordinal)
-           let saved = _saved[topic.Key]
-           select new VanishedRecords(
-               topic.Key, saved.Topic.Id, saved.Point.Number, saved.Point.Time,
-               [.. topic.OrderBy(range => range.Partition)]),
-    ];
-
     /// <summary>Looks up what the backup has saved of the cluster's topics. Call it once, before any check.</summary>
     public async Task BeginAsync(
         BackupPoint? previous, PointList points, IReadOnlyList<SourceTopic> topics, CancellationToken cancellation)
@@ -118,6 +107,25 @@ internal sealed class LossWatch(BackupArchive archive, IBackupSource source, Act
 
         Note(partition, Math.Clamp(keptEnd, Math.Max(saved.Start, plan.Start), saved.End - 1), saved.End);
         return true;
+    }
+
+    /// <summary>Returns the notes on the losses that this run has found.</summary>
+    public async Task<VanishedRecords[]> FinishAsync(CancellationToken cancellation)
+    {
+        // Requests for offsets name a topic without its id. If a user has created the topic again during the run, they
+        // have described the new one. So a loss counts only if the saved topic still exists.
+        HashSet<string> ids =
+            [Uuid.Zero.ToString(), .. _found.IsEmpty ? [] : (await source.IdentifyAsync(cancellation)).TopicIds];
+        return
+        [
+            .. from topic in _found.GroupBy(one => one.Key.Topic, one => one.Value)
+                   .OrderBy(one => one.Key, StringComparer.Ordinal)
+               let saved = _saved[topic.Key]
+               where ids.Contains(saved.Topic.Id)
+               select new VanishedRecords(
+                   topic.Key, saved.Topic.Id, saved.Point.Number, saved.Point.Time,
+                   [.. topic.OrderBy(range => range.Partition)]),
+        ];
     }
 
     private void Note(TopicPartition partition, long first, long end)

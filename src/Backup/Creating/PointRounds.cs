@@ -65,9 +65,10 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
                 }));
             if (isLast)
             {
-                point = point with { Vanished = [.. CarriedOver(earlier, point, points), .. losses.Found] };
+                VanishedRecords[] found = await losses.FinishAsync(cancellation);
+                point = point with { Vanished = [.. CarriedOver(earlier, point, points), .. found] };
                 long lost = await CountLostAsync(copy, state, pattern, cancellation)
-                    + losses.Found.SelectMany(one => one.Ranges).Sum(range => range.End - range.First);
+                    + found.SelectMany(one => one.Ranges).Sum(range => range.End - range.First);
                 PointSummary summary = Coverage.CheckTopics(point, pattern, previous, _warn);
                 WarnOfGroups(point, previous);
                 return point with

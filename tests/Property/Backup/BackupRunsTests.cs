@@ -172,7 +172,7 @@ public sealed class BackupRunsTests
         Refuse(world, ObjectStoreError.Locked, (kind, key) =>
             kind is StoreCall.Delete or StoreCall.Write && world.Store[key] is not null && !old.Contains(key));
         world.Create();
-        world.Create();
+        world.Create(acceptsLoss: true);
         world.Store[BackupKeys.Batches(BackupKeys.Run(4, 0), 0)] = [1];
 
         Assert.Throws<ObjectStoreException>(() => world.Prune(long.MaxValue));

@@ -116,6 +116,14 @@ public sealed class LostRecordsTests
     }
 
     [Fact]
+    public void Topic_IsCreatedAgainDuringARun_IsNoLoss()
+    {
+        _world.Source.AfterState = () => Topics["orders"] = new(new(3, 3), [new(false), new(false)]);
+
+        Assert.Equal(0, Save().IncompleteTopics);
+    }
+
+    [Fact]
     public void Points_OfAReleaseWithoutNotes_ShowTheLossToo()
     {
         Lose("orders", kept: 0, epoch: 1);

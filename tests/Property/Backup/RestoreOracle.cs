@@ -82,7 +82,9 @@ internal sealed class RestoreOracle(SourceLoad load, SeenPoint point, SeenPoint?
         {
             Require(log.End >= saved.End && all.Intersect(found).SequenceEqual(found), SameRecords);
             Require(found.All(one => one.Offset < saved.End || one.Timestamp <= until), SameRecords);
-            IEnumerable<SourceRecord> live = source.Live.SelectMany(batch => batch.Records);
+
+            // Without topic ids, the log of a topic that was created again continues a saved log that was empty.
+            IEnumerable<SourceRecord> live = (later ?? source).Live.SelectMany(batch => batch.Records);
             bool isCut = later is not null && until > point.Point.Time && log.End < next![partition]!.End;
             Require(
                 !isCut || target.Gaps.Any(gap => gap.Name == partition.Topic)

@@ -43,6 +43,8 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
 
     public Action? AfterIdentify { get; set; }
 
+    public Action? AfterState { get; set; }
+
     /// <summary>The topics that a mirror writes.</summary>
     public Dictionary<string, CopyOriginData> Origins { get; } = [];
 
@@ -80,6 +82,7 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
             topic.Key, HasIds ? topic.Value.Id : Uuid.Zero, topic.Value.Logs.Count, 1,
             ConfigsOf(topic.Value.Logs[0])))];
         RunLoad(random.Below(3));
+        AfterState?.Invoke();
         return Task.FromResult(new SourceState(
             listed, [new("readers", SeenOffsets)], [new(2, "plain", 3, "User:alice", "*", 3, 3)],
             [new(new() { ["user"] = null }, "producer_byte_rate", 1024.5)]));

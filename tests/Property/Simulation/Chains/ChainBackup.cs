@@ -105,8 +105,11 @@ internal sealed class ChainBackup
     {
         await using ClusterLink link = _site.Connect(_client, Archive.Services);
         IBackupSource source = new ClusterSource(link);
-        await new PointCreation(Archive, cloneEnds is null ? source : new CloneSource(source, cloneEnds))
-            .RunAsync(topics, default);
+        PointSummary added = await new PointCreation(
+            Archive, cloneEnds is null ? source : new CloneSource(source, cloneEnds)).RunAsync(topics, default);
+        Assert.True(
+            (await Archive.ReadPointAsync(added.Number, default)).Vanished is [],
+            "retention, compaction and mirrors never look like a loss of saved records");
     }
 
     private void LoseFile()

@@ -90,7 +90,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
     {
         (List<UnsavedEvent> left, List<UnsavedEvent> added) = ([.. events], all.FindAll(Precedes));
         bool hasNewEvents = added.Count > 0;
-        Work.Difference difference = work.CompareTo(now, _reloaded);
+        Work.Difference difference = work.CompareTo(now, _reloaded, events.Count);
 
         // An equal event alone does not prove a repetition. A second deposit of the same amount has an equal event too,
         // but it also brings a further change.
@@ -171,7 +171,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         }
 
         bool isRepeated = events is [] || all.Contains(events[0]) || IsRetriedWithoutAnEvent
-            || work.AreInsertsIn(now, withSameValues: !IsRunAgain);
+            || work.AreObjectsIn(now, IsRunAgain);
         return isRepeated && all.Count < events.Count ? throw WouldBeLost() : isRepeated;
     }
 
@@ -204,7 +204,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         // else to write, it may mean this very event, such as one that a catch block has added before the rollback.
         if (one.IsUndone && difference.Remaining == 0)
         {
-            bool isAskedFor = !isSave && work.Changes is [] && now is { Part: null, Changes: [] } && !hasNewEvents;
+            bool isAskedFor = work.Changes is [] && now is { Part: null, Changes: [] } && !hasNewEvents;
             return isAskedFor ? Fate.Unclear : Fate.Dropped;
         }
 
@@ -235,19 +235,20 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             return Fate.Doubtful;
         }
 
-        // All work of the event is gone, so it is dropped. But if the application has made a similar change or run a
-        // statement without adding a new event, that may be the failed change in a new form.
-        if (difference.Remaining == 0 && work.StandsAlone)
+        // All unsaved work of the event is gone, so it is dropped, unless it may describe an earlier write. And if the
+        // application has made a similar change or run a statement without adding a new event, that may be the failed
+        // change in a new form.
+        if (difference.Remaining == 0)
         {
-            return (difference.HasSimilar || now.HasWrittenSince(work)) && !hasNewEvents ? Fate.Unclear : Fate.Dropped;
+            bool isOfEarlierWrite = !work.StandsAlone || one.Follows == EarlierWrites.Unannounced;
+            bool isInNewForm = (difference.HasSimilar || now.HasWrittenSince(work)) && !hasNewEvents;
+            return isOfEarlierWrite || isInNewForm ? Fate.Unclear : Fate.Dropped;
         }
 
         // Only a part of the work is gone. If all events have one key, the missing part is usually a secondary row,
         // such as a tag that another request has created first, so the events are saved. If one of ten orders is gone,
         // nobody can tell which of their events no longer applies.
-        bool isOnTheSide = difference.Remaining == 0
-            ? work.Writes == EarlierWrites.Unannounced
-            : difference.GivenUp.TrueForAll(change => change.State != EntityState.Modified);
+        bool isOnTheSide = difference.GivenUp.TrueForAll(change => change.State != EntityState.Modified);
         return isOnTheSide && !difference.HasSimilar && events.TrueForAll(one.HasKeyOf) ? Fate.Doubtful : Fate.Unclear;
     }
 }

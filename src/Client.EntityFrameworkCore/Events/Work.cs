@@ -30,8 +30,8 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
 
     /// <summary>True if no earlier write of the transaction is likely to be what an event of these changes describes.
     /// That holds in a loop, where the last save had changes of the same type and brought its own events.</summary>
-    public bool StandsAlone => Writes == EarlierWrites.None || (Writes == EarlierWrites.Announced
-        && (_announcedTypes.Count == 0 || Changes.Exists(change => _announcedTypes.Contains(change.Type))));
+    public bool StandsAlone => Writes == EarlierWrites.None
+        || (Writes == EarlierWrites.Announced && Changes.Exists(change => _announcedTypes.Contains(change.Type)));
 
     public static bool HasChanges(DbContext db) => EntriesOf(db).Any();
 
@@ -51,7 +51,8 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
     public bool HasWrittenSince(Work earlier) => _statements > earlier._statements;
 
     /// <param name="reloaded">The entities whose changes the application has reset since this snapshot.</param>
-    public Difference CompareTo(Work now, HashSet<object> reloaded)
+    /// <param name="events">The number of events of this work. An aggregate may raise its version for each.</param>
+    public Difference CompareTo(Work now, HashSet<object> reloaded, int events)
     {
         (Change Old, Change Again)[] kept =
             [.. from old in Changes let again = now.Find(old) where again is not null select (old, again)];
@@ -61,7 +62,7 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
         // follows the two rows that it connects.
         var types = givenUp.Select(change => change.Type).Where(type => !type.IsPropertyBag).ToHashSet();
         var counts = Changes.CountBy(change => change.Type).ToDictionary();
-        bool hasOtherValues = kept.Any(pair => !pair.Again.HasValuesOf(pair.Old));
+        bool hasOtherValues = kept.Any(pair => !pair.Again.HasValuesOf(pair.Old, Math.Max(events, 1)));
         return new(kept.Length, givenUp)
         {
             IsReloaded = kept.Any(pair => !IsSameObject(pair) || reloaded.Contains(pair.Old.Entity)),
@@ -91,14 +92,20 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
             .FirstOrDefault(change => change?.Repeats(old) == true);
     }
 
-    /// <summary>Returns true if this work has inserts, and a later save inserts all of those objects again.</summary>
-    public bool AreInsertsIn(Work now, bool withSameValues) =>
-        Changes.FindAll(change => change.State == EntityState.Added) is [_, ..] inserts
-        && inserts.TrueForAll(old => now.Find(old) is { State: EntityState.Added } again
-            && ReferenceEquals(again.Entity, old.Entity) && (!withSameValues || again.HasValuesOf(old)));
+    /// <summary>Returns true if a later save inserts all objects of this work again. For work without inserts, it
+    /// returns true if that save updates the same objects to the same values.</summary>
+    /// <param name="isRunAgain">True in a retry of an execution strategy, where an insert can have other values.</param>
+    public bool AreObjectsIn(Work now, bool isRunAgain)
+    {
+        bool hasInserts = Changes.Exists(change => change.State == EntityState.Added);
+        return Changes.FindAll(change => !hasInserts || change.State == EntityState.Added) is [_, ..] changes
+            && changes.TrueForAll(old => now.Find(old) is { } again && again.State == old.State
+                && ReferenceEquals(again.Entity, old.Entity)
+                && ((hasInserts && isRunAgain) || again.HasValuesOf(old, versionSteps: 1)));
+    }
 
-    private static IEnumerable<EntityEntry> EntriesOf(DbContext db) => db.ChangeTracker.Entries()
-        .Where(entry => entry is { State: not EntityState.Unchanged, Entity: not KafkaOutboxRow });
+    private static IEnumerable<EntityEntry> EntriesOf(DbContext db) =>
+        db.ChangeTracker.Entries().Where(entry => entry.Entity is not KafkaOutboxRow && Change.IsIn(entry));
 
     /// <summary>The difference between the work of a failed attempt and that of a later save.</summary>
     /// <param name="Remaining">The number of earlier changes that the save writes.</param>

@@ -18,9 +18,12 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
         ? Database.ExecuteSqlAsync($"INSERT INTO Products (Id, Version) VALUES ({id}, 0)")
         : Database.ExecuteSqlAsync($"""INSERT INTO "Products" ("Id", "Version") VALUES ({id}, 0)""");
 
-    // MariaDB has no schemas inside a database.
-    protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        // MariaDB has no schemas inside a database.
         modelBuilder.AddKafkaTables(IsMariaDb ? null : "messaging");
+        modelBuilder.Entity<Product>().OwnsOne(product => product.Origin);
+    }
 
     // Many teams have such a rule, and it must not cut our columns.
     protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
@@ -49,5 +52,13 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
 
         [ConcurrencyCheck]
         public int Version { get; set; }
+
+        public Place Origin { get; init; } = new();
+    }
+
+    /// <summary>An owned value. Each save of its product marks it as modified, although nobody changes it.</summary>
+    internal sealed class Place
+    {
+        public string? Country { get; init; }
     }
 }

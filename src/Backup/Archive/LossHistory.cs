@@ -49,8 +49,9 @@ internal static class LossHistory
             return null;
         }
 
-        // An intact compacted log also gets a new series, if it is copied again while a transaction is open.
-        bool mayBeIntact = end >= saved.End && Array.Exists(saved.Transactions, part => part.ReachesPast(saved.End))
+        // An intact compacted log also gets a new series, if the cleaner has overtaken its copy. So only a shorter log
+        // proves a loss there.
+        bool mayBeIntact = end >= saved.End
             && Array.Exists(topic.Configs, config => ForeignLog.MeansCompaction(config.Name, config.Value));
         return mayBeIntact ? null : new(index, Math.Clamp(end, start, saved.End - 1), saved.End);
     }

@@ -76,7 +76,9 @@ internal static class Coverage
         {
             warn("to get the lost records back, run 'kraftsharp restore URL --topics TOPIC --rename TOPIC=NEW --until "
                 + "TIME' with that time. Afterwards, or to give them up, run 'kraftsharp backup create' once with "
-                + "--accept-loss. Until then, a prune keeps that restore point and all later ones");
+                + "--accept-loss, which covers the topics that it saves. Until then, a prune keeps that restore point "
+                + "and all later ones. After a return to a disk snapshot, check the compacted topics too, because "
+                + "their loss can go unnoticed");
         }
 
         return point.Summary with

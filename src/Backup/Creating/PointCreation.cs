@@ -25,8 +25,8 @@ internal sealed class PointCreation(BackupArchive archive, IBackupSource source)
     /// <summary>True to continue the backup of a cluster with the same id, which this one replaces.</summary>
     public bool TakesOver { get; init; }
 
-    /// <summary>True to accept the losses of saved records that earlier points have noted. A loss that this run finds
-    /// is never accepted, because the user cannot have seen it yet.</summary>
+    /// <summary>True to accept the losses of saved records that earlier points show for the chosen topics. A loss that
+    /// this run finds is never accepted, because the user cannot have seen it yet.</summary>
     public bool AcceptsLoss { get; init; }
 
     public async Task<PointSummary> RunAsync(TopicPattern topics, CancellationToken cancellation)

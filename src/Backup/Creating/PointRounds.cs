@@ -66,7 +66,8 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
             if (isLast)
             {
                 VanishedRecords[] found = await losses.FinishAsync(cancellation);
-                point = point with { Vanished = [.. CarriedOver(earlier, point, points), .. found] };
+                VanishedRecords[] kept = Array.ConvertAll(earlier, note => Accept(note, pattern));
+                point = point with { Vanished = [.. CarriedOver(kept, point, points), .. found] };
                 long lost = await CountLostAsync(copy, state, pattern, cancellation)
                     + found.SelectMany(one => one.Ranges).Sum(range => range.End - range.First);
                 PointSummary summary = Coverage.CheckTopics(point, pattern, previous, _warn);
@@ -96,12 +97,23 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
     /// <summary>Returns the earlier notes on lost records that the new point keeps. A note stays until a user accepts
     /// it, even if its topic is deleted, because the user may delete the topic in order to restore it. An accepted note
     /// ends with the point that has the records, or when the topic is replaced.</summary>
-    private IEnumerable<VanishedRecords> CarriedOver(VanishedRecords[] earlier, BackupPoint point, PointList points) =>
+    private static IEnumerable<VanishedRecords> CarriedOver(
+        VanishedRecords[] earlier, BackupPoint point, PointList points) =>
         from note in earlier
-        let isAccepted = note.IsAccepted || AcceptsLoss
-        where !isAccepted || (note.Point >= points.Numbers[0]
+        where !note.IsAccepted || (note.Point >= points.Numbers[0]
             && !Array.Exists(point.Topics, topic => topic.Name == note.Topic && topic.Id != note.TopicId))
-        select note with { IsAccepted = isAccepted };
+        select note;
+
+    private VanishedRecords Accept(VanishedRecords note, TopicPattern pattern)
+    {
+        if (note.IsAccepted || !AcceptsLoss || !pattern.Matches(note.Topic))
+        {
+            return note;
+        }
+
+        _warn($"accepted for topic {note.Topic}, so that a prune may remove the last copy: {note.Describe()}");
+        return note with { IsAccepted = true };
+    }
 
     private BackupPoint PointOf(SourceState state, long time, PointCopy copy, SavedTopic[] topics)
     {

@@ -33,7 +33,7 @@ internal sealed class BackupCreateCommand
 
     private readonly Option<bool> _acceptLoss = new("--accept-loss")
     {
-        Description = "Accept the loss of saved records that an earlier run has named, so that a prune may remove them",
+        Description = "Accept the losses that 'backup list' names for these topics; a prune may then remove them",
     };
 
     private readonly Option<string?> _topics = new("--topics")

@@ -25,7 +25,7 @@ public sealed class LostDiskTests
         Assert.True(format.Code == 0, format.Error);
         await cluster.StartAsync();
         await cluster.UntilAsync("cluster health", run => run.Output.Contains("replicas-lost"));
-        await cluster.UntilAsync("events", run => run.Output.Contains("partition 0 begins again empty"));
+        await cluster.UntilAsync("events", run => run.Output.Contains("partition 0 can have lost all records"));
         Assert.Equal(0, (await cluster.RunAsync("produce orders", "a\nb\nc\nd\n")).Code);
 
         await ExpectAsync(1, $"backup create {backup} --metrics-file {cluster.Folder}/metrics");

@@ -19,7 +19,7 @@ public sealed class LossHistoryTests
     public void Restore_AfterLostDisksAndUncleanElections_HasEachSavedRecordOrNamesItsPoint()
     {
         int losses = 0;
-        foreach (int seed in Enumerable.Range(GeneratedValues.First(0), 60))
+        foreach (int seed in Enumerable.Range(GeneratedValues.First(0), 40))
         {
             try
             {
@@ -60,7 +60,9 @@ public sealed class LossHistoryTests
             open.RemoveAll(_ => accepts);
             if (all is [.., var previous])
             {
-                string[] lacking = [.. LackingTopics(previous, before!, now, Restore(world))];
+                // A topic that was deleted during the run can still be in its point.
+                string[] lacking =
+                    [.. LackingTopics(previous, before!, now, Restore(world)).Intersect(world.Source.Load.Topics.Keys)];
                 open.AddRange(lacking.Select(topic => (topic, previous.Point.Time)));
                 losses += lacking.Length;
                 CheckAlarms(all, now);

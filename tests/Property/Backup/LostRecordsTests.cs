@@ -48,6 +48,7 @@ public sealed class LostRecordsTests
         Assert.Empty(Prune().Removed);
 
         Assert.Equal(0, Save(acceptsLoss: true).IncompleteTopics);
+        Assert.StartsWith("accepted for topic orders", _world.Warnings[^1]);
         Assert.Contains(Plan().Copy.With(PlanResults.LeftOut), one => one.Detail.Contains(named));
         Assert.Equal(3, Prune().Removed.Count);
         Assert.Empty(Read(Save()).Vanished!);
@@ -81,6 +82,15 @@ public sealed class LostRecordsTests
         Save(topics: "prices");
 
         Assert.Equal(_whole.Number, Assert.Single(Read(Save()).Vanished!).Point);
+    }
+
+    [Fact]
+    public void Acceptance_WithOtherTopics_LeavesTheLossOpen()
+    {
+        Lose("orders", kept: 0, epoch: 1);
+        Save();
+
+        Assert.Equal(1, Save(acceptsLoss: true, topics: "prices").IncompleteTopics);
     }
 
     [Fact]
@@ -138,6 +148,17 @@ public sealed class LostRecordsTests
         Assert.Contains("offsets 2 to 9", Assert.Single(Plan().Copy.With(PlanResults.Lost)).Detail);
         Assert.Empty(Prune().Removed);
         Assert.Equal(1, Save().IncompleteTopics);
+    }
+
+    [Fact]
+    public void OldPoint_HasANewSeriesOfAnIntactCompactedLog_ShowsNoLoss()
+    {
+        BackupPoint point = Read(Save());
+        point.Topics[1].Partitions[0] = point.Topics[1].Partitions[0] with { Series = point.Number };
+        _world.Store[BackupKeys.Point(point.Number)] =
+            SealedFile.Write(point with { Vanished = null }, BackupJson.Default.BackupPoint);
+
+        Assert.Empty(Plan().Copy.With(PlanResults.Lost));
     }
 
     private void Append(string topic, int count)

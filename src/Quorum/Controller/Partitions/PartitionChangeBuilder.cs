@@ -55,6 +55,7 @@ internal sealed class PartitionChangeBuilder(
     public VersionedRecord? Build()
     {
         PartitionChangeRecord record = new() { TopicId = context.TopicId, PartitionId = partitionId };
+        context.Reports.BeforeChange(context.TopicId, partitionId, partition, Replaced);
         CompleteReassignment();
         _elr = TargetElr();
         LeaderChoice choice = Elect(record);
@@ -204,7 +205,7 @@ internal sealed class PartitionChangeBuilder(
                 return (PartitionRegistration.NoLeader, LeaderChoice.Clean);
             }
 
-            if (HasLostAllMembers())
+            if (AreAllReplaced())
             {
                 context.Emptied(partitionId, only);
             }
@@ -230,7 +231,7 @@ internal sealed class PartitionChangeBuilder(
             return (PartitionRegistration.NoLeader, LeaderChoice.Clean);
         }
 
-        if (HasLostAllMembers() && found.Logs.Exists(log => log.BrokerId == found.Best && log.EndOffset == 0))
+        if (AreAllReplaced() && found.Logs.Exists(log => log.BrokerId == found.Best && log.EndOffset == 0))
         {
             context.Emptied(partitionId, found.Best);
         }
@@ -242,11 +243,7 @@ internal sealed class PartitionChangeBuilder(
         return (found.Best, found.IsComplete ? LeaderChoice.Recovered : LeaderChoice.Lossy);
     }
 
-    /// <summary>True if each replica that was last in sync has been replaced by an empty one. A crash moves a replica
-    /// from the ISR or the ELR to the last known ELR, and only a replacement removes it from there. Without ELR, the
-    /// controller does not keep that list.</summary>
-    private bool HasLostAllMembers() => context.HasElr
-        && partition.Isr.Concat(partition.Elr).Concat(partition.LastKnownElr).All(member => member == Replaced);
+    private bool AreAllReplaced() => context.Reports.AreReplaced(context.TopicId, partitionId, _replicas);
 
     private bool IsValidLeader(int replica) =>
         (_isr.Contains(replica) || (_isr.Count == 0 && _elr.Contains(replica))) && mayLead(replica);

@@ -22,8 +22,8 @@ internal static partial class RecoveryLogMessages
         }
     }
 
-    [LoggerMessage(2452, LogLevel.Warning, "{Topic}-{Partition}: node {Leader} is elected with an empty log, because "
-        + "all replicas that were in sync have lost their disks. Any records of the partition are lost.")]
+    [LoggerMessage(2452, LogLevel.Warning, "{Topic}-{Partition}: all replicas have new disks, and node {Leader} is "
+        + "elected. Any records of the partition are lost, unless its files were copied to the new disk.")]
     public static partial void Emptied(ILogger logger, string topic, int partition, int leader);
 
     [LoggerMessage(2450, LogLevel.Information,

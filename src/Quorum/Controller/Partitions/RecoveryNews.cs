@@ -17,9 +17,10 @@ internal sealed class RecoveryNews(
     Func<MetadataImage> image, ILogger logger, ConditionBoard conditions, Action<string, string> addEvent)
 {
     private static readonly ConditionKind Lost = new(
-        "replicas-lost", "Partitions have lost the disks of all in-sync replicas, and begin again empty",
-        "Restore their topics from a backup or a mirror. 'kraftsharp events' names each partition. This finding ends "
-        + "after an hour, when the topic is deleted, or when the controller restarts.")
+        "replicas-lost", "All replicas of some partitions have new disks, so their records can be lost",
+        "Unless you have copied their files, restore the topics from a backup or a mirror. 'kraftsharp events' names "
+        + "each partition. This finding ends after an hour, when the topic is deleted, or when the controller "
+        + "restarts.")
     {
         PatienceMs = 0,
         LapseMs = 3_600_000,
@@ -40,12 +41,12 @@ internal sealed class RecoveryNews(
     public void Emptied(TopicImage topic, int partition, int leader)
     {
         RecoveryLogMessages.Emptied(logger, topic.Name, partition, leader);
-        addEvent(topic.Name, $"partition {partition} begins again empty on node {leader}, because all its in-sync "
-            + "replicas have lost their disks");
+        addEvent(topic.Name, $"partition {partition} can have lost all records, because all its replicas have new "
+            + $"disks, and node {leader} was elected");
 
         // The subject is the topic, so that the 50 partitions of an internal topic cannot crowd out the users' topics.
         Uuid id = topic.Id;
-        string text = $"Topic {topic.Name} has lost any records of partition {partition}, and perhaps of others";
+        string text = $"Topic {topic.Name} has only new disks for partition {partition}, and perhaps for others";
         conditions.Raise(
             Lost, $"topic {topic.Name}", new(text) { IsGone = () => !image().Topics.ById.ContainsKey(id) });
     }

@@ -18,6 +18,9 @@ internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
     private readonly Dictionary<(Uuid TopicId, int Partition), Round> _rounds = [];
     private readonly Dictionary<int, long> _registeredAtMs = [];
 
+    // The replicas that have started again in a new directory, and have not been in sync since.
+    private readonly HashSet<(Uuid TopicId, int Partition, int BrokerId)> _replaced = [];
+
     public bool AreReceived { get; init; } = true;
 
     /// <summary>True unless one of the brokers is Apache Kafka or a release that sends no reports.</summary>
@@ -38,9 +41,30 @@ internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
             report.Epochs.ConvertAll(start => new EpochEntry(start.Epoch, start.StartOffset)), report.IsDamaged));
     }
 
+    /// <summary>Keeps track of the replicas with a new directory. Call it before each change of a partition.</summary>
+    /// <param name="replaced">The broker whose replica starts again in this change, or null.</param>
+    public void BeforeChange(Uuid topicId, int index, PartitionRegistration partition, int? replaced)
+    {
+        foreach (int member in partition.Isr)
+        {
+            _replaced.Remove((topicId, index, member));
+        }
+
+        if (replaced is { } broker)
+        {
+            _replaced.Add((topicId, index, broker));
+        }
+    }
+
+    /// <summary>True if each of these replicas has got a new directory, and has not been in sync since.</summary>
+    public bool AreReplaced(Uuid topicId, int index, IEnumerable<int> brokerIds) =>
+        brokerIds.All(broker => _replaced.Contains((topicId, index, broker)));
+
     /// <summary>Forgets the reports on partitions that have a leader again, or are gone.</summary>
     public void RemoveOutdated()
     {
+        _replaced.RemoveWhere(one => image().Topics.Partition(one.TopicId, one.Partition) is not { } partition
+            || !partition.Replicas.Contains(one.BrokerId) || partition.Isr.Contains(one.BrokerId));
         foreach (((Uuid topicId, int index), Round round) in _rounds)
         {
             if (image().Topics.Partition(topicId, index)?.LeaderEpoch != round.LeaderEpoch)

@@ -17,7 +17,7 @@ internal sealed record PartitionContext(
     /// <summary>Called with the partition's index when a leader is chosen from reported logs.</summary>
     public required Action<int, RecoveryCase> Recovered { get; init; }
 
-    /// <summary>Called with the partition's index and the new leader when an empty replica is elected, because all
-    /// replicas that were in sync have lost their disks.</summary>
+    /// <summary>Called with the partition's index and the new leader when all replicas have new disks, and none is
+    /// known to have records.</summary>
     public required Action<int, int> Emptied { get; init; }
 }

@@ -34,23 +34,22 @@ public sealed class UncleanRecoveryTests
     }
 
     [Theory]
-    [InlineData(true, true, 0, true)]
-    [InlineData(true, true, 50, false)]
-    [InlineData(true, false, 0, false)] // a replica that was in sync shows that there were no records
-    [InlineData(false, false, 0, false)]
-    public void EmptyLog_IsElected_IsALossOnlyIfAllMembersHaveNewDisks(
-        bool isFirstNew, bool isSecondNew, long otherEnd, bool isLoss)
+    [InlineData(true, 0, 1)]
+    [InlineData(true, 50, 0)] // the operator has copied the files
+    [InlineData(false, 0, 0)] // the old disk of broker 0 shows that the partition never had records
+    public void BestLog_IsElected_IsALossOnlyIfItIsEmptyAndAllDisksAreNew(bool isFirstNew, long end, int losses)
     {
         AllFailAndTwoReturn();
-        Start(1, isFirstNew);
-        Start(2, isSecondNew);
+        Start(0, isFirstNew);
+        Start(1, hasNewDisk: true);
+        Start(2, hasNewDisk: true);
 
-        Report(0, otherEnd);
+        Report(0, end);
         Report(1, end: 0);
         Report(2, end: 0);
 
         Assert.True(Partition.HasLeader);
-        Assert.Equal(isLoss ? 1 : 0, _bench.Losses.Count(text => text.Contains("partition 0 begins again empty")));
+        Assert.Equal(losses, _bench.Losses.Count(text => text.Contains("partition 0 can have lost all records")));
     }
 
     [Fact]

@@ -228,9 +228,10 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         }
 
         // An event that needs a generated id is added after the save of its entity. So it probably belongs to that
-        // earlier save, and not to the later inserts that were given up.
-        if (one.Follows == EarlierWrites.Unannounced
-            && difference.GivenUp.TrueForAll(change => change.State == EntityState.Added))
+        // earlier save, and not to the later inserts or deletes that were given up. An update is different: EF Core
+        // notices it only at the save, so it may have come before the event.
+        bool keepsAllUpdates = difference.GivenUp.TrueForAll(change => change.State != EntityState.Modified);
+        if (one.Follows == EarlierWrites.Unannounced && keepsAllUpdates)
         {
             return Fate.Doubtful;
         }
@@ -248,7 +249,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
         // Only a part of the work is gone. If all events have one key, the missing part is usually a secondary row,
         // such as a tag that another request has created first, so the events are saved. If one of ten orders is gone,
         // nobody can tell which of their events no longer applies.
-        bool isOnTheSide = difference.GivenUp.TrueForAll(change => change.State != EntityState.Modified);
-        return isOnTheSide && !difference.HasSimilar && events.TrueForAll(one.HasKeyOf) ? Fate.Doubtful : Fate.Unclear;
+        bool isOnTheSide = keepsAllUpdates && !difference.HasSimilar && events.TrueForAll(one.HasKeyOf);
+        return isOnTheSide ? Fate.Doubtful : Fate.Unclear;
     }
 }

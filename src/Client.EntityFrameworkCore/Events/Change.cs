@@ -11,7 +11,7 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <remarks>It leaves out times and random concurrency tokens, because each attempt may set those anew.</remarks>
 internal sealed class Change
 {
-    // A concurrency token above this value is a time, in ticks or in milliseconds since 1970, and not an amount.
+    // A 64-bit concurrency token above this value is a time, in ticks or in milliseconds since 1970, and not an amount.
     private const long SmallestTime = 1_000_000_000_000;
 
     private readonly EntityEntry _entry;

@@ -43,6 +43,7 @@ public sealed class OutboxRuleTests() : Shop(null)
         // A part of the work is gone.
         ("sell a; item b; event x; fail; detach b; save", "x, warned"),
         ("item a; save; event x; item b; fail; detach b; save", "x, warned"),
+        ("item a; save; event x; delete; conflict; save", "x, warned"),
         ("item a; item b; event x; fail; detach b; save", "refused"),
         ("begin; sell a; event x; save; item b; event y; fail; detach b; save; commit", "refused"),
         ("begin; update; event x; roll back; save", "refused"),
@@ -149,6 +150,7 @@ public sealed class OutboxRuleTests() : Shop(null)
                 ["raise", var amount] => Do(() => product.Version += int.Parse(amount)),
                 ["detach", var name] => Do(() => db.Entry(items[name]).State = EntityState.Detached),
                 ["attach"] => Do(() => db.Update(product)),
+                ["delete"] => Do(() => db.Remove(product)),
                 ["clear"] => Do(db.ChangeTracker.Clear),
                 ["accept"] => Do(db.ChangeTracker.AcceptAllChanges),
                 ["save"] => db.SaveChangesAsync(),

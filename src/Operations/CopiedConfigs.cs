@@ -55,6 +55,9 @@ public sealed class CopiedConfigs
     /// <summary>True if the original is tiered, and the copy cannot be.</summary>
     public bool LacksStore { get; private init; }
 
+    /// <summary>The keys that are set on every copy of a topic.</summary>
+    internal static IReadOnlyCollection<string> AlwaysSetKeys => AlwaysSet.Keys;
+
     /// <summary>Chooses from the configs of a topic, as DescribeConfigs lists them.</summary>
     /// <param name="maxInSync">The highest <c>min.insync.replicas</c> that the copy's replicas can serve.</param>
     public static CopiedConfigs Of(IEnumerable<ConfigEntry> original, ClusterDefaults here, int maxInSync = 0)

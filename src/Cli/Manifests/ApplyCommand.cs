@@ -19,6 +19,9 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
     private readonly ClusterReader _cluster = new(admin, cancellation);
     private HashSet<string>? _copies;
 
+    /// <summary>Null without <c>--unattended</c>.</summary>
+    private UnattendedPlan? Unattended { get; init; }
+
     public static Command Create(ClusterOptions options)
     {
         Argument<string[]> paths = new("file")
@@ -36,10 +39,15 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         {
             Description = $"Apply changes (default: dry run, with exit code {Drift} if the cluster differs)",
         };
+        Option<bool> unattended = new("--unattended")
+        {
+            Description = "Make each change that is possible, and name the others. Delete no records without --yes, "
+                + "and keep the retention that a restore has turned off",
+        };
         Confirmation confirmation = new();
         Command command = new("apply", "Make topics, settings, ACLs and quotas match a file; a dry run by default")
         {
-            paths, more, recursive, execute, confirmation.Yes,
+            paths, more, recursive, execute, unattended, confirmation.Yes,
         };
         return options.AddTo(command).Run(options, async (context, cancellation) =>
         {
@@ -50,7 +58,9 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
                 await ManifestFiles.ReadAsync(context, named, context.Value(recursive), cancellation));
             Confirmation.Tell(context, PlanEffects.OfKeys(file));
             await using KafkaAdmin admin = context.Admin();
-            return await new ApplyCommand(context, admin, file, cancellation)
+            UnattendedPlan? plan = context.Value(unattended) ? new(context, new(admin, cancellation)) : null;
+            file = plan is null ? file : await plan.NarrowAsync(file);
+            return await new ApplyCommand(context, admin, file, cancellation) { Unattended = plan }
                 .RunAsync(context.Value(execute), confirmation);
         });
     }
@@ -90,11 +100,17 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         Confirmation.Tell(context, effects.OfFile());
         if (steps.Count == 0)
         {
-            context.Warn("the cluster matches the file");
+            context.Warn($"the cluster matches {(context.ExitCode == 0 ? "the file" : "the rest of the file")}");
             return 0;
         }
 
-        if (PrintFailures(await new StepSender(admin, steps, validateOnly: true, cancellation).RunAsync()))
+        steps = await ValidateAsync(steps);
+        if (Unattended is not null && !context.Value(confirmation.Yes))
+        {
+            steps = await Unattended.WithoutDestructiveAsync(steps, cluster, effects);
+        }
+
+        if (steps.Count == 0)
         {
             context.Warn("nothing was changed");
             return CommandErrors.Failed;
@@ -109,7 +125,10 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             return Drift;
         }
 
-        var results = await new StepSender(admin, steps, validateOnly: false, cancellation).RunAsync();
+        var results = await new StepSender(admin, steps, validateOnly: false, cancellation)
+        {
+            ContinuesAfterFailure = Unattended is not null,
+        }.RunAsync();
         if (PrintFailures(results))
         {
             context.Warn($"made {results.Values.Count(one => one.IsOk)} of {Amounts.Of(steps.Count, "change")}; "
@@ -118,7 +137,21 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         }
 
         context.Warn($"made {Amounts.Of(steps.Count, "change")}");
-        return await WaitUntilVisibleAsync();
+        return context.ExitCode == 0 ? await WaitUntilVisibleAsync() : context.ExitCode;
+    }
+
+    /// <summary>Returns the steps that can be made. If the cluster rejects one, only an unattended run makes the
+    /// others.</summary>
+    private async Task<List<Step>> ValidateAsync(List<Step> steps)
+    {
+        var results = await new StepSender(admin, steps, validateOnly: true, cancellation).RunAsync();
+        if (!PrintFailures(results))
+        {
+            return steps;
+        }
+
+        context.ExitCode = CommandErrors.Failed;
+        return Unattended is null ? [] : steps.FindAll(step => results.GetValueOrDefault(step)?.IsOk != false);
     }
 
     private async Task<List<Step>> CompareAsync(Manifest cluster)

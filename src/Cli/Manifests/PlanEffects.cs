@@ -60,20 +60,8 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
         return effects;
     }
 
-    private static IEnumerable<Effect> At(string place, IEnumerable<Effect> effects) =>
-        effects.Select(effect => effect with { Text = $"{place}: {effect.Text}" });
-
-    /// <summary>Returns the rights without which the next run could not read what the file describes.</summary>
-    private IEnumerable<AclRight> Needed() =>
-    [
-        AclRight.OnCluster(AclOperation.Describe),
-        .. file.Quotas is null ? [] : (AclRight[])[AclRight.OnCluster(AclOperation.DescribeConfigs)],
-        .. from topic in file.Topics?.Entries ?? []
-           from operation in (AclOperation[])[AclOperation.Describe, AclOperation.DescribeConfigs]
-           select new AclRight(operation, AclResourceType.Topic, topic.Name),
-    ];
-
-    private async Task<List<Effect>> OfConfigsAsync(Step.AlterConfigs step, IReadOnlyList<Setting> stored)
+    /// <param name="stored">The configs that are set on the topic.</param>
+    public async Task<List<Effect>> OfConfigsAsync(Step.AlterConfigs step, IReadOnlyList<Setting> stored)
     {
         Dictionary<string, string> unlisted = stored.Where(one => step.Changes.Any(
             change => change.Operation == ConfigOperation.Delete && change.Name == one.Key))
@@ -114,4 +102,17 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
         Task<DataLoss?> LossAsync(ConfigChange[] changes) =>
             ConfigEdits.LossAsync(context, ConfigResource.Topic(step.Name), changes, cancellation);
     }
+
+    private static IEnumerable<Effect> At(string place, IEnumerable<Effect> effects) =>
+        effects.Select(effect => effect with { Text = $"{place}: {effect.Text}" });
+
+    /// <summary>Returns the rights without which the next run could not read what the file describes.</summary>
+    private IEnumerable<AclRight> Needed() =>
+    [
+        AclRight.OnCluster(AclOperation.Describe),
+        .. file.Quotas is null ? [] : (AclRight[])[AclRight.OnCluster(AclOperation.DescribeConfigs)],
+        .. from topic in file.Topics?.Entries ?? []
+           from operation in (AclOperation[])[AclOperation.Describe, AclOperation.DescribeConfigs]
+           select new AclRight(operation, AclResourceType.Topic, topic.Name),
+    ];
 }

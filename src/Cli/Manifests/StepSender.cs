@@ -14,8 +14,11 @@ internal sealed class StepSender(KafkaAdmin admin, List<Step> steps, bool valida
 
     private readonly Dictionary<Step, Outcome> _results = [];
 
-    /// <summary>Returns the result of each step that was tried. An execution ends with the first request that fails, so
-    /// that no ACL is removed whose replacement is missing.</summary>
+    /// <summary>False if an execution ends with the first request that fails. Either way it ends if an ACL cannot be
+    /// added, so that no ACL is removed whose replacement is missing.</summary>
+    public bool ContinuesAfterFailure { get; init; }
+
+    /// <summary>Returns the result of each step that was tried.</summary>
     public async Task<Dictionary<Step, Outcome>> RunAsync()
     {
         foreach (Step.Conflict conflict in steps.OfType<Step.Conflict>())
@@ -107,7 +110,8 @@ internal sealed class StepSender(KafkaAdmin admin, List<Step> steps, bool valida
         long records = 0;
         foreach (IGrouping<long, TStep> batch in some.ToLookup(step => (records += RecordsOf(step)) / MaxRecords))
         {
-            if (!validateOnly && _results.Values.Any(result => !result.IsOk))
+            if (!validateOnly
+                && _results.Any(one => !one.Value.IsOk && (!ContinuesAfterFailure || one.Key is Step.AddAcl)))
             {
                 return;
             }

@@ -35,13 +35,17 @@ internal static class ServerCommand
         {
             Description = "Only check the settings and certificates; this changes no data, and uses no port or network",
         };
+        Option<bool> checkValues = new("--check-values")
+        {
+            Description = "Like --check, but skip certificates, logins and stores, whose files may not exist yet",
+        };
         Command command = new("server", "Run a node; without --config, format and run a single node on port 9092")
         {
-            data, level, format, check,
+            data, level, format, check, checkValues,
         };
         config.AddTo(command);
-        command.SetAction((arguments, _) => arguments.GetValue(check)
-            ? Task.FromResult(Check(arguments, config, arguments.GetValue(data)))
+        command.SetAction((arguments, _) => arguments.GetValue(check) || arguments.GetValue(checkValues)
+            ? Task.FromResult(Check(arguments, config, arguments.GetValue(data), arguments.GetValue(checkValues)))
             : RunAsync(
                 arguments, config, arguments.GetValue(data), arguments.GetValue(level), arguments.GetValue(format)));
         return command;
@@ -63,7 +67,7 @@ internal static class ServerCommand
         }
     }
 
-    private static int Check(ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data)
+    private static int Check(ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data, bool onlyValues)
     {
         EarlyOutput output = new(arguments.InvocationConfiguration.Error, TimeProvider.System);
         try
@@ -71,7 +75,11 @@ internal static class ServerCommand
             NodeSetup setup =
                 Complete(source.ReadForCheck(arguments, output.WarnOfFile), source.HasFile(arguments), data);
             setup.Warnings.ToList().ForEach(output.Warn);
-            ServerCheck.Run(setup.Config, output.Warn);
+            if (!onlyValues)
+            {
+                ServerCheck.Run(setup.Config, output.Warn);
+            }
+
             foreach (string key in setup.Config.UnknownKeys)
             {
                 if (SimilarNames.Of(key, BrokerConfigs.All.All.Concat(OwnConfigs.All.All).Select(one => one.Name))
@@ -82,7 +90,8 @@ internal static class ServerCommand
             }
 
             output.Write();
-            arguments.InvocationConfiguration.Output.WriteLine($"the settings of node {setup.Config.NodeId} are valid");
+            arguments.InvocationConfiguration.Output.WriteLine(
+                $"the {(onlyValues ? "values" : "settings")} of node {setup.Config.NodeId} are valid");
             return 0;
         }
         catch (Exception error) when (error is NodeConfigException or FormatException)

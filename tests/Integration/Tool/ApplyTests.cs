@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Security;
+using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Admin;
 
 namespace KRaftSharp.Tests.Integration.Tool;
@@ -57,6 +58,24 @@ public sealed class ApplyTests(SecureFixture node) : IClassFixture<SecureFixture
 
         Assert.True(run.Code == 1 && run.Error.Contains(expected), run.Error);
         Assert.Equal(1, (await RunAsync("topics describe good")).Code);
+    }
+
+    [Theory]
+    [InlineData("a", "{name: wide, partitions: 1}", 0, "keeps its 2 partitions")]
+    [InlineData("b", "{name: wide, replication-factor: 2}", 1, "another replication factor")]
+    [InlineData("c", "{name: wide, configs: {retension.ms: 1}}", 1, "line 2: topic 'wide'")]
+    [InlineData("d", "{name: a b}", 1, "topic 'a b'")]
+    public async Task Unattended_OneRefusedEntry_NamesItAndAppliesTheRest(
+        string name, string entry, int code, string expected)
+    {
+        await RunAsync("topics create wide -p 2 --if-not-exists");
+        string file = $"topics:\n- {entry}\n- name: rest-{name}";
+
+        ToolRun run = await ApplyAsync(file, "--unattended --execute");
+
+        Assert.True(run.Code == code && run.Error.Contains(expected), run.Error);
+        await Wait.UntilAsync(async () => (await RunAsync($"topics describe rest-{name}")).Code == 0);
+        Assert.Equal(code, (await ApplyAsync(file, "--unattended")).Code);
     }
 
     [Fact]

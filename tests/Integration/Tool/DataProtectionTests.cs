@@ -144,6 +144,60 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.Contains("no authorizer", (await RunAsync("export")).Error);
     }
 
+    [Theory]
+    [InlineData("retention.ms: 36h, ")]
+    [InlineData("retention.ms: 30d, cleanup.policy: compact, ")]
+    [InlineData("")]
+    public async Task Unattended_ChangeThatDeletesRecords_NeedsYesAndHoldsBackNothingElse(string configs)
+    {
+        await CreateWithAgesAsync(72, 48, 30, 0);
+        string file = $"topics: [{{name: t, configs: {{{configs}segment.ms: 1d}}}}]\n"
+            + "acls: [{principal: 'User:a', topic: t, operations: read}]";
+
+        ToolRun refused = await ApplyUnattendedAsync(file);
+
+        Assert.True(refused.Code == 1 && refused.Error.Contains("of topic 't': In topic 't'"), refused.Error);
+        Assert.Contains("the ACLs cannot be read", refused.Error);
+        await Wait.UntilAsync(async () => await ConfigsAsync() == "retention.ms=2592000000 segment.ms=86400000");
+        Assert.Equal(0, (await ApplyUnattendedAsync(file.Split('\n')[0], " --yes")).Code);
+    }
+
+    [Fact]
+    public async Task Unattended_RestoredTopic_KeepsItsRecordsEvenWithYesUntilTheOperatorEndsThat()
+    {
+        const string Stated = "topics: [{name: t, configs: {retention.ms: 30d, segment.ms: 1d}}]";
+        DirectoryInfo store = Directory.CreateTempSubdirectory();
+        await CreateWithAgesAsync(1000);
+        await RunAsync($"backup create {store.FullName}");
+        await RunAsync("topics delete t --yes");
+        ToolRun restored = await RunAsync($"restore {store.FullName} --execute");
+        store.Delete(recursive: true);
+        Assert.True(restored.Code == 0, restored.Error);
+
+        foreach (string file in (string[])["topics: [{name: t}]", Stated])
+        {
+            ToolRun run = await ApplyUnattendedAsync(file, " --yes");
+            Assert.True(run.Code == 0 && run.Error.Contains("To end that: kraftsharp topics alter t"), run.Error);
+            Assert.Contains("retention.ms=-1", await ConfigsAsync());
+        }
+
+        await RunAsync("topics alter t --config retention.ms=30d");
+        await Wait.UntilAsync(async () => (await ConfigsAsync()).Contains("retention.ms=2592000000"));
+        Assert.Equal(0, (await ApplyUnattendedAsync(Stated)).Code);
+        Assert.Equal("retention.ms=2592000000 segment.ms=86400000", await ConfigsAsync());
+    }
+
+    [Fact]
+    public async Task Unattended_EndlessRetentionFromAnEarlierFile_IsNoProtection()
+    {
+        await CreateWithAgesAsync(72);
+        Assert.Equal(0, (await ApplyUnattendedAsync("topics: [{name: t, configs: {retention.ms: -1}}]")).Code);
+
+        Assert.Equal(1, (await ApplyUnattendedAsync("topics: [{name: t}]")).Code);
+        Assert.Equal(0, (await ApplyUnattendedAsync("topics: [{name: t}]", " --yes")).Code);
+        Assert.Equal("", await ConfigsAsync());
+    }
+
     [Fact]
     public async Task Apply_FolderOrInput_IsReadAsOneFile()
     {
@@ -262,6 +316,12 @@ public sealed class DataProtectionTests : IAsyncLifetime
                 .Select(time => $$"""{"key": "k", "value": "v", "timestamp": {{time}}}""" + "\n")));
         Assert.Equal(0, sent.Code);
     }
+
+    private async Task<string> ConfigsAsync() =>
+        string.Join(' ', (await RunAsync("configs describe topic t")).Rows.Select(row => $"{row[0]}={row[1]}"));
+
+    private Task<ToolRun> ApplyUnattendedAsync(string file, string options = "") => ToolCluster.RunLineAsync(
+        $"apply - --unattended --execute --timeout-ms 1m{options}", _cluster.BootstrapServers, file);
 
     private Task<ToolRun> RunAsync(string line) =>
         ToolCluster.RunLineAsync($"{line} --timeout-ms 1m", _cluster.BootstrapServers);

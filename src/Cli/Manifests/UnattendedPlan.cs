@@ -1,0 +1,170 @@
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
+using KRaftSharp.Protocol;
+using SchemaValidation = KRaftSharp.Quorum.Configs.SchemaValidation;
+using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
+
+namespace KRaftSharp.Cli.Manifests;
+
+/// <summary>Decides which parts of a file <c>apply --unattended</c> leaves out.</summary>
+/// <remarks>A plain <c>apply</c> changes all or nothing, and only warns before a shorter retention deletes records.
+/// That suits a person who reads the output. But when a pod applies the file, one topic with too many partitions would
+/// keep a revoked ACL in force, and nobody would see the warning. So this class leaves out single changes, and names
+/// each one. Those that the operator has to act on make the command fail.</remarks>
+internal sealed class UnattendedPlan(ToolContext context, ClusterReader cluster)
+{
+    private enum ConfigGroup
+    {
+        Retention,
+        DeletionProtection,
+        Validation,
+        Other,
+    }
+
+    /// <summary>Returns the file without the parts that the cluster cannot describe, and with the cluster's values
+    /// where a difference is no drift.</summary>
+    public async Task<Manifest> NarrowAsync(Manifest file) => new(
+        file.Topics is null ? null : await NarrowAsync(file.Topics),
+        await CanReadAsync(new(null, file.Acls, null)) ? file.Acls : null,
+        await CanReadAsync(new(null, null, file.Quotas)) ? file.Quotas : null);
+
+    /// <summary>Returns the steps without the changes that need <c>--yes</c>: those that delete records, and those
+    /// for which a plain <c>apply</c> needs it in a script.</summary>
+    public async Task<List<Step>> WithoutDestructiveAsync(List<Step> steps, Manifest current, PlanEffects effects)
+    {
+        var stored = (current.Topics?.Entries ?? []).ToDictionary(topic => topic.Name, topic => topic.Configs);
+        List<Step> acls = steps.FindAll(step => step is Step.AddAcl or Step.RemoveAcl);
+        bool skipsAcls = Skips("the ACLs", await effects.OfStepsAsync(acls, current), EffectKind.Harm);
+        List<Step> kept = skipsAcls ? [] : [.. acls];
+        foreach (Step step in steps.Except(acls))
+        {
+            if (step is Step.AlterConfigs altered)
+            {
+                ConfigChange[] changes = await HarmlessAsync(altered, stored[step.Name], effects);
+                kept.AddRange(changes.Length == 0 ? [] : [altered with { Changes = changes }]);
+            }
+            else if (step is not Step.AddPartitions
+                || !Skips($"new partitions of topic '{step.Name}'", TopicEffects.OfGrowth(step.Name), EffectKind.Harm))
+            {
+                kept.Add(step);
+            }
+        }
+
+        return kept;
+    }
+
+    // The keys of one group are valid or harmful only together, so they are changed or left out together.
+    private static ConfigGroup GroupOf(string key) => key switch
+    {
+        _ when RetentionPolicy.TopicKeys.Contains(key) || CopiedConfigs.IsTiering(key) => ConfigGroup.Retention,
+        TopicConfigs.DeletionProtection => ConfigGroup.DeletionProtection,
+        _ when SchemaValidation.IsKey(key) => ConfigGroup.Validation,
+        _ => ConfigGroup.Other,
+    };
+
+    private static bool KeepsForever(TopicEntry topic) =>
+        topic.Configs.Any(config => config is { Key: RetentionPolicy.MsKey, Value: "-1" });
+
+    private async Task<Section<TopicEntry>> NarrowAsync(Section<TopicEntry> wanted)
+    {
+        HashSet<string> unreadable = [];
+        Section<TopicEntry> existing = await cluster.TopicsAsync(wanted.Entries.Select(one => one.Name), Skip);
+        var found = existing.Entries.ToDictionary(topic => topic.Name);
+        return wanted with
+        {
+            Entries =
+            [
+                .. wanted.Entries.Where(topic => !unreadable.Contains(topic.Name)).Select(topic =>
+                    found.TryGetValue(topic.Name, out TopicEntry? stored)
+                        ? KeepRestoredRecords(KeepPartitions(topic, stored), stored)
+                        : topic),
+            ],
+        };
+
+        void Skip(string name, Outcome failure)
+        {
+            unreadable.Add(name);
+            context.Skip($"topic '{name}'", failure);
+        }
+    }
+
+    private async Task<bool> CanReadAsync(Manifest part)
+    {
+        try
+        {
+            await cluster.ReadAsync(part);
+            return true;
+        }
+        catch (KafkaException error) when (error.Code is ErrorCode.SecurityDisabled
+            or ErrorCode.ClusterAuthorizationFailed or ErrorCode.UnsupportedVersion)
+        {
+            context.Skip("a section", new Outcome(error.Code, error.Message));
+            return false;
+        }
+    }
+
+    private TopicEntry KeepPartitions(TopicEntry wanted, TopicEntry stored)
+    {
+        if (!(wanted.Partitions < stored.Partitions))
+        {
+            return wanted;
+        }
+
+        context.Warn($"warning: {wanted.Place}: topic '{wanted.Name}' keeps its {stored.Partitions} partitions, not "
+            + $"{wanted.Partitions}, because partitions cannot be removed");
+        return wanted with { Partitions = null };
+    }
+
+    // A restore sets retention.ms=-1 on a topic whose retention would delete the restored records. Such a topic differs
+    // from one that an earlier file has given this value: a restore also sets the other keys that every copy gets.
+    // Those keys stay as well, so that the next run recognizes the topic again.
+    private TopicEntry KeepRestoredRecords(TopicEntry wanted, TopicEntry stored)
+    {
+        Setting[] ofCopy = [.. stored.Configs.Where(config => CopiedConfigs.AlwaysSetKeys.Contains(config.Key))];
+        if (ofCopy.Length < CopiedConfigs.AlwaysSetKeys.Count || !KeepsForever(stored) || KeepsForever(wanted))
+        {
+            return wanted;
+        }
+
+        string change = wanted.Configs.FirstOrDefault(config => config.Key == RetentionPolicy.MsKey) is { } stated
+            ? $"--config {stated.Key}={stated.Value}"
+            : $"--delete-config {RetentionPolicy.MsKey}";
+        context.Warn($"warning: {wanted.Place}: topic '{wanted.Name}' keeps retention.ms=-1, which protects restored "
+            + $"or mirrored records. To end that: kraftsharp topics alter {wanted.Name} {change}");
+        IEnumerable<Setting> others = wanted.Configs.Where(config => config.Key != RetentionPolicy.MsKey);
+        return wanted with { Configs = [.. others.UnionBy(ofCopy, config => config.Key)] };
+    }
+
+    private async Task<ConfigChange[]> HarmlessAsync(
+        Step.AlterConfigs step, IReadOnlyList<Setting> stored, PlanEffects effects)
+    {
+        List<ConfigChange> harmless = [];
+        foreach (var group in step.Changes.GroupBy(change => GroupOf(change.Name)))
+        {
+            if (!Skips(
+                $"{string.Join(", ", group.Select(change => change.Name))} of topic '{step.Name}'",
+                await effects.OfConfigsAsync(step with { Changes = [.. group] }, stored), EffectKind.Loss))
+            {
+                harmless.AddRange(group);
+            }
+        }
+
+        return [.. harmless];
+    }
+
+    /// <summary>Reports an item as skipped, and returns true, if one of its effects is at least that severe.</summary>
+    private bool Skips(string item, IEnumerable<Effect> effects, EffectKind least)
+    {
+        string[] reasons = [.. effects.Where(effect => effect.Kind >= least).Select(effect => effect.Text)];
+        if (reasons.Length > 0)
+        {
+            CommandErrors.PrintError(
+                context, $"skipped {item}: {string.Join(' ', reasons)}", ErrorCode.None, "--yes makes this change");
+            context.ExitCode = CommandErrors.Failed;
+        }
+
+        return reasons.Length > 0;
+    }
+}

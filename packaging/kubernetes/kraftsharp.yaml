@@ -101,6 +101,13 @@ spec:
             matchLabels:
               app.kubernetes.io/name: "kraftsharp"
               strimzi.io/cluster: "kraftsharp"
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: "kraftsharp"
+              strimzi.io/cluster: "kraftsharp"
       containers:
         - name: kafka
           image: kraftsharp:0.7.0

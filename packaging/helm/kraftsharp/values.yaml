@@ -12,6 +12,8 @@ global:
 
 # One, or three and more. The first three pods vote, and the others are only brokers.
 replicas: 3
+# Stops all pods and suspends the backups. The volumes stay.
+paused: false
 
 image:
   repository: kraftsharp
@@ -59,13 +61,13 @@ rack:
   # The pods take these in turn. That does not place them: create each claim data-NAME-N in its zone first.
   names: []
 
-# A Job applies these after each installation and upgrade.
+# The Deployment NAME-provision applies these, and is ready while the cluster matches them.
 provisioning:
   # The lists topics, acls and quotas are those of 'kraftsharp apply'. "acls: []" removes all ACLs.
   # topics: [{name: orders, partitions: 6}]
   # SCRAM users, such as {name: shop, secret: shop-kafka, key: password}. A user that you remove here stays.
   users: []
-  # Gives --yes to 'kraftsharp apply'.
+  # Allows changes that delete records, such as a shorter retention. It gives --yes to 'kraftsharp apply'.
   allowDestructive: false
 
 # A Job tries the image and the settings before a node is touched.
@@ -129,7 +131,7 @@ jobs:
   resources: {}
 
 # These go to the pods of the nodes.
-topologySpreadConstraints: [] # by default, evenly over the machines
+topologySpreadConstraints: [] # by default, evenly over the machines, and over the zones where that is possible
 env: []
 volumes: []
 volumeMounts: []

@@ -30,6 +30,7 @@ public sealed class ChartTests
 
     [Theory]
     [InlineData("replicas=2", "replicas")]
+    [InlineData("replicas=0", "set paused=true")]
     [InlineData("tls.enabled=true", "enabled")]
     [InlineData("storage.size=20GB", "size")]
     [InlineData("external.type=NodePort", "external.hosts needs one host")]
@@ -57,6 +58,9 @@ public sealed class ChartTests
     [InlineData("global.imageRegistry=b.test,image.repository=a.test/x/y,image.tag=v", "image: b.test/x/y:v")]
     [InlineData("config.log.retention.hours=72", "KAFKA_LOG_RETENTION_HOURS value: \"72\"")]
     [InlineData("tls.secret=t", "secret: optional: true secretName: t")]
+    [InlineData("paused=true", "serviceName: k-nodes replicas: 0")]
+    [InlineData("provisioning.topics[0].name=t,backup.secret=b,backup.restore=true", "replicas: 0 strategy:")]
+    [InlineData("imagePullSecrets[0].name=s", "name: k-prepare-")]
     public async Task Template_Value_HasItsEffect(string values, string text) =>
         Assert.Contains(text, await RenderAsync(values));
 
@@ -71,9 +75,13 @@ public sealed class ChartTests
         string[] objects = (await RenderAsync($"{Everything},{values}")).Split("# Source:");
         string[] pods = [.. objects.Where(one => one.Contains("containers:", StringComparison.Ordinal))];
 
-        Assert.InRange(pods.Length, 6, 7);
+        Assert.Equal(7, pods.Length);
         Assert.All(pods, pod => Assert.Contains(text, pod));
     }
+
+    [Fact]
+    public async Task Template_WithoutHooks_HasNoObjectThatRefusesAPatch() =>
+        Assert.DoesNotMatch("kind: (Job|Pod) ", await RenderAsync(Everything, "--no-hooks"));
 
     [Fact]
     public async Task Config_LargeNumbersAndEscapes_StayAsWritten()

@@ -15,7 +15,9 @@ internal static class ChartUpgradeRun
           k create job $1 --from cronjob/kafka-backup
           k wait job/$1 --for condition=$2 --timeout 5m
         }
-        records() { ks consume counted --from-beginning --until-end | wc -l; }
+        records() { ks consume $1 --from-beginning --until-end | wc -l; }
+        provisioning() { k logs deployment/kafka-provision; }
+        provisioned() { k wait deployment/kafka-provision --for condition=Available=$1 --timeout 5m; }
         as_shop() {
           k exec -i kafka-1 -- bash -ec '
             printf "%s\n" security.protocol=SASL_PLAINTEXT sasl.{mechanism=SCRAM-SHA-256,username=shop} \
@@ -35,6 +37,8 @@ internal static class ChartUpgradeRun
         auth: {secret: auth}
         storage: {size: 1024Mi}
         resources: {requests: {cpu: 100m}}
+        config: {log.retention.check.interval.ms: 1000, log.initial.task.delay.ms: 1000}
+        provisioning: {topics: [{name: orders, partitions: 1}]}
         backup:
           secret: store
           schedule: "@yearly"
@@ -45,9 +49,18 @@ internal static class ChartUpgradeRun
     private const string NewValues = """
         rack: {names: [zone-a, zone-b]}
         provisioning:
-          topics: [{name: orders, partitions: 2, configs: {retention.ms: 864000000}}]
+          topics:
+            - {name: orders, partitions: 2, configs: {retention.ms: 864000000}}
+            - {name: clicks, configs: {retention.ms: 120000}}
           users: [{name: shop, secret: auth, key: shop}]
           acls: [{principal: "User:shop", topic: orders, producer: true}]
+        """;
+
+    private const string WrongValues = """
+        provisioning:
+          topics: [{name: orders, partitions: 4, configs: {retention.ms: 1}}]
+          users: [{name: shop, secret: auth, key: shop}, {name: intern, secret: missing}]
+          acls: [{principal: "User:intern", topic: orders, producer: true}]
         """;
 
     public static async Task RunAsync(string context, string image, string oldImage)
@@ -89,7 +102,7 @@ internal static class ChartUpgradeRun
             k create -f "$work/store.yaml"; k create secret generic store --from-literal=BACKUP_URL=/store/prod
             k create secret generic auth --from-literal={node,admin}-password=$name --from-literal=shop=shop-secret
             machine=$(k get nodes -o 'jsonpath={.items[0].status.addresses[?(@.type=="InternalIP")].address}')
-            h install kafka "$work/packaging/helm/kraftsharp" -f "$work/old.yaml" --wait --timeout 10m \
+            h install kafka "$work/packaging/helm/kraftsharp" -f "$work/old.yaml" --wait --wait-for-jobs --timeout 10m \
               --set-string "image.repository=${old_image%:*},image.tag=${old_image##*:}" \
               --set "external.type=NodePort,external.hosts[0]=${machine%% *}"
             ks topics create {{CountedWrites.Topic}} --partitions {{CountedWrites.Partitions}}
@@ -107,7 +120,7 @@ internal static class ChartUpgradeRun
             """);
         await shell.StepAsync("an upgrade keeps claims, addresses, id and tokens", """
             before=$(identity)
-            change config.log.retention.hours=72 -f "$work/new.yaml" --wait --wait-for-jobs --timeout 15m; rolled
+            change config.log.retention.hours=72 -f "$work/new.yaml" --wait --timeout 15m; rolled
             [ "$(identity)" = "$before" ]
             k get pod kafka-0 -o 'jsonpath={.spec.containers[0].image}' | has "$image"
             """, writes);
@@ -116,14 +129,25 @@ internal static class ChartUpgradeRun
             ks configs describe topic orders | has 864000000
             seq 10 | as_shop produce orders; seq 10 | as_shop produce counted 2>&1 | tr A-Z a-z | has authoriz
             """, writes);
+        await File.WriteAllTextAsync($"{shell.Work}/wrong.yaml", WrongValues);
+        await shell.StepAsync("values that cannot all be applied fail the upgrade, and a rollback undoes them", """
+            good=$(h status kafka | sed -n 's/^REVISION: //p')
+            if change paused=false -f "$work/wrong.yaml" --wait --timeout 20s; then exit 1; fi
+            soon 'provisioning | has allowDestructive'; provisioning | has 'the Secret of intern'; provisioned False
+            soon 'ks acls list | has User:intern'; [ $(records orders) = 10 ]
+            h rollback kafka $good --wait --timeout 5m
+            provisioning | has 'keeps its 4 partitions'; soon '[[ $(ks acls list) != *User:intern* ]]'
+            seq 10 | as_shop produce orders
+            """, writes);
     }
 
     private static async Task RestoreAsync(EngineShell shell)
     {
         await shell.StepAsync("all claims are lost, and the backup refuses the new cluster", """
-            backup upgraded Complete; records >"$work/count"; [ $(<"$work/count") -gt 0 ]
+            seq 1000 | ks produce clicks; date +%s >"$work/written"
+            backup upgraded Complete; records counted >"$work/count"; [ $(<"$work/count") -gt 0 ]
             k scale statefulset kafka --replicas 0; k delete pvc data-kafka-{0,1,2}
-            k scale statefulset kafka --replicas 3; rolled
+            k scale statefulset kafka --replicas 3; rolled; provisioned False
             seq 5 | ks produce counted
             backup empty Failed; k logs job/empty | has 'another cluster'
             """);
@@ -131,11 +155,18 @@ internal static class ChartUpgradeRun
             change backup.restore=true --wait
             k get cronjobs -o 'jsonpath={..suspend}' | has 'true true'
             ks topics delete counted --yes
+            soon '(($(date +%s) > $(<"$work/written") + 121))' # the records of clicks are older than its retention
             k exec deployment/kafka-restore -- bash -ec "$(grep '^kraftsharp .*BACKUP_URL' docs/operate/kubernetes.md)"
-            change backup.restore=false --wait --wait-for-jobs
+            change backup.restore=false,provisioning.allowDestructive=true --wait
             k get cronjobs -o 'jsonpath={..suspend}' | has 'false false'
-            [ $(records) = $(<"$work/count") ]
+            [ $(records counted) = $(<"$work/count") ]
             seq 10 | as_shop produce orders; backup restored Complete
+            """);
+        await shell.StepAsync("restored records outlive their retention until the operator ends that", """
+            [ $(records clicks) = 1000 ]
+            ks $(provisioning | sed -n 's/.*To end that: kraftsharp //p' | tail -1)
+            soon '[ $(records clicks) = 0 ]'
+            soon '[[ $(ks configs describe topic clicks) != *cleanup.policy* ]]'; provisioned True
             """);
     }
 }

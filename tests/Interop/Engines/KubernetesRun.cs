@@ -81,7 +81,7 @@ internal static class KubernetesRun
             k create secret generic kraftsharp --from-literal=cluster-id=MkU3OEVBNTcwNTJENDM2Qk \
               --from-literal={admin,reader}-token=$(openssl rand -hex 24)
             git show {{EngineShell.Release}}:packaging/kubernetes/kraftsharp.yaml |
-              sed "s|kraftsharp:latest|$old_image|" | k apply -f -
+              sed "s|image: kraftsharp:.*|image: $old_image|" | k apply -f -
             k wait statefulset/kraftsharp '--for=jsonpath={.status.availableReplicas}=3' --timeout 10m
             ks topics create {{CountedWrites.Topic}} --partitions {{CountedWrites.Partitions}}
             ks topics create old; seq 100 | ks produce old

@@ -1,11 +1,22 @@
 # shellcheck shell=bash
-# Skips the check if a Secret or volume is missing, because the release may bring it after this Job.
-skip() { echo "The settings are not checked, because this Job lacks $1."; exit 0; }
+# Finds the variables and volumes that this Job lacks. A release can bring its Secrets after the Job, so that is no error.
+missing=()
 for name in ${AWAITED_VARIABLES:-}; do
-  env | grep -q "^$name=" || skip "the variable $name"
+  if env | grep -q "^$name="; then continue; fi
+  if [[ $name =~ ^(NODE|ADMIN)_PASSWORD$ ]]; then
+    echo "The password in $name is not checked, because its Secret does not exist yet."
+    export "$name=placeholder"
+  else
+    missing+=("$name")
+  fi
 done
 IFS=: read -ra paths <<<"${AWAITED_PATHS:-}"
 for path in "${paths[@]}"; do
-  [ -n "$(ls "$path")" ] || skip "the files in $path"
+  if [ -z "$(ls "$path")" ]; then
+    missing+=("${path%/}")
+  elif [[ $path == */ ]]; then # a projected volume can lack one of its sources, so look for the files that settings name
+    for file in $(env | grep '^KAFKA_' | grep -oE "${path}[[:alnum:]_./-]+"); do [ -e "$file" ] || missing+=("$file"); done
+  fi
 done
+[ ${#missing[@]} = 0 ] || echo "This Job lacks ${missing[*]}. What needs these inputs is not checked."
 trap '[ $? = 0 ] || echo "If this upgrade also corrects a Secret or ConfigMap, run it with check.enabled=false."' EXIT

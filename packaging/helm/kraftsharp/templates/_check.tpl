@@ -7,15 +7,33 @@ else, and waits for it. So the Job must not exist where its pod could not start.
   check.enabled is false
 {{- else if include "kraftsharp.breaksQuota" (list . (include "kraftsharp.jobResources" . | fromYaml)) -}}
   a quota has no room for the Job
-{{- else if not (include "kraftsharp.inputsExist" .) }}
-  {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "kraftsharp.fullname" .) | dig "spec" "template" "spec" dict }}
+{{- else if ne (include "kraftsharp.image" .) (include "kraftsharp.installedPod" . | fromYaml | dig "containers" (list dict) | first | dig "image" "") }}
+  {{- /* Without these two, the Job might be unable to pull a new image. A service account can have pull secrets. */}}
+  {{- with without (include "kraftsharp.newReferences" . | fromJsonArray) "priorityClassName" -}}
+    the objects in {{ join " and " . }} may not exist yet
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The spec of the nodes' pods before this upgrade. It is empty in an installation, and under 'helm template'. */}}
+{{- define "kraftsharp.installedPod" }}
+{{- lookup "apps/v1" "StatefulSet" .Release.Namespace (include "kraftsharp.fullname" .) | dig "spec" "template" "spec" dict | toYaml }}
+{{- end }}
+
+{{/*
+The fields of the Job's pod whose objects may come only after the Job, as a JSON list. Under 'helm template' nothing can
+be looked up, so there they count as missing only if a parent chart could bring them.
+*/}}
+{{- define "kraftsharp.newReferences" }}
+{{- $new := list }}
+{{- if and (not (include "kraftsharp.inputsExist" .)) (or (include "kraftsharp.isLive" .) (include "kraftsharp.isDependency" .)) }}
+  {{- $installed := include "kraftsharp.installedPod" . | fromYaml }}
   {{- $wanted := (include "kraftsharp.jobPod" (list . "prepare" .Values.serviceAccountName) | fromYaml).spec }}
-  {{- $new := list }}
   {{- range $key, $value := pick $wanted "imagePullSecrets" "serviceAccountName" "priorityClassName" }}
     {{- if ne (toJson $value) (get $installed $key | toJson) }}{{ $new = append $new $key }}{{ end }}
   {{- end }}
-  {{- with $new }}the objects in {{ join " and " . }} may not exist yet{{ end }}
 {{- end }}
+{{- toJson $new }}
 {{- end }}
 
 {{/*
@@ -30,6 +48,7 @@ so the Job waits for it, and no node is stopped.
 {{/*
 Changes a pod's spec in place, so that it starts without its Secrets, ConfigMaps and claims. Two variables tell
 files/inputs.sh what to look for. The tokens are not among that, because their text does not matter to the check.
+The path of a projected volume ends with a slash.
 */}}
 {{- define "kraftsharp.makeInputsOptional" }}
 {{- $container := first .containers }}{{ $variables := list }}{{ $paths := list }}
@@ -43,10 +62,14 @@ files/inputs.sh what to look for. The tokens are not among that, because their t
   {{- range $kind, $source := omit $volume "name" "emptyDir" "hostPath" "downwardAPI" }}
     {{- if has $kind (list "secret" "configMap") }}
       {{- $_ := set $source "optional" true }}
+    {{- else if eq $kind "projected" }}
+      {{- range $source.sources }}{{ range pick . "secret" "configMap" }}{{ $_ := set . "optional" true }}{{ end }}{{ end }}
     {{- else }}
       {{- $_ := set (unset $volume $kind) "emptyDir" dict }}
     {{- end }}
-    {{- range $container.volumeMounts }}{{ if eq .name $volume.name }}{{ $paths = append $paths .mountPath }}{{ end }}{{ end }}
+    {{- range $container.volumeMounts }}{{ if eq .name $volume.name }}
+      {{- $paths = and (eq $kind "projected") (not .subPath) | ternary "/" "" | print (trimSuffix "/" .mountPath) | append $paths }}
+    {{- end }}{{ end }}
   {{- end }}
 {{- end }}
 {{- $_ := dict "name" "AWAITED_VARIABLES" "value" (join " " $variables) | append $container.env | set $container "env" }}

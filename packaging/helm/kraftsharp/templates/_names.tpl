@@ -65,11 +65,11 @@ kubectl still owns their selector, and Helm 4 refuses to change it. So it stays.
 {{- include "kraftsharp.labels" (list . "node" $omitted .Values.podLabels $fixed) }}
 {{- end }}
 
-{{/* A suffix for the name of a Job or Pod. Kubernetes cannot update their specs, so a changed one needs a new name. */}}
-{{- define "kraftsharp.hash" }}-{{ sha256sum . | trunc 8 }}{{ end }}
-
-{{/* Takes the root, a component and a pod. Helm deletes a hook before it runs it again, but 'kubectl apply' does not. */}}
+{{/*
+Takes the root, a component and a pod. Helm deletes a hook before it runs it again, but 'kubectl apply' does not. It
+cannot update a Job or a Pod either, so in rendered manifests a changed hook gets a new name.
+*/}}
 {{- define "kraftsharp.hookName" }}
 {{- include "kraftsharp.fullname" (first .) }}-{{ index . 1 }}
-{{- if not (include "kraftsharp.isLive" (first .)) }}{{ include "kraftsharp.hash" (toJson (last .)) }}{{ end }}
+{{- if not (include "kraftsharp.isLive" (first .)) }}-{{ last . | toJson | sha256sum | trunc 8 }}{{ end }}
 {{- end }}

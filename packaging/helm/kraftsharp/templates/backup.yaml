@@ -20,7 +20,7 @@ metadata:
   name: {{ $name }}-backup
   labels: {{- include "kraftsharp.labels" (list $ "backup") | nindent 4 }}
 spec:
-  {{- if .restore }}
+  {{- if or .restore $.Values.paused }}
   suspend: true
   {{- end }}
   schedule: {{ quote .schedule }}
@@ -46,7 +46,7 @@ metadata:
   name: {{ $name }}-backup-prune
   labels: {{- include "kraftsharp.labels" (list $ "backup") | nindent 4 }}
 spec:
-  {{- if .restore }}
+  {{- if or .restore $.Values.paused }}
   suspend: true
   {{- end }}
   schedule: {{ quote .pruneSchedule }}

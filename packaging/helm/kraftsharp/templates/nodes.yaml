@@ -18,7 +18,7 @@ metadata:
   labels: {{- include "kraftsharp.labels" (list . "node") | nindent 4 }}
 spec:
   serviceName: {{ $name }}-nodes
-  replicas: {{ .Values.replicas }}
+  replicas: {{ if .Values.paused }}0{{ else }}{{ .Values.replicas }}{{ end }}
   podManagementPolicy: Parallel
   minReadySeconds: 10
   # With the partition, a pod that is deleted during an update returns with the new revision.
@@ -44,6 +44,11 @@ spec:
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels: {{- include "kraftsharp.selector" . | nindent 14 }}
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "kraftsharp.selector" . | nindent 14 }}
         {{- end }}

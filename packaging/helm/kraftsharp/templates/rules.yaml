@@ -6,6 +6,9 @@
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,38}$" $name) }}
   {{- fail "The release's name, or the name from fullnameOverride or nameOverride, must begin with a letter, and have no dot and at most 39 characters." }}
 {{- end }}
+{{- if not $replicas }}
+  {{- fail "replicas: keep the number, from which the voters derive. To stop all pods, set paused=true." }}
+{{- end }}
 {{- with .Values.external }}
   {{- if and .hosts (not .type) }}{{ fail "external.hosts needs external.type: NodePort or LoadBalancer." }}{{ end }}
   {{- if and (eq .type "NodePort") (ne (len .hosts) 1) (lt (len .hosts) $replicas) }}

@@ -1,24 +1,14 @@
 {{- include "kraftsharp.completeValues" . }}
 {{- /*
 The Secret with the tokens, unless the value secret names one. Helm draws them once, and reads them back at each upgrade.
-'helm template' cannot read them, and each rendering would differ. So there a Job creates the Secret if it is missing.
+'helm template' cannot read them, and each rendering would differ. So there a pod creates the Secret if it is missing.
+That pod belongs to a Deployment, because Kubernetes refuses a change of a Job, such as another image from Kustomize.
 */}}
-{{- define "kraftsharp.tokensPod" }}
-{{- $name := include "kraftsharp.fullname" . }}
-{{- include "kraftsharp.jobPod" (list . "tokens" (print $name "-tokens")) }}
-  restartPolicy: Never
-  containers:
-    - name: tokens
-      {{- include "kraftsharp.container" . | nindent 6 }}
-      resources: {{- include "kraftsharp.jobResources" . | nindent 8 }}
-      {{- include "kraftsharp.script" (list . "tokens") | nindent 6 }}
-      env: [{name: SECRET, value: {{ quote $name }}}]
-{{- end }}
 {{- $name := include "kraftsharp.fullname" . }}
 {{- if and (not .Values.secret) (include "kraftsharp.isLive" .) }}
 {{- $found := lookup "v1" "Secret" .Release.Namespace $name }}
 {{- $labels := dig "metadata" "labels" dict $found }}
-{{- /* Helm refuses to adopt a Secret that a Job, a user or another release has made. */}}
+{{- /* Helm refuses to adopt a Secret that the pod below, a user or another release has made. */}}
 {{- $isOurs := and (eq (get $labels "app.kubernetes.io/component") "tokens") (eq (get $labels "app.kubernetes.io/instance") .Release.Name) }}
 {{- if or (not $found) $isOurs }}
 apiVersion: v1
@@ -33,7 +23,6 @@ data:
   {{- end }}
 {{- end }}
 {{- else if not .Values.secret }}
-{{- $pod := include "kraftsharp.tokensPod" . }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -55,11 +44,36 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-tokens}
 subjects: [{kind: ServiceAccount, name: {{ $name }}-tokens}]
 ---
-apiVersion: batch/v1
-kind: Job
+apiVersion: apps/v1
+kind: Deployment
 metadata:
-  name: {{ $name }}-tokens{{ include "kraftsharp.hash" $pod }}
+  name: {{ $name }}-tokens
   labels: {{- include "kraftsharp.labels" (list . "tokens") | nindent 4 }}
 spec:
-  template: {{- $pod | nindent 4 }}
+  replicas: {{ if .Values.paused }}0{{ else }}1{{ end }}
+  strategy: {type: Recreate}
+  selector:
+    matchLabels: {app.kubernetes.io/name: {{ $name }}-tokens}
+  template:
+    {{- include "kraftsharp.jobPod" (list . "tokens" (print $name "-tokens")) | nindent 4 }}
+      automountServiceAccountToken: false # the container that stays needs no permission
+      initContainers:
+        - name: tokens
+          {{- include "kraftsharp.container" . | nindent 10 }}
+          resources: {{- include "kraftsharp.jobResources" . | nindent 12 }}
+          {{- include "kraftsharp.script" (list . "tokens") | nindent 10 }}
+          env: [{name: SECRET, value: {{ quote $name }}}]
+          volumeMounts: [{name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount}]
+      containers:
+        - name: idle
+          {{- include "kraftsharp.container" . | nindent 10 }}
+          resources: {{- include "kraftsharp.jobResources" . | nindent 12 }}
+          args: [tail, -f, /dev/null]
+      volumes:
+        - name: account
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt}
+              - downwardAPI: {items: [{path: namespace, fieldRef: {fieldPath: metadata.namespace}}]}
 {{- end }}

@@ -58,7 +58,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
                 await ManifestFiles.ReadAsync(context, named, context.Value(recursive), cancellation));
             Confirmation.Tell(context, PlanEffects.OfKeys(file));
             await using KafkaAdmin admin = context.Admin();
-            UnattendedPlan? plan = context.Value(unattended) ? new(context, new(admin, cancellation)) : null;
+            UnattendedPlan? plan = context.Value(unattended) ? new(context, admin, cancellation) : null;
             file = plan is null ? file : await plan.NarrowAsync(file);
             return await new ApplyCommand(context, admin, file, cancellation) { Unattended = plan }
                 .RunAsync(context.Value(execute), confirmation);
@@ -100,7 +100,8 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         Confirmation.Tell(context, effects.OfFile());
         if (steps.Count == 0)
         {
-            context.Warn($"the cluster matches {(context.ExitCode == 0 ? "the file" : "the rest of the file")}");
+            bool isWhole = context.ExitCode == 0 && Unattended?.KeepsDifference != true;
+            context.Warn($"the cluster matches {(isWhole ? "the file" : "the rest of the file")}");
             return 0;
         }
 

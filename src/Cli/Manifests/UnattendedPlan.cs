@@ -1,3 +1,4 @@
+using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
@@ -13,15 +14,21 @@ namespace KRaftSharp.Cli.Manifests;
 /// That suits a person who reads the output. But when a pod applies the file, one topic with too many partitions would
 /// keep a revoked ACL in force, and nobody would see the warning. So this class leaves out single changes, and names
 /// each one. Those that the operator has to act on make the command fail.</remarks>
-internal sealed class UnattendedPlan(ToolContext context, ClusterReader cluster)
+internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, CancellationToken cancellation)
 {
+    private readonly ClusterReader _cluster = new(admin, cancellation);
+
     private enum ConfigGroup
     {
         Retention,
+        Compaction,
         DeletionProtection,
         Validation,
         Other,
     }
+
+    /// <summary>True if the cluster keeps a value that differs from the file, and that is no drift.</summary>
+    public bool KeepsDifference { get; private set; }
 
     /// <summary>Returns the file without the parts that the cluster cannot describe, and with the cluster's values
     /// where a difference is no drift.</summary>
@@ -59,29 +66,29 @@ internal sealed class UnattendedPlan(ToolContext context, ClusterReader cluster)
     private static ConfigGroup GroupOf(string key) => key switch
     {
         _ when RetentionPolicy.TopicKeys.Contains(key) || CopiedConfigs.IsTiering(key) => ConfigGroup.Retention,
+        _ when CopiedConfigs.IsCompaction(key) => ConfigGroup.Compaction,
         TopicConfigs.DeletionProtection => ConfigGroup.DeletionProtection,
         _ when SchemaValidation.IsKey(key) => ConfigGroup.Validation,
         _ => ConfigGroup.Other,
     };
 
-    private static bool KeepsForever(TopicEntry topic) =>
-        topic.Configs.Any(config => config is { Key: RetentionPolicy.MsKey, Value: "-1" });
+    private static string? RetentionOf(TopicEntry topic) =>
+        topic.Configs.FirstOrDefault(config => config.Key == RetentionPolicy.MsKey)?.Value;
 
     private async Task<Section<TopicEntry>> NarrowAsync(Section<TopicEntry> wanted)
     {
         HashSet<string> unreadable = [];
-        Section<TopicEntry> existing = await cluster.TopicsAsync(wanted.Entries.Select(one => one.Name), Skip);
+        Section<TopicEntry> existing = await _cluster.TopicsAsync(wanted.Entries.Select(one => one.Name), Skip);
         var found = existing.Entries.ToDictionary(topic => topic.Name);
-        return wanted with
+        List<TopicEntry> narrowed = [];
+        foreach (TopicEntry topic in wanted.Entries.Where(topic => !unreadable.Contains(topic.Name)))
         {
-            Entries =
-            [
-                .. wanted.Entries.Where(topic => !unreadable.Contains(topic.Name)).Select(topic =>
-                    found.TryGetValue(topic.Name, out TopicEntry? stored)
-                        ? KeepRestoredRecords(KeepPartitions(topic, stored), stored)
-                        : topic),
-            ],
-        };
+            narrowed.Add(found.TryGetValue(topic.Name, out TopicEntry? stored)
+                ? await KeepRestoredRecordsAsync(KeepPartitions(topic, stored), stored)
+                : topic);
+        }
+
+        return wanted with { Entries = narrowed };
 
         void Skip(string name, Outcome failure)
         {
@@ -94,7 +101,7 @@ internal sealed class UnattendedPlan(ToolContext context, ClusterReader cluster)
     {
         try
         {
-            await cluster.ReadAsync(part);
+            await _cluster.ReadAsync(part);
             return true;
         }
         catch (KafkaException error) when (error.Code is ErrorCode.SecurityDisabled
@@ -112,6 +119,7 @@ internal sealed class UnattendedPlan(ToolContext context, ClusterReader cluster)
             return wanted;
         }
 
+        KeepsDifference = true;
         context.Warn($"warning: {wanted.Place}: topic '{wanted.Name}' keeps its {stored.Partitions} partitions, not "
             + $"{wanted.Partitions}, because partitions cannot be removed");
         return wanted with { Partitions = null };
@@ -120,19 +128,29 @@ internal sealed class UnattendedPlan(ToolContext context, ClusterReader cluster)
     // A restore sets retention.ms=-1 on a topic whose retention would delete the restored records. Such a topic differs
     // from one that an earlier file has given this value: a restore also sets the other keys that every copy gets.
     // Those keys stay as well, so that the next run recognizes the topic again.
-    private TopicEntry KeepRestoredRecords(TopicEntry wanted, TopicEntry stored)
+    private async Task<TopicEntry> KeepRestoredRecordsAsync(TopicEntry wanted, TopicEntry stored)
     {
         Setting[] ofCopy = [.. stored.Configs.Where(config => CopiedConfigs.AlwaysSetKeys.Contains(config.Key))];
-        if (ofCopy.Length < CopiedConfigs.AlwaysSetKeys.Count || !KeepsForever(stored) || KeepsForever(wanted))
+        if (ofCopy.Length < CopiedConfigs.AlwaysSetKeys.Count || RetentionOf(stored) != "-1"
+            || RetentionOf(wanted) == "-1" || ofCopy.Contains(new(RetentionPolicy.PolicyKey, "compact")))
         {
             return wanted;
         }
 
-        string change = wanted.Configs.FirstOrDefault(config => config.Key == RetentionPolicy.MsKey) is { } stated
-            ? $"--config {stated.Key}={stated.Value}"
-            : $"--delete-config {RetentionPolicy.MsKey}";
+        (ConfigChange change, string option) = RetentionOf(wanted) is { } value
+            ? (ConfigChange.Set(RetentionPolicy.MsKey, value), $"--config {RetentionPolicy.MsKey}={value}")
+            : (ConfigChange.Delete(RetentionPolicy.MsKey), $"--delete-config {RetentionPolicy.MsKey}");
+
+        // Only a count ends the protection. The estimate is also null if it could not read the topic's settings.
+        if (await ConfigEdits.LossAsync(context, ConfigResource.Topic(stored.Name), [change], cancellation)
+            is { Records: 0 })
+        {
+            return wanted;
+        }
+
+        KeepsDifference = true;
         context.Warn($"warning: {wanted.Place}: topic '{wanted.Name}' keeps retention.ms=-1, which protects restored "
-            + $"or mirrored records. To end that: kraftsharp topics alter {wanted.Name} {change}");
+            + $"or mirrored records. To end that: kraftsharp topics alter {wanted.Name} {option}");
         IEnumerable<Setting> others = wanted.Configs.Where(config => config.Key != RetentionPolicy.MsKey);
         return wanted with { Configs = [.. others.UnionBy(ofCopy, config => config.Key)] };
     }
@@ -143,9 +161,11 @@ internal sealed class UnattendedPlan(ToolContext context, ClusterReader cluster)
         List<ConfigChange> harmless = [];
         foreach (var group in step.Changes.GroupBy(change => GroupOf(change.Name)))
         {
-            if (!Skips(
-                $"{string.Join(", ", group.Select(change => change.Name))} of topic '{step.Name}'",
-                await effects.OfConfigsAsync(step with { Changes = [.. group] }, stored), EffectKind.Loss))
+            List<Effect> found = group.Key == ConfigGroup.Compaction
+                ? await CompactionLoss.FindAsync(new StoredRecords(admin, cancellation), step.Name, [.. group])
+                : await effects.OfConfigsAsync(step with { Changes = [.. group] }, stored);
+            string keys = string.Join(", ", group.Select(change => change.Name));
+            if (!Skips($"{keys} of topic '{step.Name}'", found, EffectKind.Loss))
             {
                 harmless.AddRange(group);
             }

@@ -187,6 +187,25 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.Equal("retention.ms=2592000000 segment.ms=86400000", await ConfigsAsync());
     }
 
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData(", min.compaction.lag.ms: 1d", 1)]
+    [InlineData(", min.compaction.lag.ms: 7d, delete.retention.ms: 1s", 1)]
+    [InlineData(", min.compaction.lag.ms: 8d", 0)]
+    public async Task Unattended_EarlierCompaction_NeedsYesOnceTheTopicHasRecords(string configs, int code)
+    {
+        const string First = "topics: [{name: t, configs: {cleanup.policy: compact, min.compaction.lag.ms: 7d}}]";
+        string second = $"topics: [{{name: t, configs: {{cleanup.policy: compact{configs}}}}}]";
+        foreach (string file in (string[])[First, second, First])
+        {
+            Assert.Equal(0, (await ApplyUnattendedAsync(file)).Code);
+        }
+
+        await _cluster.ProduceAsync("t", "key", "value");
+
+        Assert.Equal(code, (await ApplyUnattendedAsync(second)).Code);
+    }
+
     [Fact]
     public async Task Unattended_EndlessRetentionFromAnEarlierFile_IsNoProtection()
     {

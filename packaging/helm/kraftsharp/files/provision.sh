@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Applies the users, topics, ACLs and quotas, and tries again until that succeeds. After that it applies them only when
-# a file changes, and else just compares, so it undoes no change by hand. The pod is ready while /tmp/ready exists.
-folder=/etc/kafka/provisioning applied='' printed='' protected=0
+# Sets each password and applies the file when they change. In between it only compares, so it undoes no change by hand.
+# The pod is ready while /tmp/ready exists.
+folder=/etc/kafka/provisioning retry_seconds=1800 file='' printed='' protected=0 apply_until=0
 declare -A passwords=()
 rm -f /tmp/ready
 
@@ -27,17 +27,19 @@ apply() {
   "${command[@]}" "$@"
 }
 
+# Succeeds if the cluster matches the values afterwards.
 provision() {
-  local user status=0
-  for user in "${!SCRAM_USER_@}"; do set_password "${!user}" "$folder/$user" || status=1; done
-  apply --execute && return $status
-}
-
-compare() {
-  local user names=()
-  for user in "${!SCRAM_USER_@}"; do names+=("${!user}"); done
-  { [ ${#names[@]} = 0 ] || kraftsharp users list -- "${names[@]}" >/dev/null; } && apply && return
-  echo "The cluster no longer matches the values, or cannot be read. To apply them again, restart this Deployment."
+  local user names=() status=0
+  for user in "${!SCRAM_USER_@}"; do
+    if set_password "${!user}" "$folder/$user"; then names+=("${!user}"); else status=1; fi
+  done
+  [ ${#names[@]} = 0 ] || kraftsharp users list -- "${names[@]}" >/dev/null || status=1
+  if ((SECONDS < apply_until)); then
+    apply --execute && apply_until=0 && return $status
+  else
+    apply && return $status
+    echo "The cluster differs from the values, or cannot be read. To apply them again, restart this Deployment."
+  fi
   return 1
 }
 
@@ -46,16 +48,15 @@ echo "Waiting for the brokers."
 until cub kafka-ready 1 60; do :; done
 cub kafka-ready "$BROKERS" 20 || echo "Going on without the other brokers."
 while :; do
-  files=$(sha256sum $folder/* 2>&1) || true
-  step=compare pause=30
-  [ "$files" = "$applied" ] || { step=provision applied=''; rm -f /tmp/ready; }
-  if $step &>/tmp/output; then applied=$files; touch /tmp/ready; else pause=10; rm -f /tmp/ready; fi
+  before=$file file=$(sha256sum $folder/cluster.yaml 2>&1) || true
+  [ "$file" = "$before" ] || { apply_until=$((SECONDS + retry_seconds)); rm -f /tmp/ready; }
+  if provision &>/tmp/output; then pause=30; touch /tmp/ready; else pause=10; rm -f /tmp/ready; fi
   output=$(</tmp/output)
   output=${output//--yes makes/provisioning.allowDestructive=true makes}
   [ "$output" = "$printed" ] || printf '%(%F %T)T\n%s\n' -1 "$output"
   printed=$output
   # When the operator ends the protection of a restored topic, the topic's other settings are still to be applied.
   before=$protected protected=$(grep -c 'protects restored' /tmp/output) || true
-  ((protected >= before)) || ! grep -q '^alter' /tmp/output || applied='' pause=0
+  ((protected >= before)) || ! grep -q '^alter' /tmp/output || apply_until=$((SECONDS + 60)) pause=0
   sleep $pause
 done

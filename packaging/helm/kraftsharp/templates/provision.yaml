@@ -28,7 +28,7 @@ metadata:
   name: {{ $name }}-provision
   labels: {{- include "kraftsharp.labels" (list . "provision") | nindent 4 }}
 spec:
-  {{- /* A restore skips the topics that exist, so none is created before it. */}}
+  {{- /* A restore refuses a topic that exists, so none may be created while it is prepared. */}}
   replicas: {{ if or .Values.backup.restore .Values.paused }}0{{ else }}1{{ end }}
   strategy: {type: Recreate} # two pods would undo each other's changes
   progressDeadlineSeconds: 1800 # ACLs can need an update of all nodes first

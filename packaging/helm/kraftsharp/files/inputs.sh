@@ -12,11 +12,7 @@ for name in ${AWAITED_VARIABLES:-}; do
 done
 IFS=: read -ra paths <<<"${AWAITED_PATHS:-}"
 for path in "${paths[@]}"; do
-  if [ -z "$(ls "$path")" ]; then
-    missing+=("${path%/}")
-  elif [[ $path == */ ]]; then # a projected volume can lack one of its sources, so look for the files that settings name
-    for file in $(env | grep '^KAFKA_' | grep -oE "${path}[[:alnum:]_./-]+"); do [ -e "$file" ] || missing+=("$file"); done
-  fi
+  [ -n "$(ls "$path")" ] || missing+=("${path%/}")
 done
 [ ${#missing[@]} = 0 ] || echo "This Job lacks ${missing[*]}. What needs these inputs is not checked."
 trap '[ $? = 0 ] || echo "If this upgrade also corrects a Secret or ConfigMap, run it with check.enabled=false."' EXIT

@@ -48,7 +48,7 @@ so the Job waits for it, and no node is stopped.
 {{/*
 Changes a pod's spec in place, so that it starts without its Secrets, ConfigMaps and claims. Two variables tell
 files/inputs.sh what to look for. The tokens are not among that, because their text does not matter to the check.
-The path of a projected volume ends with a slash.
+A projected volume is left out like a claim, because its files do not show whether one of its sources is missing.
 */}}
 {{- define "kraftsharp.makeInputsOptional" }}
 {{- $container := first .containers }}{{ $variables := list }}{{ $paths := list }}
@@ -62,14 +62,10 @@ The path of a projected volume ends with a slash.
   {{- range $kind, $source := omit $volume "name" "emptyDir" "hostPath" "downwardAPI" }}
     {{- if has $kind (list "secret" "configMap") }}
       {{- $_ := set $source "optional" true }}
-    {{- else if eq $kind "projected" }}
-      {{- range $source.sources }}{{ range pick . "secret" "configMap" }}{{ $_ := set . "optional" true }}{{ end }}{{ end }}
     {{- else }}
       {{- $_ := set (unset $volume $kind) "emptyDir" dict }}
     {{- end }}
-    {{- range $container.volumeMounts }}{{ if eq .name $volume.name }}
-      {{- $paths = and (eq $kind "projected") (not .subPath) | ternary "/" "" | print (trimSuffix "/" .mountPath) | append $paths }}
-    {{- end }}{{ end }}
+    {{- range $container.volumeMounts }}{{ if eq .name $volume.name }}{{ $paths = append $paths .mountPath }}{{ end }}{{ end }}
   {{- end }}
 {{- end }}
 {{- $_ := dict "name" "AWAITED_VARIABLES" "value" (join " " $variables) | append $container.env | set $container "env" }}

@@ -205,7 +205,7 @@ internal sealed class PartitionChangeBuilder(
                 return (PartitionRegistration.NoLeader, LeaderChoice.Clean);
             }
 
-            if (AreAllReplaced())
+            if (AreReplaced([only]))
             {
                 context.Emptied(partitionId, only);
             }
@@ -231,19 +231,22 @@ internal sealed class PartitionChangeBuilder(
             return (PartitionRegistration.NoLeader, LeaderChoice.Clean);
         }
 
-        if (AreAllReplaced() && found.Logs.Exists(log => log.BrokerId == found.Best && log.EndOffset == 0))
+        if (AreReplaced(found.Logs.Select(log => log.BrokerId))
+            && found.Logs.Exists(log => log.BrokerId == found.Best && log.EndOffset == 0))
         {
             context.Emptied(partitionId, found.Best);
         }
         else
         {
-            context.Recovered(partitionId, found);
+            // A replica stops being a member when it gets a new disk. If no member is left, even the best of all logs
+            // can lack records that were acknowledged while its replica was out of sync.
+            context.Recovered(partitionId, found, !found.IsComplete || (context.HasElr && found.Members.Count == 0));
         }
 
         return (found.Best, found.IsComplete ? LeaderChoice.Recovered : LeaderChoice.Lossy);
     }
 
-    private bool AreAllReplaced() => context.Reports.AreReplaced(context.TopicId, partitionId, _replicas);
+    private bool AreReplaced(IEnumerable<int> ids) => context.Reports.AreReplaced(context.TopicId, partitionId, ids);
 
     private bool IsValidLeader(int replica) =>
         (_isr.Contains(replica) || (_isr.Count == 0 && _elr.Contains(replica))) && mayLead(replica);

@@ -17,7 +17,7 @@ internal sealed class RecoveryNews(
     Func<MetadataImage> image, ILogger logger, ConditionBoard conditions, Action<string, string> addEvent)
 {
     private static readonly ConditionKind Lost = new(
-        "replicas-lost", "All replicas of some partitions have new disks, so their records can be lost",
+        "replicas-lost", "Some partitions have begun again on new disks, so their records can be lost",
         "Unless you have copied their files, restore the topics from a backup or a mirror. 'kraftsharp events' names "
         + "each partition. This finding ends after an hour, when the topic is deleted, or when the controller "
         + "restarts.")
@@ -27,10 +27,10 @@ internal sealed class RecoveryNews(
     };
 
     /// <inheritdoc cref="ControllerState.Recovered"/>
-    public void Recovered(string topic, int partition, RecoveryCase found)
+    public void Recovered(string topic, int partition, RecoveryCase found, bool mayLose)
     {
-        RecoveryLogMessages.Elected(logger, topic, partition, found);
-        if (!found.IsComplete)
+        RecoveryLogMessages.Elected(logger, topic, partition, found, mayLose);
+        if (mayLose)
         {
             addEvent(topic, $"partition {partition} can have lost records, because node {found.Best} was elected "
                 + "uncleanly");
@@ -41,8 +41,8 @@ internal sealed class RecoveryNews(
     public void Emptied(TopicImage topic, int partition, int leader)
     {
         RecoveryLogMessages.Emptied(logger, topic.Name, partition, leader);
-        addEvent(topic.Name, $"partition {partition} can have lost all records, because all its replicas have new "
-            + $"disks, and node {leader} was elected");
+        addEvent(topic.Name, $"partition {partition} can have lost all records, because all available replicas have "
+            + $"new disks, and node {leader} was elected");
 
         // The subject is the topic, so that the 50 partitions of an internal topic cannot crowd out the users' topics.
         Uuid id = topic.Id;

@@ -33,8 +33,9 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>Returns the time of the monotonic clock, for the age of reports.</summary>
     public Func<long> MonotonicMs { get; init; } = static () => 0;
 
-    /// <summary>Called with topic and partition when a leader is chosen from reported logs.</summary>
-    public Action<string, int, RecoveryCase> Recovered { get; init; } = static (_, _, _) => { };
+    /// <summary>Called with topic and partition when a leader is chosen from reported logs, and with true if that
+    /// leader can lack acknowledged records.</summary>
+    public Action<string, int, RecoveryCase, bool> Recovered { get; init; } = static (_, _, _, _) => { };
 
     /// <summary>Called with topic, partition and leader when a partition begins again with an empty log.</summary>
     public Action<TopicImage, int, int> Emptied { get; init; } = static (_, _, _) => { };
@@ -62,7 +63,7 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
         HasElr ? MinIsrOf(topic, Image) : 1, DefaultDirectoryOf)
     {
         Reports = Reports,
-        Recovered = (index, found) => Recovered(topic.Name, index, found),
+        Recovered = (index, found, mayLose) => Recovered(topic.Name, index, found, mayLose),
         Emptied = (index, leader) => Emptied(topic, index, leader),
     };
 

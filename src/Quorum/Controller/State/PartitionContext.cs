@@ -14,10 +14,11 @@ internal sealed record PartitionContext(
 {
     public required LogReports Reports { get; init; }
 
-    /// <summary>Called with the partition's index when a leader is chosen from reported logs.</summary>
-    public required Action<int, RecoveryCase> Recovered { get; init; }
+    /// <summary>Called with the partition's index when a leader is chosen from reported logs, and with true if that
+    /// leader can lack acknowledged records.</summary>
+    public required Action<int, RecoveryCase, bool> Recovered { get; init; }
 
-    /// <summary>Called with the partition's index and the new leader when all replicas have new disks, and none is
-    /// known to have records.</summary>
+    /// <summary>Called with the partition's index and the new leader when all available replicas have new disks, and
+    /// none is known to have records.</summary>
     public required Action<int, int> Emptied { get; init; }
 }

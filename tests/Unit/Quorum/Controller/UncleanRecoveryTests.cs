@@ -52,6 +52,37 @@ public sealed class UncleanRecoveryTests
         Assert.Equal(losses, _bench.Losses.Count(text => text.Contains("partition 0 can have lost all records")));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void BestLog_WasOutOfSync_IsALossOnlyIfEachMemberHasANewDisk(bool isSecondNew, int losses)
+    {
+        AllFailAndTwoReturn();
+        Start(1, isSecondNew);
+        Start(2, hasNewDisk: true);
+
+        Report(0, end: 20);
+        Report(1, end: isSecondNew ? 0 : 20);
+        Report(2, end: 0);
+
+        Assert.True(Partition.HasLeader);
+        Assert.Equal(losses, _bench.Losses.Count(text => text.Contains("partition 0 can have lost records")));
+    }
+
+    [Fact]
+    public void UncleanElectionsAllowed_FirstNewDiskIsElectedAlone_IsALossOfAllRecords()
+    {
+        Create(("unclean.leader.election.enable", "true"));
+        Enumerable.Range(0, 3).ToList().ForEach(id => _bench.Heartbeat(id, wantFence: true));
+        Start(0, hasNewDisk: true);
+        Report(0, end: 0);
+
+        _bench.Time.Advance(LogReports.PatienceMs);
+        Report(0, end: 0);
+
+        Assert.Contains("partition 0 can have lost all records", Assert.Single(_bench.Losses));
+    }
+
     [Fact]
     public void OneReplicaIsAbsent_ThePartitionWaitsAndSaysForWhom()
     {

@@ -8,8 +8,13 @@ namespace KRaftSharp.Backup.Archive;
 /// <remarks>A point has these notes itself, unless a release before 0.7 has written it. Those releases only began a new
 /// series for a log that had lost records. So their notes are derived by comparing each point with the one before it.
 /// </remarks>
-internal static class LossHistory
+internal sealed class LossHistory
 {
+    private BackupPoint? _before;
+
+    /// <summary>The notes of the point that was added last.</summary>
+    public VanishedRecords[] Found { get; private set; } = [];
+
     public static async Task<VanishedRecords[]> ReadAsync(
         BackupArchive archive, PointList points, BackupPoint point, CancellationToken cancellation)
     {
@@ -18,18 +23,18 @@ internal static class LossHistory
             return stored;
         }
 
-        VanishedRecords[] found = [];
-        BackupPoint? before = null;
+        LossHistory history = new();
         await PointList.ReadEachAsync(
-            archive, [.. points.Numbers.Where(number => number < point.Number)], Add, cancellation);
-        Add(point);
-        return found;
+            archive, [.. points.Numbers.Where(number => number < point.Number)], history.Add, cancellation);
+        history.Add(point);
+        return history.Found;
+    }
 
-        void Add(BackupPoint next)
-        {
-            found = next.Vanished ?? [.. found, .. before is null ? [] : Between(before, next)];
-            before = next;
-        }
+    /// <summary>Adds the next point, in the order of their numbers.</summary>
+    public void Add(BackupPoint next)
+    {
+        Found = next.Vanished ?? [.. Found, .. _before is null ? [] : Between(_before, next)];
+        _before = next;
     }
 
     private static IEnumerable<VanishedRecords> Between(BackupPoint before, BackupPoint after) =>

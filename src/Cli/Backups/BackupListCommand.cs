@@ -60,6 +60,7 @@ internal static class BackupListCommand
     {
         List<Cell[]> rows = [];
         HashSet<string> found = [];
+        LossHistory losses = new();
         PointList points = await archive.ListPointsAsync(cancellation);
         bool isComplete = await PointList.ReadEachAsync(archive, points.Numbers, Add, cancellation);
         if (rows.Count > 0)
@@ -67,6 +68,7 @@ internal static class BackupListCommand
             context.Screen.Show(new Report([.. BackupCommand.Columns, "matching"]).AddRange(rows));
         }
 
+        BackupCommand.WarnOfLosses(context, losses.Found.Where(one => pattern.Matches(one.Topic)));
         if ((rows.Count > 0 ? pattern.Unmatched(found) : [pattern.Text!]) is [_, ..] unmatched)
         {
             throw new ToolException(
@@ -78,6 +80,7 @@ internal static class BackupListCommand
 
         void Add(BackupPoint point)
         {
+            losses.Add(point);
             string[] names = [.. point.Topics.Select(topic => topic.Name).Where(pattern.Matches)];
             found.UnionWith(names);
             if (names.Length > 0)

@@ -33,6 +33,7 @@ public sealed class LostDiskTests
             "(?s)lost_offsets\\S* 3\n.*incomplete_topics\\S* 1\n",
             await File.ReadAllTextAsync($"{cluster.Folder}/metrics"));
         await ExpectAsync(0, $"backup list {backup}");
+        await ExpectAsync(0, $"backup list {backup} --topics orders");
         await ExpectAsync(0, $"backup prune {backup} --older-than 0s --execute");
         string refusal = await ExpectAsync(1, $"restore {backup} --rename orders=old --execute");
         string time = refusal.Split("--until ")[1].Split(',')[0];

@@ -71,14 +71,16 @@ internal static class Coverage
         lacks.FindAll(lack => lack.IsLoss || !known.Contains(lack))
             .ForEach(lack => warn($"topic {lack.Topic}: {LackText.DetailOf(lack.Lack)}"));
         VanishedRecords[] vanished = Array.FindAll(point.Vanished ?? [], one => !one.IsAccepted);
-        Array.ForEach(vanished, one => warn($"topic {one.Topic}: {one.Describe()}"));
+        Array.ForEach(vanished, one => warn($"topic {one.Topic}: {one.Describe()}" + (pattern.Matches(one.Topic)
+            ? ""
+            : ". --topics does not match this topic, so add its name there for the run that accepts the loss")));
         if (vanished.Length > 0)
         {
             warn("to get the lost records back, run 'kraftsharp restore URL --topics TOPIC --rename TOPIC=NEW --until "
                 + "TIME' with that time. Afterwards, or to give them up, run 'kraftsharp backup create' once with "
-                + "--accept-loss, which covers the topics that it saves. Until then, a prune keeps that restore point "
-                + "and all later ones. After a return to a disk snapshot, check the compacted topics too, because "
-                + "their loss can go unnoticed");
+                + "--accept-loss, which covers the topics that --topics matches. Until then, a prune keeps that "
+                + "restore point and all later ones. After a return to a disk snapshot, check the compacted topics "
+                + "too, because their loss can go unnoticed");
         }
 
         return point.Summary with

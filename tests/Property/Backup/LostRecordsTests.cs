@@ -85,12 +85,16 @@ public sealed class LostRecordsTests
     }
 
     [Fact]
-    public void Acceptance_WithOtherTopics_LeavesTheLossOpen()
+    public void Acceptance_WithOtherTopics_LeavesTheLossOpenAndSaysWhy()
     {
         Lose("orders", kept: 0, epoch: 1);
         Save();
 
         Assert.Equal(1, Save(acceptsLoss: true, topics: "prices").IncompleteTopics);
+        Assert.Contains(_world.Warnings, warning => warning.Contains("add its name there"));
+
+        Topics.Remove("orders");
+        Assert.Equal(0, Save(acceptsLoss: true, topics: "prices,orders").IncompleteTopics);
     }
 
     [Fact]

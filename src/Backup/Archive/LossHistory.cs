@@ -6,11 +6,11 @@ namespace KRaftSharp.Backup.Archive;
 /// <summary>Finds the records that the cluster had lost at a restore point, although an earlier point has them.
 /// </summary>
 /// <remarks>A point has these notes itself, unless a release before 0.7 has written it. Those releases only began a new
-/// series for a log that had lost records. So their notes are derived by comparing each point with the one before it.
-/// </remarks>
+/// series for a log that had lost records. So their notes are derived by comparing each topic with the last point
+/// that has it.</remarks>
 internal sealed class LossHistory
 {
-    private BackupPoint? _before;
+    private readonly Dictionary<(string Name, string Id), (PointSummary Point, SavedTopic Topic)> _saved = [];
 
     /// <summary>The notes of the point that was added last.</summary>
     public VanishedRecords[] Found { get; private set; } = [];
@@ -33,31 +33,32 @@ internal sealed class LossHistory
     /// <summary>Adds the next point, in the order of their numbers.</summary>
     public void Add(BackupPoint next)
     {
-        Found = next.Vanished ?? [.. Found, .. _before is null ? [] : Between(_before, next)];
-        _before = next;
+        Found = next.Vanished ?? [.. Found, .. Derive(next)];
+        foreach (SavedTopic topic in next.Topics)
+        {
+            _saved[(topic.Name, topic.Id)] = (next.Summary, topic);
+        }
     }
 
-    private static IEnumerable<VanishedRecords> Between(BackupPoint before, BackupPoint after) =>
-        from saved in before.Topics
-        join now in after.Topics on (saved.Name, saved.Id) equals (now.Name, now.Id)
-        let ranges = saved.Partitions
-            .Select((one, index) => RangeOf(index, one, now.Partitions.ElementAtOrDefault(index), now))
-            .OfType<VanishedRange>().ToArray()
-        where ranges.Length > 0
-        select new VanishedRecords(saved.Name, saved.Id, before.Number, before.Time, ranges);
-
-    private static VanishedRange? RangeOf(int index, SavedPartition saved, SavedPartition? now, SavedTopic topic)
+    private static VanishedRange? RangeOf(int index, SavedPartition saved, SavedPartition? now, bool maySeriesEnd)
     {
         long start = Math.Max(saved.Start, now?.Start ?? 0), end = now?.End ?? 0;
-        if (now?.Series == saved.Series || start >= saved.End)
-        {
-            return null;
-        }
-
-        // An intact compacted log also gets a new series, if the cleaner has overtaken its copy. So only a shorter log
-        // proves a loss there.
-        bool mayBeIntact = end >= saved.End
-            && Array.Exists(topic.Configs, config => ForeignLog.MeansCompaction(config.Name, config.Value));
-        return mayBeIntact ? null : new(index, Math.Clamp(end, start, saved.End - 1), saved.End);
+        return now?.Series == saved.Series || start >= saved.End || (maySeriesEnd && end >= saved.End)
+            ? null
+            : new(index, Math.Clamp(end, start, saved.End - 1), saved.End);
     }
+
+    // An intact log also gets a new series if the point before has left its topic out, or if the cleaner has overtaken
+    // its copy. In those cases only a shorter log proves a loss.
+    private IEnumerable<VanishedRecords> Derive(BackupPoint next) =>
+        from now in next.Topics
+        where _saved.ContainsKey((now.Name, now.Id))
+        let saved = _saved[(now.Name, now.Id)]
+        let maySeriesEnd = saved.Point.Number < next.Number - 1
+            || Array.Exists(now.Configs, config => ForeignLog.MeansCompaction(config.Name, config.Value))
+        let ranges = saved.Topic.Partitions
+            .Select((one, index) => RangeOf(index, one, now.Partitions.ElementAtOrDefault(index), maySeriesEnd))
+            .OfType<VanishedRange>().ToArray()
+        where ranges.Length > 0
+        select new VanishedRecords(now.Name, now.Id, saved.Point.Number, saved.Point.Time, ranges);
 }

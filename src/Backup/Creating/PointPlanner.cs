@@ -63,7 +63,9 @@ internal sealed class PointPlanner(IBackupSource source, BackupServices services
             Uuid savedId = Uuid.TryParse(same?.Id ?? "", out Uuid id) ? id : Uuid.Zero;
             if (ForeignLog.IsOtherTopic(savedId, topic.Id) || topic.Partitions < same?.Partitions.Length)
             {
-                services.Warn($"topic {topic.Name} was created again; the older restore points keep the old one");
+                services.Warn(!savedId.IsZero && savedId == topic.Id
+                    ? $"topic {topic.Name} has fewer partitions than before, so it is copied again from its start"
+                    : $"topic {topic.Name} was created again; the older restore points keep the old one");
                 same = null;
             }
 

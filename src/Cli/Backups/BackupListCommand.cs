@@ -47,11 +47,16 @@ internal static class BackupListCommand
 
         BackupPoint? newest = null;
         await PointList.ReadEachAsync(archive, [.. points.Numbers.TakeLast(1)], one => newest = one, cancellation);
-        BackupCommand.WarnOfLosses(
-            context, newest is null ? [] : await LossHistory.ReadAsync(archive, points, newest, cancellation));
+        VanishedRecords[] losses =
+            newest is null ? [] : await LossHistory.ReadAsync(archive, points, newest, cancellation);
+        BackupCommand.WarnOfLosses(context, losses);
 
         // Release 0.2 could add restore points without any topic. They protect nothing, so the metrics skip them.
-        MetricsFile.Write(metrics, archive.Name, summaries.FindLast(point => point.Topics > 0));
+        // A summary of a release before 0.7 does not count the topics with losses.
+        int lacking = losses.Where(one => !one.IsAccepted).DistinctBy(one => one.Topic).Count();
+        MetricsFile.Write(metrics, archive.Name, summaries.FindLast(point => point.Topics > 0) is { } last
+            ? last with { IncompleteTopics = Math.Max(last.IncompleteTopics, lacking) }
+            : null);
         return summaries.Count == points.Numbers.Count ? 0 : CommandErrors.Failed;
     }
 

@@ -73,6 +73,7 @@ public sealed class LostRecordsTests
         Topics["orders"].Logs.RemoveAt(1);
 
         Assert.Equal(1, Assert.Single(Assert.Single(Read(Save()).Vanished!).Ranges).Partition);
+        Assert.DoesNotContain(_world.Warnings, warning => warning.Contains("created again"));
     }
 
     [Fact]
@@ -143,15 +144,23 @@ public sealed class LostRecordsTests
         Lose("orders", kept: 0, epoch: 1);
         Append("orders", 2);
         Topics["prices"] = new(new(3, 3), [new(true)]);
-        foreach (BackupPoint point in new[] { _whole, Save(), Save() }.Select(Read))
-        {
-            _world.Store[BackupKeys.Point(point.Number)] =
-                SealedFile.Write(point with { Vanished = null }, BackupJson.Default.BackupPoint);
-        }
+        RemoveNotes(_whole, Save(), Save());
 
         Assert.Contains("offsets 2 to 9", Assert.Single(Plan().Copy.With(PlanResults.Lost)).Detail);
         Assert.Empty(Prune().Removed);
         Assert.Equal(1, Save().IncompleteTopics);
+    }
+
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(10, 0)]
+    public void OldPoints_LeaveATopicOutMeanwhile_ShowALossOnlyIfItIsShorter(int kept, int losses)
+    {
+        PointSummary without = Save(topics: "prices");
+        Lose("orders", kept, epoch: 1);
+        RemoveNotes(_whole, without, Save());
+
+        Assert.Equal(losses, Plan().Copy.With(PlanResults.Lost).Count());
     }
 
     [Fact]
@@ -171,6 +180,15 @@ public sealed class LostRecordsTests
         {
             _world.Time.Advance(1);
             Topics[topic].Logs[0].Append(_world.Time.NowMs, [("k", "v")], null);
+        }
+    }
+
+    private void RemoveNotes(params PointSummary[] points)
+    {
+        foreach (BackupPoint point in points.Select(Read))
+        {
+            _world.Store[BackupKeys.Point(point.Number)] =
+                SealedFile.Write(point with { Vanished = null }, BackupJson.Default.BackupPoint);
         }
     }
 

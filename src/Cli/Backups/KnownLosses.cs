@@ -18,11 +18,17 @@ internal static class KnownLosses
             foreach (JsonElement reason in health.RootElement.GetProperty("reasons").EnumerateArray())
             {
                 // "records-cut" means that a replica has truncated committed records. "damaged-logs" is Red only if the
-                // corruption has cost records.
-                if ((reason.GetProperty("code").GetString(), reason.GetProperty("status").GetString())
-                    is ("records-cut", _) or ("damaged-logs", "Red"))
+                // corruption has cost records. "replicas-lost" also names partitions that never had a record.
+                string? verb = (reason.GetProperty("code").GetString(), reason.GetProperty("status").GetString()) switch
                 {
-                    context.Warn("the cluster has lost records, which no new restore point has; keep the older ones");
+                    ("records-cut", _) or ("damaged-logs", "Red") => "has",
+                    ("replicas-lost", _) => "can have",
+                    _ => null,
+                };
+                if (verb is not null)
+                {
+                    context.Warn(
+                        $"the cluster {verb} lost records, which no new restore point has; keep the older ones");
                     foreach (JsonElement detail in reason.GetProperty("details").EnumerateArray())
                     {
                         context.Warn(detail.GetString()!);

@@ -28,7 +28,8 @@ public sealed class LostDiskTests
         await cluster.UntilAsync("events", run => run.Output.Contains("partition 0 can have lost all records"));
         Assert.Equal(0, (await cluster.RunAsync("produce orders", "a\nb\nc\nd\n")).Code);
 
-        await ExpectAsync(1, $"backup create {backup} --metrics-file {cluster.Folder}/metrics");
+        string warnings = await ExpectAsync(1, $"backup create {backup} --metrics-file {cluster.Folder}/metrics");
+        Assert.Contains("Topic orders has only new disks", warnings);
         Assert.Matches(
             "(?s)lost_offsets\\S* 3\n.*incomplete_topics\\S* 1\n",
             await File.ReadAllTextAsync($"{cluster.Folder}/metrics"));

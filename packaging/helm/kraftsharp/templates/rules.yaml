@@ -103,6 +103,6 @@
   {{- $old := dig "metadata" "annotations" "kraftsharp/protocols" $unknown . | splitList "," }}
   {{- if not (and (has (first $new) $old) (has (first $old) $new)) }}
     {{- $cause := printf "Pod %s runs with %s, and could not talk to a pod with %s." .metadata.name (join " and " $old) (join " and " $new) }}
-    {{- fail (cat $cause "Keep tls and auth, or add them with transition.step 1, 2 and 0, and let each step finish. For any other change, uninstall first: the volumes stay.") }}
+    {{- fail (cat $cause "Keep tls and auth, or add them with transition.step 1, 2 and 0, and let each step finish. For any other change, first stop all pods with paused=true.") }}
   {{- end }}
 {{- end }}{{ end }}

@@ -28,7 +28,14 @@ public static class RetentionChange
             _ => [],
         };
         ConfigChange[] relevant = [.. changes.Where(change => keys.Contains(change.Name))];
-        if (relevant.Length == 0 || await FindAsync(cluster, resource, relevant) is not { Count: > 0 } affected)
+        var affected = relevant.Length == 0 ? [] : await FindAsync(cluster, resource, relevant);
+        if (affected is null)
+        {
+            string text = $"The settings of topic '{resource.Name}' could not be read, so this can delete any record.";
+            return new([text], null, null) { HarmsInternalTopic = InternalTopics.Contains(resource.Name) };
+        }
+
+        if (affected.Count == 0)
         {
             return null;
         }
@@ -55,8 +62,9 @@ public static class RetentionChange
         };
     }
 
-    /// <summary>Returns the partitions for which the change needs a warning on at least one broker.</summary>
-    private static async Task<Dictionary<TopicPartition, PolicyChange>> FindAsync(
+    /// <summary>Returns the partitions for which the change needs a warning on at least one broker. Returns null
+    /// if the resource is a topic whose configs cannot be read, because its present limits are then unknown.</summary>
+    private static async Task<Dictionary<TopicPartition, PolicyChange>?> FindAsync(
         IRetentionCluster cluster, ConfigResource resource, ConfigChange[] changes)
     {
         bool isTopic = resource.Type == ConfigResourceType.Topic;
@@ -79,6 +87,11 @@ public static class RetentionChange
         var ofTopics = await cluster.DescribeConfigsAsync(
             ConfigResourceType.Topic, [.. replicas.Keys.Select(one => one.Topic).Distinct()],
             RetentionPolicy.TopicKeys);
+        if (isTopic && !ofTopics.ContainsKey(resource.Name))
+        {
+            return null;
+        }
+
         var ofBrokers = await cluster.DescribeConfigsAsync(
             ConfigResourceType.Broker, [.. brokers.Where(id => id >= 0).Select(id => $"{id}")],
             RetentionPolicy.BrokerKeys);
@@ -86,15 +99,15 @@ public static class RetentionChange
         foreach (var topic in replicas.GroupBy(pair => pair.Key.Topic))
         {
             int[] holders = [.. topic.SelectMany(pair => pair.Value).Intersect(brokers)];
-            bool isAnyRead = holders.Any(id => ofBrokers.ContainsKey($"{id}"));
+
+            // If one broker's configs could not be read, it probably has the same defaults as another of the topic.
+            var other = holders.Select(id => ofBrokers.GetValueOrDefault($"{id}")).FirstOrDefault(one => one != null);
             var policies = holders.ToDictionary(id => id, id => PolicyChange.Of(
-                ofTopics.GetValueOrDefault(topic.Key, []), ofBrokers.GetValueOrDefault($"{id}"), source, changes));
+                ofTopics.GetValueOrDefault(topic.Key, []), ofBrokers.GetValueOrDefault($"{id}") ?? other, source,
+                changes));
             foreach ((TopicPartition partition, IReadOnlyList<int> ids) in topic)
             {
-                // If one broker's configs could not be read, it probably has the same default as the others. So its
-                // unknown retention causes no warning if another broker of the topic was read.
-                if (ids.Where(brokers.Contains).Select(id => policies[id])
-                    .Where(one => one.NeedsWarning && !(one.IsAgeUnknown && isAnyRead))
+                if (ids.Where(brokers.Contains).Select(id => policies[id]).Where(one => one.NeedsWarning)
                     .MinBy(one => one.After.MaxAgeMs) is { } change)
                 {
                     affected[partition] = change;

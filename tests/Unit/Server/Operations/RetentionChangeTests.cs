@@ -106,6 +106,29 @@ public sealed class RetentionChangeTests
         Assert.EndsWith("could not be read. This can delete any of 100 records.", Assert.Single(reset.Sentences));
     }
 
+    [Theory]
+    [InlineData("retention.ms", "9000000000")]
+    [InlineData("cleanup.policy", "delete")]
+    public async Task Estimate_TopicsConfigsCannotBeRead_IsAnUnknownLoss(string key, string value) =>
+        Assert.True(
+            await EstimateAsync(new Cluster { Topic = null }, ConfigResource.Topic("t"), ConfigChange.Set(key, value))
+                is { Records: null });
+
+    [Fact]
+    public async Task Estimate_PartitionOnlyOnABrokerThatIsDown_CountsWithTheDefaultsOfAnother()
+    {
+        Cluster cluster = new()
+        {
+            Topic = [Set("retention.ms", "-1", OfTopic)],
+            Broker = [Set("log.retention.ms", "30", OfBroker)],
+            Partitions = 2,
+        };
+
+        DataLoss? loss = await EstimateAsync(cluster, ConfigResource.Topic("t"), ConfigChange.Delete("retention.ms"));
+
+        Assert.Equal(140, loss?.Records);
+    }
+
     private static ConfigEntry Set(string key, string value, sbyte source) =>
         new(key, value, source, false, false) { Synonyms = [new(key, value, source)] };
 
@@ -116,7 +139,10 @@ public sealed class RetentionChangeTests
     /// tiered, each has 100 bytes, and the last ten are local.</summary>
     private sealed record Cluster : IRetentionCluster
     {
-        public ConfigEntry[] Topic { get; init; } = [];
+        public ConfigEntry[]? Topic { get; init; } = [];
+
+        /// <summary>A further partition is like the first, but lies on a broker whose configs cannot be read.</summary>
+        public int Partitions { get; init; } = 1;
 
         public ConfigEntry[]? Broker { get; init; } = [];
 
@@ -127,13 +153,15 @@ public sealed class RetentionChangeTests
         public bool ReportsTiers { get; init; } = true;
 
         public Task<IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>>> ListReplicasAsync(string? topic) =>
-            Each<TopicPartition, IReadOnlyList<int>>([new("t", 0)], _ => [1]);
+            Each<TopicPartition, IReadOnlyList<int>>(
+                Enumerable.Range(0, Partitions).Select(index => new TopicPartition("t", index)),
+                one => [one.Partition + 1]);
 
         public Task<IReadOnlyDictionary<string, IReadOnlyList<ConfigEntry>>> DescribeConfigsAsync(
             ConfigResourceType type, IReadOnlyCollection<string> names, IReadOnlyCollection<string> keys)
         {
             IReadOnlyList<ConfigEntry>? entries = type == ConfigResourceType.Topic ? Topic : Broker;
-            return Each(names.Where(_ => entries is not null), _ => entries!);
+            return Each(names.Where(name => entries is not null && name != "2"), _ => entries!);
         }
 
         public Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(

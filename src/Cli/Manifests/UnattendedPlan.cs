@@ -137,20 +137,26 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
             return wanted;
         }
 
-        (ConfigChange change, string option) = RetentionOf(wanted) is { } value
-            ? (ConfigChange.Set(RetentionPolicy.MsKey, value), $"--config {RetentionPolicy.MsKey}={value}")
-            : (ConfigChange.Delete(RetentionPolicy.MsKey), $"--delete-config {RetentionPolicy.MsKey}");
-
-        // Only a count ends the protection. The estimate is also null if it could not read the topic's settings.
-        if (await ConfigEdits.LossAsync(context, ConfigResource.Topic(stored.Name), [change], cancellation)
-            is { Records: 0 })
+        // If the file states the other keys too, an earlier file may have given the topic all of them. Only then does
+        // it matter whether records are at stake now. Otherwise even an empty topic stays as it is, because a restore
+        // may not have reached it yet.
+        string[] unlisted = [.. CopiedConfigs.AlwaysSetKeys.Except(wanted.Configs.Select(config => config.Key))];
+        string? retention = RetentionOf(wanted);
+        ConfigChange change = retention is null
+            ? ConfigChange.Delete(RetentionPolicy.MsKey)
+            : ConfigChange.Set(RetentionPolicy.MsKey, retention);
+        if (unlisted is [] or [RetentionPolicy.MsKey]
+            && await ConfigEdits.LossAsync(context, ConfigResource.Topic(stored.Name), [change], cancellation)
+                is { Records: 0 })
         {
             return wanted;
         }
 
         KeepsDifference = true;
+        string options = (retention is null ? "" : $" --config {RetentionPolicy.MsKey}={retention}")
+            + string.Concat(unlisted.Select(key => $" --delete-config {key}"));
         context.Warn($"warning: {wanted.Place}: topic '{wanted.Name}' keeps retention.ms=-1, which protects restored "
-            + $"or mirrored records. To end that: kraftsharp topics alter {wanted.Name} {option}");
+            + $"or mirrored records. To end that: kraftsharp topics alter {wanted.Name}{options}");
         IEnumerable<Setting> others = wanted.Configs.Where(config => config.Key != RetentionPolicy.MsKey);
         return wanted with { Configs = [.. others.UnionBy(ofCopy, config => config.Key)] };
     }

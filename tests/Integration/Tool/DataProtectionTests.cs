@@ -7,6 +7,9 @@ namespace KRaftSharp.Tests.Integration.Tool;
 [Trait("Category", "Slow")]
 public sealed class DataProtectionTests : IAsyncLifetime
 {
+    private const string OtherKeysOfACopy =
+        ", retention.bytes: -1, cleanup.policy: delete, message.timestamp.type: CreateTime";
+
     private KafkaTestCluster _cluster = null!;
 
     public async ValueTask InitializeAsync() => _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
@@ -181,10 +184,23 @@ public sealed class DataProtectionTests : IAsyncLifetime
             Assert.Contains("retention.ms=-1", await ConfigsAsync());
         }
 
-        await RunAsync("topics alter t --config retention.ms=30d");
-        await Wait.UntilAsync(async () => (await ConfigsAsync()).Contains("retention.ms=2592000000"));
-        Assert.Equal(0, (await ApplyUnattendedAsync(Stated)).Code);
-        Assert.Equal("retention.ms=2592000000 segment.ms=86400000", await ConfigsAsync());
+        string advice = (await ApplyUnattendedAsync(Stated)).Error.Split("To end that: kraftsharp ")[1];
+        await RunAsync(advice.Split('\n')[0].Trim());
+        await Wait.UntilAsync(async () => await ConfigsAsync() == "retention.ms=2592000000 segment.ms=86400000");
+    }
+
+    [Theory]
+    [InlineData("", "retention.ms=-1")]
+    [InlineData(OtherKeysOfACopy, "retention.ms=86400000")]
+    public async Task Unattended_EmptyTopicAsARestoreCreatesIt_IsProtectedUnlessTheFileExplainsItsKeys(
+        string configs, string expected)
+    {
+        await ApplyUnattendedAsync($"topics: [{{name: t, configs: {{retention.ms: -1{OtherKeysOfACopy}}}}}]");
+
+        ToolRun run = await ApplyUnattendedAsync($"topics: [{{name: t, configs: {{retention.ms: 1d{configs}}}}}]");
+
+        Assert.True(run.Code == 0, run.Error);
+        Assert.Contains(expected, await ConfigsAsync());
     }
 
     [Theory]

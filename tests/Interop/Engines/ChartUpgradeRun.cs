@@ -166,7 +166,7 @@ internal static class ChartUpgradeRun
             [ $(records clicks) = 1000 ]
             ks $(provisioning | sed -n 's/.*To end that: kraftsharp //p' | tail -1)
             soon '[ $(records clicks) = 0 ]'
-            soon '[[ $(ks configs describe topic clicks) != *cleanup.policy* ]]'; provisioned True
+            soon 'provisioning | tail -1 | has "the cluster matches"'; provisioned True
             """);
     }
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sets each password and applies the file when they change. In between it only compares, so it undoes no change by hand.
 # The pod is ready while /tmp/ready exists.
-folder=/etc/kafka/provisioning retry_seconds=1800 file='' printed='' protected=0 apply_until=0
+folder=/etc/kafka/provisioning retry_seconds=1800 file='' printed='' apply_until=0
 declare -A passwords=()
 rm -f /tmp/ready
 
@@ -55,8 +55,5 @@ while :; do
   output=${output//--yes makes/provisioning.allowDestructive=true makes}
   [ "$output" = "$printed" ] || printf '%(%F %T)T\n%s\n' -1 "$output"
   printed=$output
-  # When the operator ends the protection of a restored topic, the topic's other settings are still to be applied.
-  before=$protected protected=$(grep -c 'protects restored' /tmp/output) || true
-  ((protected >= before)) || ! grep -q '^alter' /tmp/output || apply_until=$((SECONDS + 60)) pause=0
   sleep $pause
 done

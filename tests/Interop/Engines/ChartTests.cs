@@ -60,6 +60,7 @@ public sealed class ChartTests
     [InlineData("tls.secret=t", "secret: optional: true secretName: t")]
     [InlineData("paused=true", "serviceName: k-nodes replicas: 0")]
     [InlineData("provisioning.topics[0].name=t,backup.secret=b,backup.restore=true", "replicas: 0 strategy:")]
+    [InlineData("provisioning.topics[0].name=t", "k-provision} matchExpressions: [{key: job-name, operator: DoesNot")]
     [InlineData("imagePullSecrets[0].name=s", "name: k-prepare-")]
     public async Task Template_Value_HasItsEffect(string values, string text) =>
         Assert.Contains(text, await RenderAsync(values));

@@ -32,6 +32,15 @@ spec:
   {{- end }}
 {{- end }}
 
+{{/*
+Takes the root and a component. The finished Jobs of an older chart can have left pods with the same name label, and
+'kubectl logs' would show one of them while the Deployment's own pod is not ready.
+*/}}
+{{- define "kraftsharp.deploymentSelector" -}}
+matchLabels: {app.kubernetes.io/name: {{ include "kraftsharp.fullname" (first .) }}-{{ last . }}}
+matchExpressions: [{key: job-name, operator: DoesNotExist}]
+{{- end }}
+
 {{/* The entries of a map that are not empty, each on a new line. */}}
 {{- define "kraftsharp.given" }}
 {{- range $key, $value := . }}{{ if $value }}

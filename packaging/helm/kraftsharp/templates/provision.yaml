@@ -33,8 +33,7 @@ spec:
   strategy: {type: Recreate} # two pods would undo each other's changes
   progressDeadlineSeconds: 1800 # ACLs can need an update of all nodes first
   revisionHistoryLimit: 2
-  selector:
-    matchLabels: {app.kubernetes.io/name: {{ $name }}-provision}
+  selector: {{- include "kraftsharp.deploymentSelector" (list . "provision") | nindent 4 }}
   template:
     metadata: {{- merge (dict "annotations" $triggers) $pod.metadata | toYaml | nindent 6 }}
     spec:

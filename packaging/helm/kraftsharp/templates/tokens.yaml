@@ -52,8 +52,7 @@ metadata:
 spec:
   replicas: {{ if .Values.paused }}0{{ else }}1{{ end }}
   strategy: {type: Recreate}
-  selector:
-    matchLabels: {app.kubernetes.io/name: {{ $name }}-tokens}
+  selector: {{- include "kraftsharp.deploymentSelector" (list . "tokens") | nindent 4 }}
   template:
     {{- include "kraftsharp.jobPod" (list . "tokens" (print $name "-tokens")) | nindent 4 }}
       automountServiceAccountToken: false # the container that stays needs no permission

@@ -4,6 +4,7 @@
 folder=/etc/kafka/provisioning retry_seconds=1800 file='' printed='' apply_until=0
 declare -A passwords=()
 rm -f /tmp/ready
+apply_help=$(kraftsharp apply --help)
 
 # set_password USER FILE: does nothing if this pod has set the same password before.
 set_password() {
@@ -19,7 +20,7 @@ set_password() {
 apply() {
   [ -e $folder/cluster.yaml ] || return 0
   local command=(kraftsharp apply "$folder/cluster.yaml" ${ALLOW_DESTRUCTIVE:+--yes})
-  if [[ $(kraftsharp apply --help) == *--unattended* ]]; then
+  if [[ $apply_help == *--unattended* ]]; then
     command+=(--unattended)
   elif [ ! -v ALLOW_DESTRUCTIVE ] && "${command[@]}" 2>&1 | grep -E 'This (deletes up to|can delete)'; then
     return 1 # an image before 0.7 would only warn, and then delete the records

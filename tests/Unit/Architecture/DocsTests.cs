@@ -21,7 +21,7 @@ public sealed partial class DocsTests
         "source.cluster.bootstrap.servers", "target.cluster.bootstrap.servers",
         "AddKafka", "FlushFileBuffers", "WaitFor", "WithDataVolume", "WithKafkaUI",
         "SqlException", "GetBaseException", "metadata.recovery.strategy", "WebApplicationFactory", "CreateClient",
-        "storage.size", "backup.restore", "backup.resources", "jobs.resources",
+        "storage.size", "backup.restore", "backup.resources", "jobs.resources", "rack.names", "check.enabled",
     ];
 
     // These pages name things that are foreign, forbidden or removed.

@@ -5,6 +5,7 @@ using KRaftSharp.Benchmarks.Backup;
 using KRaftSharp.Benchmarks.Balance;
 using KRaftSharp.Benchmarks.Clients;
 using KRaftSharp.Benchmarks.Cores;
+using KRaftSharp.Benchmarks.Counts;
 using KRaftSharp.Benchmarks.Greedy;
 using KRaftSharp.Benchmarks.Http;
 using KRaftSharp.Benchmarks.Idle;
@@ -141,6 +142,12 @@ if (args is ["idle", ..])
 if (args is ["cores", ..])
 {
     return await new CoresBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
+}
+
+// "counts OPTION VALUE...": the instructions of small operations, for scripts/bench.sh cost counts.
+if (args is ["counts", ..])
+{
+    return await new CountsBench(args[1..].Chunk(2).ToLookup(pair => pair[0], pair => pair[1])).RunAsync();
 }
 
 // "tail OPTION VALUE...": the latency beside other work, for scripts/bench.sh tail.

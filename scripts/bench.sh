@@ -7,7 +7,7 @@
 #   balance      the time of a plan for 100,000 partitions; a producer's p99 during throttled moves
 #   client       our client compared with Confluent.Kafka and the Java client
 #   cores        the cores that a node can use: an estimate, and on a large machine the throughput with 2, 4, 8...
-#   cost         CPU per GB beside the least possible or another checkout; flush.messages=1
+#   cost         CPU per GB beside the least possible or another checkout; flush.messages=1; instructions per write
 #   fetchers     one and four replica fetchers over a link with a delay
 #   growth       the CPU time of a log's steps with ten times the bytes, segments, transactions and so on
 #   http         a producer's p99 beside the heaviest HTTP requests, on a node with a heap of 256 MB

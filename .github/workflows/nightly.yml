@@ -77,6 +77,9 @@ jobs:
           - name: install
             command: scripts/check.sh install
             packages: gcc libc6-dev zlib1g-dev iproute2 jq lintian systemd xz-utils
+          - name: counts
+            command: scripts/bench.sh cost counts --check --rounds 7
+            packages: gcc libc6-dev zlib1g-dev strace valgrind
           - name: platforms
             command: scripts/check.sh platforms
           - name: pages
@@ -120,7 +123,7 @@ jobs:
           bzip2 ca-certificates curl git libicu72 procps ${{ matrix.packages }}
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # the upgrade builds an earlier release
+          fetch-depth: 0 # the upgrade and the counts build an earlier commit
       - uses: ./.github/actions/setup
         with:
           kafka: ${{ matrix.kafka }}

@@ -21,10 +21,13 @@ internal sealed class AllocationMeter(string[] admins, long[] atStart)
     {
         if (admins.Length > 0)
         {
-            long bytes = (await ReadAsync(admins)).Zip(atStart, static (end, start) => end - start).Max();
-            result["allocated_bytes_per_record"] = bytes / records;
+            result["allocated_bytes_per_record"] = await BytesAsync() / records;
         }
     }
+
+    /// <summary>Returns the bytes of the node that has allocated the most.</summary>
+    public async Task<long> BytesAsync() =>
+        (await ReadAsync(admins)).Zip(atStart, static (end, start) => end - start).Max();
 
     private static Task<long[]> ReadAsync(string[] admins) => Task.WhenAll(admins.Select(static async admin =>
     {

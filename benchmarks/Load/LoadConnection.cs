@@ -1,21 +1,24 @@
 using System.Buffers.Binary;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Benchmarks.Load;
 
-/// <summary>A blocking plaintext connection. One thread can send while another receives.</summary>
+/// <summary>A blocking connection. One thread can send while another receives.</summary>
 internal sealed class LoadConnection : IDisposable
 {
     private const int MaxResponseBytes = 128 << 20;
 
     private readonly TcpClient _client;
-    private readonly NetworkStream _stream;
+    private readonly Stream _stream;
     private byte[] _buffer = new byte[4096];
 
-    public LoadConnection(BrokerAddress address, int timeoutMs = 60_000)
+    /// <param name="certificate">For TLS, the certificate that the broker must show.</param>
+    public LoadConnection(BrokerAddress address, int timeoutMs = 60_000, X509Certificate2? certificate = null)
     {
         _client = new TcpClient(address.Host, address.Port)
         {
@@ -24,6 +27,12 @@ internal sealed class LoadConnection : IDisposable
             SendTimeout = timeoutMs,
         };
         _stream = _client.GetStream();
+        if (certificate is not null)
+        {
+            SslStream tls = new(_stream, false, (_, shown, _, _) => certificate.Equals(shown));
+            tls.AuthenticateAsClient(address.Host);
+            _stream = tls;
+        }
     }
 
     public static byte[] Encode(IApiMessage request)
@@ -52,7 +61,11 @@ internal sealed class LoadConnection : IDisposable
     public void ReceiveAcknowledgement() =>
         Check(Receive<ProduceResponse>(ApiKey.Produce).Responses[0].PartitionResponses[0].ErrorCode);
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _stream.Dispose();
+        _client.Dispose();
+    }
 
     // Kafka 2.8 and later have all of these but ListOffsets and those of groups, which only our own nodes are sent.
     private static short VersionOf(ApiKey key) => key switch

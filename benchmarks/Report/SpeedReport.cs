@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using KRaftSharp.Benchmarks.Backup;
 using KRaftSharp.Benchmarks.Cloud;
 using KRaftSharp.Benchmarks.Mirror;
@@ -60,15 +59,12 @@ internal sealed class SpeedReport(ILookup<string, string> options)
 
         double[] Row(string table, string row) =>
         [
-            .. PlaceOf(table).Match(page).Value.Split('\n')
+            .. MarkedPage.PlaceOf(table).Match(page).Value.Split('\n')
                 .Single(line => line.StartsWith($"| {row} |", StringComparison.Ordinal))
                 .Split('|', StringSplitOptions.TrimEntries)[2..^1]
                 .Select(cell => double.Parse(cell.Split(' ')[0], CultureInfo.InvariantCulture)),
         ];
     }
-
-    private static Regex PlaceOf(string name) =>
-        new($"(?<=<!-- report: {name} -->).*?(?=<!-- end -->)", RegexOptions.Singleline);
 
     private static async Task<Figures[]> MeasureBrokersAsync(Side[] sides, Turns turns)
     {
@@ -192,19 +188,6 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     private Side NewSide(string name, string folder, int portOffset, params string[] flags) =>
         new(name, ClusterScript, Path.Combine(Data, folder), Port + portOffset, flags);
 
-    /// <summary>Replaces the text between each part's two marks in a page.</summary>
-    private async Task ReplaceAsync(string page, (string Name, string Text)[] parts)
-    {
-        string path = Path.Combine(_root, page);
-        string text = await File.ReadAllTextAsync(path);
-        foreach ((string name, string part) in parts)
-        {
-            Regex place = PlaceOf(name);
-            text = place.IsMatch(text)
-                ? place.Replace(text, _ => $"\n\n{part}\n")
-                : throw new InvalidDataException($"{page} has no marks for '{name}'");
-        }
-
-        await File.WriteAllTextAsync(path, text);
-    }
+    private Task ReplaceAsync(string page, (string Name, string Text)[] parts) =>
+        MarkedPage.ReplaceAsync(Path.Combine(_root, page), parts);
 }

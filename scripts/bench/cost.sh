@@ -2,6 +2,7 @@
 # Compares the cost of producing with the least possible (benchmarks/Least), in alternating runs. Needs a C compiler.
 #   bench.sh cost [--nodes 1] [--batches "1100 65536 1000000"] [--mb 300] [--rounds 5] [--warmup 3]
 #     --against DIR      also measures another checkout of KRaftSharp
+#     --native           measures the native binary of each checkout, which is built first
 #     --durable          sets log.flush.interval.messages=1, and also measures this checkout without it
 #     --rate N           measures the latency of N single records per second instead; "least" is the fsync alone
 #     --readers 0        with --rate and --nodes 3: no consumer waits. Compares CPU, latency and allocations for each
@@ -9,16 +10,20 @@
 # Records have 1,000 bytes, with acks=all and a replica on each node. Batches below 16 KB get a tenth of the data.
 # "least" is one copy in C. With three nodes, "replicated" is the whole job in C, without Kafka's protocol.
 # Prints the median and the range of the rounds.
+#   bench.sh cost counts   counts the instructions of small operations instead of timing them; it has its own --help
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 # shellcheck source=scripts/lib/sides.sh
 source "$root/scripts/lib/sides.sh"
 
-nodes=1 batches='1100 65536 1000000' mb=300 rounds=5 warmup=3 durable='' rate='' readers=1 keys='cpu_s_per_gb mb_s'
+[ "${1:-}" != counts ] || dispatch bench/cost "$@"
+nodes=1 batches='1100 65536 1000000' mb=300 rounds=5 warmup=3 durable='' native='' rate='' readers=1
+keys='cpu_s_per_gb mb_s'
 while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
+    --native) native=yes; shift ;;
     --durable) durable=fsync; shift ;;
     --nodes | --batches | --mb | --rounds | --warmup | --against | --rate | --readers)
       need_value "$@"; printf -v "${1#--}" %s "$2"; shift 2 ;;
@@ -61,7 +66,7 @@ for name in "${sides[@]}"; do
   config=${durable:+log.flush.interval.messages=1}
   [ "$name" != unflushed ] || config=''
   echo "$config" >"$data/config"
-  side "$name" up --nodes "$nodes" --config "$data/config" >/dev/null
+  side "$name" up --nodes "$nodes" --config "$data/config" ${native:+--native} >/dev/null
 done
 
 echo "$(processor), load $(cut -d' ' -f1 /proc/loadavg), $nodes nodes"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the native binary artifacts/native/kraftsharp for this machine (or: scripts/publish.sh --rid linux-arm64).
-# Its symbols are beside it in kraftsharp.dbg, where valgrind, perf and gdb find them. No package includes that file.
+# With KRAFTSHARP_SYMBOLS=true, it keeps the names of its functions for profilers, and is four times as large.
 # publish.sh COMMAND makes a package. Each command has a --help.
 #   image       a container image that replaces apache/kafka, in artifacts/image
 #   deb         a Debian package with a systemd unit, in artifacts/deb
@@ -29,6 +29,8 @@ linker=clang
 command -v clang >/dev/null 2>&1 || linker=gcc
 rid_option=(--use-current-runtime)
 [ -n "$rid" ] && rid_option=(-r "$rid")
+strips=true
+[ "${KRAFTSHARP_SYMBOLS:-}" != true ] || strips=false
 
 # Use separate intermediate files, because the native build restores other packages.
 rm -rf "$artifacts/native.new"
@@ -37,13 +39,13 @@ source_list >"$artifacts/native.new/.sources"
 find_version
 echo "$version $rid" >"$artifacts/native.new/.version"
 cd "$root"
-# Function names are all the debug data that is kept, and the normal build has checked comments and nullability.
+# The binary ships without debug data, and the normal build has checked comments and nullability.
 DOTNET_TieredPGO=0 retrying "publish" dotnet publish src/Cli/KRaftSharp.Cli.csproj -c Release "${rid_option[@]}" \
   --artifacts-path "$artifacts/aot" -p:RunAnalyzers=false "-p:Version=$version" \
   -p:DebugType=none -p:GenerateDocumentationFile=false -p:Nullable=annotations \
-  -p:Native=true -p:StripSymbols=true "-p:CppCompilerAndLinker=$linker" -o "$artifacts/native.new" ||
+  -p:Native=true "-p:StripSymbols=$strips" "-p:CppCompilerAndLinker=$linker" -o "$artifacts/native.new" ||
   fail "the native build failed"
 [ -x "$artifacts/native.new/kraftsharp" ] || fail "the native build made no binary"
-rm -f "$artifacts/native.new"/*.pdb "$artifacts/native.new"/*.xml
+rm -f "$artifacts/native.new"/*.dbg "$artifacts/native.new"/*.pdb "$artifacts/native.new"/*.xml
 replace_directory "$artifacts/native.new" "$artifacts/native"
 echo "$artifacts/native/kraftsharp $(($(wc -c <"$artifacts/native/kraftsharp") / 1024)) KiB"

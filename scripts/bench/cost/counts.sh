@@ -2,7 +2,7 @@
 # Counts the instructions, system calls, wake-ups and allocated bytes of small operations on the native binary.
 # The counts hardly depend on the machine's speed. Needs Linux, valgrind and strace.
 #   bench.sh cost counts [--loads write,replicated,consumer,commit,tls] [--rounds 5]
-#     --binary FILE     the native binary to measure (default: that of this checkout, which is built first)
+#     --binary FILE     the native binary to measure (default: that of this checkout, which is built with symbols)
 #     --against OTHER   also measures another native binary, or builds and measures a commit. Exits with 1 if a count
 #                       is higher than the other's by more than twice the spread of the other's rounds
 #     --check           the same against the commit that last renewed the table in docs/internals/measurements.md
@@ -23,7 +23,11 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 source "$root/scripts/lib/sides.sh"
 
 page=docs/internals/measurements.md
+built=$artifacts/counts # apart from artifacts/native, so that no package gets a binary with symbols
 options=() binary=''
+
+# build_with_symbols SOURCES ARTIFACTS
+build_with_symbols() { KRAFTSHARP_SYMBOLS=true KRAFTSHARP_ARTIFACTS=$2 "$1/scripts/publish.sh" >&2; }
 
 # Prints the last commit that changed the table. A shallow clone would name its first commit instead.
 commit_of_table() {
@@ -35,13 +39,13 @@ commit_of_table() {
 build_commit() {
   local commit folder
   commit=$(git -C "$root" rev-parse --quiet --verify "$1^{commit}") || fail "$1 is neither a program nor a commit"
-  folder=$artifacts/counts/${commit:0:12}-$(cd "$root" && dotnet --version)
+  folder=$built/${commit:0:12}-$(cd "$root" && dotnet --version)
   against=$folder/kraftsharp
   [ ! -x "$against" ] || return 0
   say "building $commit"
-  mkdir -p "$data/source" "$artifacts/counts"
+  mkdir -p "$data/source" "$built"
   git -C "$root" archive "$commit" | tar -x -C "$data/source"
-  KRAFTSHARP_ARTIFACTS=$data/built "$data/source/scripts/publish.sh" >&2
+  build_with_symbols "$data/source" "$data/built"
   mv "$data/built/native" "$folder"
 }
 
@@ -68,7 +72,10 @@ counter=''
 trap '[ -z "$counter" ] || kill -9 -- "-$counter" 2>/dev/null || true; rm -rf "$data"' EXIT
 trap 'exit 130' INT TERM HUP
 if [ -f "$against" ]; then against=$(realpath "$against"); elif [ -n "$against" ]; then build_commit "$against"; fi
-if [ -z "$binary" ]; then build_native; binary=${tool_command[0]}; fi
+if [ -z "$binary" ]; then
+  binary=$built/native/kraftsharp
+  is_current "$built/native/.sources" || build_with_symbols "$root" "$built"
+fi
 build_benchmarks
 set -m # a process group of its own, so that the nodes end with this script
 dotnet "$benchmarks" counts --data "$data" --port "$port" --binary "$binary" ${against:+--against "$against"} \

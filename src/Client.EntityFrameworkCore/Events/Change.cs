@@ -100,7 +100,8 @@ internal sealed class Change
 
     // A strongly typed id need not have a text of its own, but the value that the database stores for it has one.
     private static object? StoredValueOf(PropertyEntry property) => Comparable(
-        property.Metadata.GetTypeMapping().Converter?.ConvertToProvider(property.CurrentValue) ?? property.CurrentValue);
+        property.Metadata.GetTypeMapping().Converter?.ConvertToProvider(property.CurrentValue)
+        ?? property.CurrentValue);
 
     private static object? ValueOf(PropertyEntry property) => Comparable(property.CurrentValue);
 

@@ -94,7 +94,8 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
 
     /// <summary>Returns true if a later save inserts all objects of this work again. For work without inserts, it
     /// returns true if that save updates the same objects to the same values.</summary>
-    /// <param name="isRunAgain">True in a retry of an execution strategy, where an insert can have other values.</param>
+    /// <param name="isRunAgain">True in a retry of an execution strategy, where an insert can have other
+    /// values.</param>
     public bool AreObjectsIn(Work now, bool isRunAgain)
     {
         bool hasInserts = Changes.Exists(change => change.State == EntityState.Added);

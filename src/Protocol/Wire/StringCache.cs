@@ -2,12 +2,15 @@ using System.Text;
 
 namespace KRaftSharp.Protocol;
 
-/// <summary>Caches the strings that a connection repeats, such as topic names and client ids.</summary>
+/// <summary>Caches the strings that requests repeat, such as topic names and client ids.</summary>
 /// <remarks>Thread-safe: a slot is read once, and its text is compared before it is used.</remarks>
 public sealed class StringCache
 {
     private const int Slots = 256;
     private const int MaxCachedBytes = 256;
+
+    // Only the end of a string chooses its slot, because ids and names of one application usually begin alike.
+    private const int HashedBytes = 8;
 
     private readonly string?[] _slots = new string?[Slots];
 
@@ -37,7 +40,7 @@ public sealed class StringCache
     private static int SlotOf(ReadOnlySpan<byte> utf8)
     {
         uint hash = (uint)utf8.Length;
-        foreach (byte next in utf8)
+        foreach (byte next in utf8[Math.Max(0, utf8.Length - HashedBytes)..])
         {
             hash = (hash * 31) + next;
         }

@@ -1,3 +1,4 @@
+using System.Text;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -74,6 +75,17 @@ public sealed class FrameTests
 
         Assert.Same(NameIn(bytes, cache), NameIn(bytes, cache));
         Assert.NotSame(NameIn(bytes, null), NameIn(bytes, null));
+    }
+
+    [Theory]
+    [InlineData("eu.orders.created", "us.orders.created")]
+    [InlineData("é.orders.created", "??.orders.created")]
+    public void Strings_ShareASlotOfTheCache_StayDistinct(string one, string other)
+    {
+        var cache = new StringCache();
+        string[] names = [one, other, other, one];
+
+        Assert.Equal(names, names.Select(name => cache.Get(Encoding.UTF8.GetBytes(name))));
     }
 
     private static string NameIn(byte[] bytes, StringCache? cache)

@@ -6,12 +6,12 @@ namespace KRaftSharp.Broker.Network.Requests;
 /// <param name="guard">Puts each handler behind the authorization rule of its API.</param>
 public sealed class HandlerTable(ListenerKind kind, Func<ApiKey, IRequestHandler, IRequestHandler> guard)
 {
-    private readonly SortedDictionary<short, HandlerEntry> _entries = [];
+    private readonly Dictionary<int, HandlerEntry> _entries = [];
 
     public ListenerKind Kind => kind;
 
     /// <summary>The entries, ordered by API key.</summary>
-    public IReadOnlyCollection<HandlerEntry> Entries => _entries.Values;
+    public IReadOnlyCollection<HandlerEntry> Entries => [.. _entries.Values.OrderBy(static entry => entry.Key)];
 
     /// <summary>Serves <paramref name="key"/> at all its stable versions.</summary>
     public HandlerTable Add(ApiKey key, IRequestHandler handler, bool mayOverlap = false, bool isAdvertised = true)
@@ -40,5 +40,5 @@ public sealed class HandlerTable(ListenerKind kind, Func<ApiKey, IRequestHandler
         return this;
     }
 
-    public HandlerEntry? Find(short key) => _entries.GetValueOrDefault(key);
+    public HandlerEntry? Find(short key) => _entries.TryGetValue(key, out HandlerEntry? entry) ? entry : null;
 }

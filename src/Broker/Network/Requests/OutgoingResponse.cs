@@ -4,7 +4,7 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Broker.Network.Requests;
 
 /// <summary>An encoded response and the buffers it refers to.</summary>
-public sealed class OutgoingResponse(EncodedFrame frame, IReadOnlyList<IDisposable> buffers) : IDisposable
+public sealed class OutgoingResponse(EncodedFrame frame, List<IDisposable>? buffers) : IDisposable
 {
     private const int MinReadBufferBytes = 16 * 1024;
 
@@ -14,7 +14,7 @@ public sealed class OutgoingResponse(EncodedFrame frame, IReadOnlyList<IDisposab
     public EncodedFrame Frame => frame;
 
     /// <summary>The memory that the response holds. Records that are sent from a file hold none.</summary>
-    public long HeapBytes { get; } = HeapBytesOf(frame) + ((long)buffers.Count * MinReadBufferBytes);
+    public long HeapBytes { get; } = HeapBytesOf(frame) + ((buffers?.Count ?? 0L) * MinReadBufferBytes);
 
     public void Dispose()
     {
@@ -25,10 +25,7 @@ public sealed class OutgoingResponse(EncodedFrame frame, IReadOnlyList<IDisposab
 
         _isDisposed = true;
         frame.Dispose();
-        foreach (IDisposable buffer in buffers)
-        {
-            buffer.Dispose();
-        }
+        buffers?.ForEach(static buffer => buffer.Dispose());
     }
 
     private static long HeapBytesOf(EncodedFrame frame)

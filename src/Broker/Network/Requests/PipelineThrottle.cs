@@ -19,13 +19,12 @@ internal sealed class PipelineThrottle(TimeProvider time, Action due) : IDisposa
     /// <summary>Pauses for at least <paramref name="ms"/> from now.</summary>
     public void Extend(int ms)
     {
-        long untilMs = time.MonotonicMs() + ms;
-        if (ms <= 0 || _isDisposed || (_isThrottled && untilMs <= _untilMs))
+        if (ms <= 0 || _isDisposed || (_isThrottled && time.MonotonicMs() + ms <= _untilMs))
         {
             return;
         }
 
-        _untilMs = untilMs;
+        _untilMs = time.MonotonicMs() + ms;
         _isThrottled = true;
         Arm(ms);
     }

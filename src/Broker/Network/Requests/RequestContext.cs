@@ -46,7 +46,7 @@ public sealed class RequestContext(
     /// <summary>Does the same for several buffers, and takes ownership of their list.</summary>
     internal void OnResponseSent(List<IDisposable> buffers)
     {
-        buffers.AddRange(TakeBuffers());
+        _afterSend?.ForEach(buffers.Add);
         _afterSend = buffers;
     }
 
@@ -131,16 +131,12 @@ public sealed class RequestContext(
     internal void Hold(IDisposable? requestBuffer) => _requestBuffer = requestBuffer;
 
     /// <summary>Transfers ownership of the buffers to the response.</summary>
-    internal IReadOnlyList<IDisposable> TakeBuffers()
+    internal List<IDisposable>? TakeBuffers()
     {
-        IReadOnlyList<IDisposable> buffers = _afterSend ?? (IReadOnlyList<IDisposable>)[];
+        List<IDisposable>? buffers = _afterSend;
         _afterSend = null;
         return buffers;
     }
 
-    internal void ReturnBuffers()
-    {
-        _afterSend?.ForEach(static buffer => buffer.Dispose());
-        _afterSend = null;
-    }
+    internal void ReturnBuffers() => TakeBuffers()?.ForEach(static buffer => buffer.Dispose());
 }

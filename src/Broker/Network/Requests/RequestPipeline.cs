@@ -28,7 +28,8 @@ public sealed class RequestPipeline
     private readonly ReceiveBatch _batch = new();
     private readonly PipelineThrottle _throttle;
     private FairQueue.Member? _member;
-    private ReceivedFrame? _next;
+    private ReceivedFrame _next;
+    private bool _hasNext;
     private volatile PendingRequest? _oldest;
     private Lane? _scheduledLane;
     private Turn _turn;
@@ -150,9 +151,9 @@ public sealed class RequestPipeline
             Flush();
         }
 
-        for (; _isClosed && Peek() is { } dropped; _next = null)
+        for (; _isClosed && HasNext(); ForgetNext())
         {
-            dropped.Owner?.Dispose();
+            _next.Owner?.Dispose();
         }
 
         if (needed is { } lane)
@@ -187,14 +188,16 @@ public sealed class RequestPipeline
 
     // Takes the next frame out of the queue, and keeps it in a field. ConcurrentQueue.TryPeek would stop the queue from
     // clearing its slots, which would keep every frame in them alive.
-    private ReceivedFrame? Peek() => _next ??= _incoming.TryDequeue(out ReceivedFrame frame) ? frame : null;
+    private bool HasNext() => _hasNext = _hasNext || _incoming.TryDequeue(out _next);
+
+    private void ForgetNext() => (_hasNext, _next) = (false, default);
 
     /// <summary>Returns the lane in which the next request has to start; null when none can start now.</summary>
     private Lane? StartRequests()
     {
-        while (Peek() is { } frame)
+        while (HasNext())
         {
-            var key = (ApiKey)RequestProcessor.KeyOf(frame.Bytes);
+            var key = (ApiKey)RequestProcessor.KeyOf(_next.Bytes);
             if (_isClosed || _sink.IsCongested || IsThrottled || !MayStart(key))
             {
                 if (_oldest is { IsDone: false, Context.GiveWay: { } giveWay } parked && parked.Entry.Key != key)
@@ -208,7 +211,7 @@ public sealed class RequestPipeline
 
             try
             {
-                if (Start(frame) is { } needed)
+                if (Start(_next) is { } needed)
                 {
                     return needed;
                 }
@@ -241,7 +244,7 @@ public sealed class RequestPipeline
 
     /// <summary>Starts a request, or returns the lane that it needs. It is decoded again there, so that a waiting
     /// request holds only its frame.</summary>
-    private Lane? Start(in ReceivedFrame frame)
+    private Lane? Start(ReceivedFrame frame)
     {
         Func<int>? unpaced = CountUnpacedElements(frame.Bytes.Span);
         long limit = unpaced is null ? long.MaxValue : LanePolicy.MaxElementBytes(_turn, unpaced);
@@ -277,7 +280,7 @@ public sealed class RequestPipeline
         _inFlight.Enqueue(request);
         _oldest ??= request;
         context.Hold(frame.Owner);
-        _next = null;
+        ForgetNext();
         _turn = _turn with { Cost = _turn.Cost + cost };
         _onlyOverlappingRun = decoded.Entry.MayOverlap;
         _running++;

@@ -17,6 +17,9 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
     // Byte fields other than records are copied when written to a coordinator's log or sent to the controller.
     private const int CopiesOfFrame = 4;
 
+    // A client repeats its id and the names of its topics in every request.
+    private readonly StringCache _strings = new();
+
     public HandlerTable Table => table;
 
     internal TimeProvider Clock => time;
@@ -82,7 +85,10 @@ public sealed class RequestProcessor(HandlerTable table, TimeProvider time, ILog
 
         long limit = connection.MaxRequestBytes;
         long copied = CopiedBytes(key, frame.Length);
-        WireReader reader = new(frame) { MaxDecodedBytes = copied + Math.Min(limit - copied, maxElementBytes) };
+        WireReader reader = new(frame, _strings)
+        {
+            MaxDecodedBytes = copied + Math.Min(limit - copied, maxElementBytes),
+        };
         reader.TryCount(copied);
         if (!RequestFrame.TryDecode(ref reader, frame, out RequestHeader header, out IApiMessage? body, out var error)
             && error.Fault != WireErrorKind.TooLarge)

@@ -7,9 +7,9 @@ namespace KRaftSharp.Broker.Network.Requests;
 internal sealed class ResponseSender(
     IConnectionStream stream, ConnectionMemory memory, Action<Action> post, Action sent, Action<Exception> failed)
 {
-    private readonly List<OutgoingResponse> _waiting = [];
-    private readonly List<OutgoingResponse> _sending = [];
     private readonly List<ReadOnlyMemory<byte>> _segments = [];
+    private List<OutgoingResponse> _waiting = [];
+    private List<OutgoingResponse> _sending = [];
     private long _unsentBytes;
     private bool _isSending;
 
@@ -34,8 +34,7 @@ internal sealed class ResponseSender(
                 return;
             }
 
-            _sending.AddRange(_waiting);
-            _waiting.Clear();
+            (_sending, _waiting) = (_waiting, _sending);
             foreach (OutgoingResponse response in _sending)
             {
                 for (int i = 0; i < response.Frame.SegmentCount; i++)

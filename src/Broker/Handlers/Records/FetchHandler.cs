@@ -26,13 +26,13 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
     private const sbyte ReadUncommitted = 0;
     private const sbyte ReadCommitted = 1;
 
-    public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
+    public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var fetch = (FetchRequest)request;
         short version = context.Version;
         if (fetch.IsolationLevel is not (ReadUncommitted or ReadCommitted) && HasKnownPartition(fetch, context))
         {
-            return ErrorResponses.Create(fetch, ErrorCode.UnknownServerError, version: version);
+            return new(ErrorResponses.Create(fetch, ErrorCode.UnknownServerError, version: version));
         }
 
         bool hasReplicaState = version >= FirstVersionWithReplicaState;
@@ -66,18 +66,20 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
         }
 
         FetchPlan plan = replicas.Sessions.Plan(fetch, version, context.ReceivedAtMs);
-        if (plan.Error != ErrorCode.None)
-        {
-            return new FetchResponse { ErrorCode = plan.Error };
-        }
+        return plan.Error == ErrorCode.None
+            ? RespondAsync(context, replicas.Fetch(plan, parameters, context.ReceivedAtMs), parameters.IsFollower)
+            : new(new FetchResponse { ErrorCode = plan.Error });
+    }
 
-        FetchOperation operation = replicas.Fetch(plan, parameters, context.ReceivedAtMs);
+    private async ValueTask<IApiMessage?> RespondAsync(
+        RequestContext context, FetchOperation operation, bool isFollower)
+    {
         context.OnAbandoned = operation.Completion.IsCompleted ? null : operation.Waiter.Expire;
         FetchResponse response = await operation.Completion;
         context.OnResponseSent(operation.Leases);
-        if (version >= FirstVersionWithHints)
+        if (context.Version >= FirstVersionWithHints)
         {
-            AddHints(context, response, parameters.IsFollower);
+            AddHints(context, response, isFollower);
         }
 
         return response;

@@ -39,16 +39,17 @@ public sealed record ReplicaView(
 
     internal bool IsMajority(int replicaCount) => 2 * replicaCount > Replicas.Count;
 
-    internal bool HasReplica(int brokerId)
+    /// <summary>Returns null unless this replica leads, and that broker has one of the other replicas.</summary>
+    internal ReplicaProgress? Follower(int brokerId)
     {
-        for (int i = 0; i < Replicas.Count; i++)
+        foreach (ReplicaProgress follower in Followers)
         {
-            if (Replicas[i] == brokerId)
+            if (follower.Id == brokerId)
             {
-                return true;
+                return follower;
             }
         }
 
-        return false;
+        return null;
     }
 }

@@ -26,7 +26,7 @@ internal static class EntryReader
 
     /// <summary>Checks everything but the records: epoch, role, range, divergence.</summary>
     public static ErrorCode Check(
-        FetchEntry entry, in FetchParameters fetch, ReplicaView view, out LogPoint? diverging)
+        FetchEntry entry, FetchParameters fetch, ReplicaView view, out LogPoint? diverging)
     {
         diverging = null;
         int epoch = Math.Max(PartitionReader.NoEpoch, entry.CurrentLeaderEpoch);
@@ -42,7 +42,7 @@ internal static class EntryReader
             return ErrorCode.KafkaStorageError;
         }
 
-        if (fetch.IsFollower && (!view.HasReplica(fetch.ReplicaId) || fetch.ReplicaId == view.LeaderId))
+        if (fetch.IsFollower && view.Follower(fetch.ReplicaId) is null)
         {
             return ErrorCode.NotLeaderOrFollower;
         }
@@ -90,13 +90,13 @@ internal static class EntryReader
             : ErrorCode.None;
     }
 
-    public static PartitionReader ReaderOf(FetchEntry entry, in FetchParameters fetch) => fetch.IsFollower
+    public static PartitionReader ReaderOf(FetchEntry entry, FetchParameters fetch) => fetch.IsFollower
         ? PartitionReader.ForReplica(entry.Partition!)
         : PartitionReader.ForConsumer(entry.Partition!, fetch.IsReadCommitted);
 
     /// <param name="maxBytes">The remainder of the request's size limit.</param>
     /// <param name="minOneBatch">True to return the first batch even if it exceeds the limits.</param>
-    public static FetchResult Read(FetchEntry entry, in FetchParameters fetch, int maxBytes, bool minOneBatch)
+    public static FetchResult Read(FetchEntry entry, FetchParameters fetch, int maxBytes, bool minOneBatch)
     {
         Partition partition = entry.Partition!;
         ReplicaView view = partition.View;
@@ -166,7 +166,7 @@ internal static class EntryReader
 
     /// <summary>Completes a result that <see cref="FetchResult.IsRemote"/> with as many batches as fit.</summary>
     public static void ReadRemote(
-        FetchEntry entry, in FetchParameters fetch, int maxBytes, bool minOneBatch, RemoteParts parts,
+        FetchEntry entry, FetchParameters fetch, int maxBytes, bool minOneBatch, RemoteParts parts,
         ref FetchResult result)
     {
         int limit = Math.Min(entry.MaxBytes, maxBytes);
@@ -187,7 +187,7 @@ internal static class EntryReader
     /// old records, or asks for the same ones again because it may have rejected them. It also holds for a repair, and
     /// for the topics that the nodes themselves fetch. Those readers would reject a corrupt batch, but without this
     /// check the node that has it would never learn of the corruption.</summary>
-    private static bool NeedsFullCheck(FetchEntry entry, in FetchParameters fetch, PartitionLog log) => fetch.IsFollower
+    private static bool NeedsFullCheck(FetchEntry entry, FetchParameters fetch, PartitionLog log) => fetch.IsFollower
         ? entry.FetchOffset < log.HighWatermark || entry.FetchOffset <= entry.LastReadOffset
         : fetch.ReplicaId == FetchParameters.DebuggingConsumer
             || log.TopicPartition.Topic is SchemasTopic.Name or TopicNames.RemoteLogMetadata;

@@ -16,9 +16,8 @@ namespace KRaftSharp.Broker.Replication.Reading;
 /// </remarks>
 internal sealed class FetchOperation(
     FetchPlan plan, FetchParameters fetch, FetchSessionCache sessions, PartitionServices services,
-    DeadlineWheel deadlines, long receivedAtMs)
+    DeadlineWheel deadlines, long receivedAtMs) : TaskCompletionSource<FetchResponse>
 {
-    private readonly TaskCompletionSource<FetchResponse> _completion = new();
     private readonly FetchReader _reader = new(plan, fetch, sessions, services);
     private readonly FollowerGate? _followerGate = fetch.IsFollower ? services.FollowerGate(fetch.ReplicaId) : null;
     private readonly (WaitGate? Gate, long Version)[] _gates =
@@ -45,7 +44,7 @@ internal sealed class FetchOperation(
     private bool IsDone => _state == State.Done;
 
     /// <summary>The response. Its records are valid until the <see cref="Leases"/> are disposed.</summary>
-    public Task<FetchResponse> Completion => _completion.Task;
+    public Task<FetchResponse> Completion => Task;
 
     public List<IDisposable> Leases => _reader.Leases;
 
@@ -180,7 +179,7 @@ internal sealed class FetchOperation(
         if (response is not null)
         {
             Finish();
-            _completion.SetResult(response);
+            SetResult(response);
         }
 
         return response is not null;
@@ -190,7 +189,7 @@ internal sealed class FetchOperation(
     {
         _reader.Leases.ForEach(static lease => lease.Dispose());
         Finish();
-        _completion.SetException(error);
+        SetException(error);
     }
 
     private void Finish()

@@ -3,25 +3,34 @@ using KRaftSharp.Broker.Topics;
 namespace KRaftSharp.Broker.Replication.Reading;
 
 /// <summary>The parameters that apply to all partitions of a fetch.</summary>
-/// <param name="ReplicaId">The follower's broker id; negative for a consumer.</param>
-/// <param name="ReplicaEpoch">The follower's broker epoch; -1 when its request carries none.</param>
-/// <param name="IsReadCommitted">Consumers only: up to the last stable offset.</param>
-/// <param name="Admit">Checks a consumer's quota for a response size and returns the throttle time in milliseconds.
-/// Null without quotas.</param>
-/// <param name="MayReadFollower">True for a consumer that supports fetching from followers (KIP-392).</param>
-internal readonly record struct FetchParameters(
-    int ReplicaId,
-    long ReplicaEpoch,
-    int MaxWaitMs,
-    int MinBytes,
-    int MaxBytes,
-    bool IsReadCommitted,
-    bool MayReadFollower,
-    bool UsesTopicIds,
-    Func<long, int>? Admit = null)
+internal sealed record FetchParameters
 {
     /// <summary>Kafka's replica id for a consumer that inspects one replica. Repairs use it.</summary>
     public const int DebuggingConsumer = -2;
+
+    /// <summary>The follower's broker id; negative for a consumer.</summary>
+    public int ReplicaId { get; init; }
+
+    /// <summary>The follower's broker epoch; -1 when its request carries none.</summary>
+    public long ReplicaEpoch { get; init; }
+
+    public int MaxWaitMs { get; init; }
+
+    public int MinBytes { get; init; }
+
+    public int MaxBytes { get; init; }
+
+    /// <summary>True for a consumer that reads only up to the last stable offset.</summary>
+    public bool IsReadCommitted { get; init; }
+
+    /// <summary>True for a consumer that supports fetching from followers (KIP-392).</summary>
+    public bool MayReadFollower { get; init; }
+
+    public bool UsesTopicIds { get; init; }
+
+    /// <summary>Checks a consumer's quota for a response size and returns the throttle time in milliseconds. Null
+    /// without quotas.</summary>
+    public Func<long, int>? Admit { get; init; }
 
     public bool IsFollower => ReplicaId >= 0;
 

@@ -35,7 +35,7 @@ internal sealed class FetchReader(
 
     /// <summary>The partitions in the order of reading. The idle partitions of a session are left out, because a
     /// session can have thousands.</summary>
-    private List<FetchEntry> Entries { get; set; } = plan.IsIncremental ? [] : UnknownLast(plan.Entries);
+    private List<FetchEntry> Entries { get; set; } = plan.Session?.ReadList ?? UnknownLast(plan.Entries);
 
     private bool IsFollowerSession => fetch.IsFollower && plan.IsIncremental;
 
@@ -113,9 +113,10 @@ internal sealed class FetchReader(
             for (int i = 0; i < Entries.Count; i++)
             {
                 results[i].Lease?.Dispose();
+                results[i] = default;
             }
 
-            ArrayPool<FetchResult>.Shared.Return(results, clearArray: true);
+            ArrayPool<FetchResult>.Shared.Return(results);
         }
     }
 

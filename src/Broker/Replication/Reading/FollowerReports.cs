@@ -14,7 +14,7 @@ internal static class FollowerReports
 {
     private const int ReportsPerLagTime = 4;
 
-    public static void Send(List<FetchEntry> entries, in FetchParameters fetch, long nowMs, PartitionServices services)
+    public static void Send(List<FetchEntry> entries, FetchParameters fetch, long nowMs, PartitionServices services)
     {
         if (services.Lease.OnFetch(fetch.ReplicaId, nowMs, fetch.MaxWaitMs))
         {
@@ -32,7 +32,7 @@ internal static class FollowerReports
 
             if (entry.CurrentLeaderEpoch > view.LeaderEpoch)
             {
-                FollowerOf(view, fetch.ReplicaId)?.NamedEpoch = entry.CurrentLeaderEpoch;
+                view.Follower(fetch.ReplicaId)?.NamedEpoch = entry.CurrentLeaderEpoch;
             }
 
             // Most partitions of a session are idle. They need only enough reports to keep the follower in sync.
@@ -58,18 +58,5 @@ internal static class FollowerReports
     /// a delayed request of the follower's former fetcher arrives after the last report, so the offset must be reported
     /// again.</summary>
     private static bool IsOvertaken(FetchEntry entry, ReplicaView view, int id) =>
-        FollowerOf(view, id)?.LogEndOffset < entry.FetchOffset;
-
-    private static ReplicaProgress? FollowerOf(ReplicaView view, int id)
-    {
-        foreach (ReplicaProgress follower in view.Followers)
-        {
-            if (follower.Id == id)
-            {
-                return follower;
-            }
-        }
-
-        return null;
-    }
+        view.Follower(id)?.LogEndOffset < entry.FetchOffset;
 }

@@ -48,6 +48,10 @@ internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
     /// <summary>All partitions, unsorted. Only the request that holds the session may use them.</summary>
     public List<FetchEntry> Entries => _entries;
 
+    /// <summary>The list in which a request puts the partitions that it reads. The request empties it first, and only
+    /// the request that holds the session may use it.</summary>
+    public List<FetchEntry> ReadList { get; private set; } = [];
+
     /// <summary>The monotonic time of the last request. Thread-safe.</summary>
     public long LastUsedMs => Volatile.Read(ref _lastUsedMs);
 
@@ -98,6 +102,7 @@ internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
         {
             _active.RemoveAll(static entry => !entry.IsActive);
             _active.Capacity = Math.Min(_active.Capacity, _entries.Capacity);
+            ReadList = [];
         }
     }
 
@@ -110,9 +115,10 @@ internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
         if (nowMs >= _nextScanMs || !usesTopicIds || !TryActivate(changes, end))
         {
             _nextScanMs = nowMs + Math.Min(Count / ScannedPerMs, lagTimeMaxMs / MinScansPerLagTime);
-            _active.Clear();
-            _active.AddRange(_entries);
-            _active.ForEach(static entry => entry.IsActive = true);
+            foreach (FetchEntry entry in _entries)
+            {
+                Activate(entry);
+            }
         }
 
         _nextChange = end;

@@ -91,12 +91,12 @@ internal sealed class ChannelSession(
             _plain = new SocketStream(socket);
             _versions = channel.Security is { } security ? await LogInAsync(security) : await NegotiateAsync();
             channel.OnWritable(this, isNew: true);
-            while (true)
+            await ReceiveAsync((frame, owner) =>
             {
-                (ReadOnlyMemory<byte> frame, IDisposable owner) = await NextFrameAsync();
                 channel.OnFrame(this, frame, owner);
                 _turns.EndTurn();
-            }
+                return true;
+            });
         }
         catch (SocketException error)
         {
@@ -180,20 +180,29 @@ internal sealed class ChannelSession(
     {
         _requests.Add(RequestFrame.Encode(request, version, NegotiatedVersions.HandshakeCorrelationId, clientId));
         await WriteAsync();
-        (ReadOnlyMemory<byte> frame, IDisposable owner) = await NextFrameAsync();
-        using (owner)
+        byte[] response = [];
+        await ReceiveAsync((frame, owner) =>
         {
-            return frame.ToArray();
-        }
+            using (owner)
+            {
+                response = frame.ToArray();
+                return false;
+            }
+        });
+        return response;
     }
 
-    private async ValueTask<(ReadOnlyMemory<byte> Frame, IDisposable Owner)> NextFrameAsync()
+    /// <summary>Passes each frame and its owner to <paramref name="take"/>, until that returns false.</summary>
+    private async Task ReceiveAsync(Func<ReadOnlyMemory<byte>, IDisposable, bool> take)
     {
         while (true)
         {
-            if (_frames.TryTake(out ReadOnlyMemory<byte> frame, out IDisposable? owner))
+            while (_frames.TryTake(out ReadOnlyMemory<byte> frame, out IDisposable? owner))
             {
-                return (frame, owner!);
+                if (!take(frame, owner!))
+                {
+                    return;
+                }
             }
 
             if (_frames.InvalidLength is { } length)

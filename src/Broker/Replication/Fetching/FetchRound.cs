@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using KRaftSharp.Broker.Replication.Waiting;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
@@ -11,7 +12,7 @@ internal sealed class FetchRound(Action<FetchRound> ended, IDisposable response)
     private readonly List<FollowerStep> _steps = [];
     private int _open = 1;
 
-    public IReadOnlyList<FollowerStep> Steps => _steps;
+    public ReadOnlySpan<FollowerStep> Steps => CollectionsMarshal.AsSpan(_steps);
 
     /// <summary>The local consumer fetches to wake for new high watermarks.</summary>
     public WakeScope Wakes { get; } = WakeList.Open();

@@ -9,6 +9,9 @@ internal sealed class FollowerSession : FetchSessionState
 {
     private readonly List<(Uuid TopicId, int Index)> _forgotten = [];
 
+    // The topics of the request that is being filled.
+    private readonly Dictionary<Uuid, FetchRequest.FetchTopic> _topics = [];
+
     /// <summary>Removes a partition from the leader's session with the next request.</summary>
     public void Forget(FetchedPartition partition)
     {
@@ -35,7 +38,6 @@ internal sealed class FollowerSession : FetchSessionState
     public void Fill(FetchRequest request, List<FetchedPartition> listed, int partitionMaxBytes)
     {
         Stamp(request);
-        Dictionary<Uuid, FetchRequest.FetchTopic> topics = [];
         foreach (FetchedPartition partition in listed)
         {
             partition.IsListed = false;
@@ -54,10 +56,10 @@ internal sealed class FollowerSession : FetchSessionState
                 continue;
             }
 
-            if (!topics.TryGetValue(partition.Key.TopicId, out FetchRequest.FetchTopic? topic))
+            if (!_topics.TryGetValue(partition.Key.TopicId, out FetchRequest.FetchTopic? topic))
             {
                 topic = new FetchRequest.FetchTopic { TopicId = partition.Key.TopicId };
-                topics.Add(partition.Key.TopicId, topic);
+                _topics.Add(partition.Key.TopicId, topic);
                 request.Topics.Add(topic);
             }
 
@@ -71,6 +73,12 @@ internal sealed class FollowerSession : FetchSessionState
                 LogStartOffset = partition.SentLogStart,
                 PartitionMaxBytes = partitionMaxBytes,
             });
+        }
+
+        // Clear would take time in proportion to the most topics that a request has ever had.
+        foreach (FetchRequest.FetchTopic topic in request.Topics)
+        {
+            _topics.Remove(topic.TopicId);
         }
 
         if (_forgotten.Count > 0)

@@ -35,6 +35,8 @@ internal sealed class ReplicaFetcher : IDisposable
     private readonly LeaderLoad _load;
     private readonly IFetchPace _pace;
     private readonly ITimer _retry;
+    private readonly Action<RpcResult> _postResponse;
+    private readonly Action<FetchRound> _postRoundEnd;
     private IRpcChannel? _channel;
     private int _delayedCount;
     private bool _isBusy;
@@ -56,6 +58,10 @@ internal sealed class ReplicaFetcher : IDisposable
         _services = services;
         _strand = new Strand { OnFatalError = services.OnStorageError };
         _failures = new FetchFailures(services.Conditions, leaderId, () => _isDisposed);
+        _postResponse = response => _strand.Post(
+            static (fetcher, response) => ((ReplicaFetcher)fetcher!).OnResponse((RpcResult)response!), this, response);
+        _postRoundEnd = round => _strand.Post(
+            static (fetcher, round) => ((ReplicaFetcher)fetcher!).OnRoundEnded((FetchRound)round!), this, round);
         _retry = services.Time.CreateTimer(
             static state =>
             {
@@ -224,7 +230,7 @@ internal sealed class ReplicaFetcher : IDisposable
         int partitionMaxBytes = options.HasFixedFetchSize ? options.ReplicaFetchMaxBytes : _window.Bytes;
         _session.Fill(request, _listed, partitionMaxBytes);
         _listed.Clear();
-        if (!_partitions.Values.Any(static partition => partition.IsInSession))
+        if (request.Topics.Count == 0 && !_partitions.Values.Any(static partition => partition.IsInSession))
         {
             _session.Reset(_partitions.Values);
             _pace.OnStopped();
@@ -235,8 +241,7 @@ internal sealed class ReplicaFetcher : IDisposable
         _window.OnSent(nowMs);
         _pace.OnSending(request, partitionMaxBytes, nowMs);
         TimeSpan timeout = TimeSpan.FromMilliseconds(options.ReplicaSocketTimeoutMs);
-        channel.Send(request, MaxFetchVersion, timeout, response => _strand.Post(
-            static (fetcher, response) => ((ReplicaFetcher)fetcher!).OnResponse((RpcResult)response!), this, response));
+        channel.Send(request, MaxFetchVersion, timeout, _postResponse);
     }
 
     private static bool NeedsFlush(FetchedPartition fetched) =>
@@ -314,10 +319,7 @@ internal sealed class ReplicaFetcher : IDisposable
         _session.Accepted(response.SessionId);
         var size = ResponseSize.Of(response);
         _pace.OnResponse(size, nowMs);
-        var round = new FetchRound(
-            ended => _strand.Post(
-                static (fetcher, round) => ((ReplicaFetcher)fetcher!).OnRoundEnded((FetchRound)round!), this, ended),
-            result);
+        var round = new FetchRound(_postRoundEnd, result);
         foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
         {
             foreach (FetchResponse.PartitionData data in topic.Partitions)

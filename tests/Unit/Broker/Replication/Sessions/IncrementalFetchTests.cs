@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -27,6 +28,29 @@ public sealed class IncrementalFetchTests
         _cluster.Connect().Produce(partition: 1);
 
         Assert.Equal(1, _cluster.Connect().Fetch(request).Result().PartitionIndex);
+    }
+
+    [Fact]
+    public void IncrementalFetch_AfterOneThatReadTwoPartitions_ReturnsEachOnlyOnce()
+    {
+        int session = OpenSession();
+        _cluster.Connect().Produce(partition: 0);
+        _cluster.Connect().Produce(partition: 1);
+        Assert.Equal(2, Fetch(InSession(session, epoch: 1)).Responses.Single().Partitions.Count);
+
+        Assert.Equal(1, _cluster.Connect().Fetch(InSession(session, epoch: 2, offsets: [1])).Result().PartitionIndex);
+    }
+
+    [Fact]
+    public void Session_ForgetsMostPartitions_KeepsNoListOfTheirSize()
+    {
+        FetchSessionCache cache = _cluster.Nodes[1].Replicas!.Sessions;
+        int session = OpenSession();
+        Fetch(InSession(session, epoch: 1, new long[1000]));
+        FetchRequest request = InSession(session, epoch: 2);
+        request.ForgottenTopicsData.Add(new() { Topic = Orders.Name, Partitions = [.. Enumerable.Range(2, 998)] });
+
+        Assert.InRange(cache.Plan(request, 12, nowMs: 0).Session!.ReadList.Capacity, 0, 10);
     }
 
     [Theory]
@@ -81,6 +105,21 @@ public sealed class IncrementalFetchTests
 
         Assert.Equal(ErrorCode.None, cluster.Connect().Produce(partition: 0).Result().ErrorCode);
         Assert.Equal(ErrorCode.None, cluster.Connect().Produce(partition: 1).Result().ErrorCode);
+    }
+
+    [Fact]
+    public void Follower_FillsASecondRequest_SharesNothingWithTheFirst()
+    {
+        FetchedPartition[] partitions =
+            [.. _cluster.Nodes[2].Replicas!.Partitions.Select(one => new FetchedPartition(one, 0))];
+        FollowerSession session = new();
+        FetchRequest first = new(), second = new();
+
+        session.Fill(first, [partitions[0]], partitionMaxBytes: 1);
+        session.Fill(second, [partitions[1]], partitionMaxBytes: 1);
+
+        Assert.Equal(partitions[0].Key.Index, first.Topics.Single().Partitions.Single().Partition);
+        Assert.Equal(partitions[1].Key.Index, second.Topics.Single().Partitions.Single().Partition);
     }
 
     [Fact]

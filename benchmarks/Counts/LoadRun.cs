@@ -19,7 +19,7 @@ internal sealed class LoadRun(CountedCluster cluster, CountedLoad load) : IDispo
     private int _leader;
 
     /// <summary>Returns the counts for each row of the table.</summary>
-    /// <param name="keepProfile">Receives the name and the file of each broker's profile.</param>
+    /// <param name="keepProfile">Receives the name and the file of each broker's profile under load.</param>
     public async Task<List<(string Row, Count Count)>> CountAsync(Action<string, string> keepProfile)
     {
         Action operation = StartClients();
@@ -28,6 +28,7 @@ internal sealed class LoadRun(CountedCluster cluster, CountedLoad load) : IDispo
         Repeat(operation, load.Operations);
         await ReadAsync();
         Stretch[] busy = await CountAsync(BusyStretches, () => Repeat(operation, operations));
+        string?[] profiles = [.. cluster.Brokers.Select(broker => (broker.Counter as Callgrind)?.LastProfile)];
 
         // A broker's timers have run during the load too, and a reading has its own cost. An idle stretch of the same
         // length has only these two, so it is subtracted.
@@ -35,12 +36,12 @@ internal sealed class LoadRun(CountedCluster cluster, CountedLoad load) : IDispo
         Stretch[] idle = await CountAsync(IdleStretches, () => Thread.Sleep(length));
 
         List<(string Row, Count Count)> rows = [];
-        foreach ((int index, CountedNode broker) in cluster.Brokers.Index().OrderBy(one => one.Index + 1 != _leader))
+        foreach ((int index, string? profile) in profiles.Index().OrderBy(one => one.Index + 1 != _leader))
         {
             (string role, int brokers) = index + 1 == _leader ? ("leader", 1) : ("follower", load.Brokers - 1);
-            if (broker.Counter is Callgrind callgrind)
+            if (profile is not null)
             {
-                keepProfile($"{load.Name}-{role}", callgrind.LastProfile);
+                keepProfile($"{load.Name}-{role}", profile);
             }
 
             Count[] eachSecond = Lowest(idle.Select(one => one.Counts[index].Select(count => count / one.Seconds)));

@@ -28,9 +28,9 @@ public sealed class OutboxRetryTests() : Shop(null)
         UseDatabase(options, tenant: "");
         await using ShopDb unregistered = new(options.Options);
         db = isRegistered ? db : unregistered;
-        await db.InsertProductAsync(1);
+        await QueryAsync(other => other.InsertProductAsync(1));
         ShopDb.Product product = await db.Products.SingleAsync();
-        await db.Products.ExecuteUpdateAsync(set => set.SetProperty(it => it.Version, 1));
+        await QueryAsync(other => other.Products.ExecuteUpdateAsync(set => set.SetProperty(it => it.Version, 1)));
         product.Buyer = "alice";
         outbox.AddTo(db, "a", "first");
         await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync());
@@ -215,23 +215,6 @@ public sealed class OutboxRetryTests() : Shop(null)
         await db.SaveChangesAsync();
 
         Assert.Equal(("error", ""), (await ItemsAsync(), await StoredAsync()));
-    }
-
-    [Fact]
-    public async Task Event_MayAnnounceAnEarlierWrite_IsNotDroppedWithAFailedChange()
-    {
-        var (db, outbox) = Open(Build());
-        await using IDbContextTransaction transaction = await db.Database.BeginTransactionAsync();
-        await db.InsertProductAsync(1);
-        ShopDb.Item optional = db.Add(new ShopDb.Item(null!)).Entity;
-        outbox.Add("a", "product");
-        await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
-        db.Entry(optional).State = EntityState.Detached;
-
-        await transaction.CommitAsync();
-
-        Assert.Equal("product", await StoredAsync());
-        Assert.Contains(Warnings, text => text.Contains("They are sent, although"));
     }
 
     [Theory]

@@ -48,6 +48,8 @@ public sealed class OutboxRuleTests() : Shop(null)
         ("begin; sell a; event x; save; item b; event y; fail; detach b; save; commit", "refused"),
         ("begin; update; event x; roll back; save", "refused"),
         ("begin; update; item a; event x; fail; detach a; save; commit", "refused"),
+        ("begin; update; item a; event x; fail; detach a; commit", "refused"),
+        ("begin; update; event x; item a; fail; detach a; commit", "x, warned"),
         ("item a; save; event x; sell a; conflict; save", "refused"),
         ("sell a; event x; fail; clear; attach; save", "refused"),
         ("sell a; item b; event x; conflict; save", "refused"),

@@ -14,7 +14,7 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
     public bool IsMariaDb => Database.ProviderName!.Contains("MySql");
 
     /// <summary>Stores a product without saving anything else.</summary>
-    public Task InsertProductAsync(int id) => IsMariaDb
+    public Task<int> InsertProductAsync(int id) => IsMariaDb
         ? Database.ExecuteSqlAsync($"INSERT INTO Products (Id, Version) VALUES ({id}, 0)")
         : Database.ExecuteSqlAsync($"""INSERT INTO "Products" ("Id", "Version") VALUES ({id}, 0)""");
 

@@ -50,7 +50,6 @@ public sealed class UnsetOptionTests
         ["NodeEnvironment.Spread"] = "lets the simulator's single thread take the paths for many cores",
         ["RecordBatchOptions.BaseTimestampMs"] = "builds test input: batches as Kafka has written them",
         ["RecordHeader.Value"] = "released API; the constructor gives it its value",
-        ["WireReader(strings)"] = "released API, which the packages expose",
         ["WireSizer.AddTags(knownCount)"] = "the generated messages pass it",
         ["TunnelProxy.Credentials"] = "IWebProxy requires the setter",
     };

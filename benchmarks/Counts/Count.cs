@@ -1,6 +1,6 @@
 namespace KRaftSharp.Benchmarks.Counts;
 
-/// <summary>What one part of a node has spent.</summary>
+/// <summary>The amount that one part of a node has spent.</summary>
 /// <param name="Measure">One of <see cref="Measures"/>.</param>
 /// <param name="Part">The name of a function, of a system call, or of a woken thread.</param>
 internal sealed record Count(string Measure, string Part, double Value)

@@ -29,7 +29,7 @@ internal sealed record CountedLoad(string Name, string Row)
 
     public bool IsCommit { get; private init; }
 
-    /// <summary>Whether the clients use TLS. Their batches are then compressed with lz4.</summary>
+    /// <summary>True if the clients use TLS. Their batches are then compressed with lz4.</summary>
     public bool UsesTls { get; private init; }
 
     public int Partitions { get; private init; } = 1;
@@ -44,6 +44,6 @@ internal sealed record CountedLoad(string Name, string Row)
 
     public int Consumers { get; private init; }
 
-    /// <summary>How often the operation is repeated between two readings of the counters.</summary>
+    /// <summary>The number of operations between two readings of the counters.</summary>
     public int Operations { get; private init; } = 100;
 }

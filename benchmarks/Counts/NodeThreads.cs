@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KRaftSharp.Benchmarks.Counts;
 
-/// <summary>What Linux tells about the threads of one process.</summary>
+/// <summary>Reads the state and the counters of the threads of one process from Linux.</summary>
 internal sealed class NodeThreads(int pid) : IDisposable
 {
     private readonly Dictionary<string, SafeFileHandle> _files = [];
@@ -13,7 +13,7 @@ internal sealed class NodeThreads(int pid) : IDisposable
 
     public int Pid => pid;
 
-    /// <summary>Whether each thread waits for an event. A thread that waits for a core or a disk does not.</summary>
+    /// <summary>True if each thread waits for an event. A thread that waits for a core or a disk does not.</summary>
     public bool AreAsleep() => Read("stat").All(thread => thread.Text[thread.Text.LastIndexOf(')') + 2] == 'S');
 
     /// <summary>Returns how often each thread has waited and was woken since the last reading.</summary>

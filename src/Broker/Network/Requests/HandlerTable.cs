@@ -7,11 +7,13 @@ namespace KRaftSharp.Broker.Network.Requests;
 public sealed class HandlerTable(ListenerKind kind, Func<ApiKey, IRequestHandler, IRequestHandler> guard)
 {
     private readonly Dictionary<int, HandlerEntry> _entries = [];
+    private HandlerEntry[]? _sorted;
 
     public ListenerKind Kind => kind;
 
     /// <summary>The entries, ordered by API key.</summary>
-    public IReadOnlyCollection<HandlerEntry> Entries => [.. _entries.Values.OrderBy(static entry => entry.Key)];
+    public IReadOnlyCollection<HandlerEntry> Entries =>
+        _sorted ??= [.. _entries.Values.OrderBy(static entry => entry.Key)];
 
     /// <summary>Serves <paramref name="key"/> at all its stable versions.</summary>
     public HandlerTable Add(ApiKey key, IRequestHandler handler, bool mayOverlap = false, bool isAdvertised = true)
@@ -37,6 +39,7 @@ public sealed class HandlerTable(ListenerKind kind, Func<ApiKey, IRequestHandler
     public HandlerTable Add(HandlerEntry entry)
     {
         _entries.Add((short)entry.Key, entry with { Handler = guard(entry.Key, entry.Handler) });
+        _sorted = null;
         return this;
     }
 

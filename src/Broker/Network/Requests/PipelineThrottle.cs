@@ -19,14 +19,18 @@ internal sealed class PipelineThrottle(TimeProvider time, Action due) : IDisposa
     /// <summary>Pauses for at least <paramref name="ms"/> from now.</summary>
     public void Extend(int ms)
     {
-        if (ms <= 0 || _isDisposed || (_isThrottled && time.MonotonicMs() + ms <= _untilMs))
+        if (ms <= 0 || _isDisposed)
         {
             return;
         }
 
-        _untilMs = time.MonotonicMs() + ms;
-        _isThrottled = true;
-        Arm(ms);
+        long untilMs = time.MonotonicMs() + ms;
+        if (!_isThrottled || untilMs > _untilMs)
+        {
+            _untilMs = untilMs;
+            _isThrottled = true;
+            Arm(ms);
+        }
     }
 
     /// <summary>Ends the pause if it has expired. Returns true if it did.</summary>

@@ -38,14 +38,9 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
         };
         CheckCopies(mirror, new TopicPattern(whole.Topics));
         byte[] login = MirrorJson.Encode(whole.Login);
-        (string servers, ClusterIdentity source) =
-            await CheckSourceAsync(mirror, logins.Read(whole.Source, login), command.TimeoutMs);
         MirrorDefinition altered = mirror with
         {
-            Servers = servers,
-
-            // A source that ran a release before 0.6 when the mirror was created tells this time after its upgrade.
-            SourceFoundedMs = mirror.SourceFoundedMs ?? source.FoundedMs,
+            Servers = await CheckSourceAsync(mirror, logins.Read(whole.Source, login), command.TimeoutMs),
             TopicPattern = whole.Topics,
             CopiesAcls = whole.CopiesAcls,
             Revision = mirror.Revision + 1,
@@ -70,14 +65,13 @@ internal sealed class MirrorAlteration(KafkaNode node, MirrorLogins logins, Mirr
 
     private static MirrorException Refused(string message) => new(ErrorCode.PolicyViolation, message);
 
-    /// <summary>Returns the addresses in their stored form, and the cluster to which they lead.</summary>
-    private static async Task<(string Servers, ClusterIdentity Source)> CheckSourceAsync(
-        MirrorDefinition mirror, SourceOptions options, int timeoutMs)
+    /// <summary>Returns the addresses in their stored form.</summary>
+    private static async Task<string> CheckSourceAsync(MirrorDefinition mirror, SourceOptions options, int timeoutMs)
     {
         await using SourceReader source = new(options, TimeSpan.FromMilliseconds(timeoutMs));
         ClusterIdentity found = ClusterIdentity.Of(await source.DescribeRightsAsync(default));
         return !found.DiffersFrom(ClusterIdentity.SourceOf(mirror))
-            ? (source.Servers, found)
+            ? source.Servers
             : throw Refused($"{source.Servers} leads to the cluster {found}, and mirror '{mirror.Name}' copies the "
                 + $"cluster {ClusterIdentity.SourceOf(mirror)}. Another cluster needs another mirror");
     }

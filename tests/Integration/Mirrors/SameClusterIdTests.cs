@@ -1,6 +1,3 @@
-using KRaftSharp.Broker.Node;
-using KRaftSharp.Mirror.Copies;
-using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 
@@ -29,15 +26,6 @@ public sealed class SameClusterIdTests
         await atEast.DoAsync($"create west --source {west.BootstrapServers}");
 
         Assert.DoesNotContain("orders", (await atEast.DoAsync("status west")).Output);
-
-        // A mirror that was created while its source ran 0.5 lacks the time of the source's bootstrap.
-        KafkaNode node = west.Nodes[0].Node!;
-        MirrorDefinition mirror = node.Image.Mirrors.Definitions["east"];
-        await node.Mirrors().Store.AlterAsync(
-            mirror with { SourceFoundedMs = null, Revision = mirror.Revision + 1 }, node.Image.Mirrors.LoginOf("east"));
-        await Wait.UntilAsync(() => node.Image.Mirrors.Definitions["east"].SourceFoundedMs is null);
-        await atWest.DoAsync($"alter east --source {east.BootstrapServers}");
-        await Wait.UntilAsync(() => node.Image.Mirrors.Definitions["east"].SourceFoundedMs is not null);
         await atWest.RefusesAsync($"alter east --source {north.BootstrapServers}", "needs another mirror");
         Assert.Equal(0, (await SaveAsync(east)).Code);
         Assert.Contains("another cluster with the same id", (await SaveAsync(west)).Error);

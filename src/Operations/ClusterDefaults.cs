@@ -25,6 +25,10 @@ public sealed class ClusterDefaults
     /// <summary>True if topics can be tiered.</summary>
     public bool HasStore { get; }
 
+    /// <summary>The topic configs that are valid in this release, but that the cluster has refused in a
+    /// trial.</summary>
+    internal HashSet<(string Key, string Value)> Refused { get; init; } = [];
+
     /// <summary>Returns null for a key that the cluster does not have.</summary>
     public string? Of(ConfigResourceType type, string key) => type switch
     {

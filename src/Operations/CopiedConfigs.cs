@@ -68,7 +68,7 @@ public sealed class CopiedConfigs
         AlwaysSet.ToList().ForEach(one => copy.Values.Add(one.Key, one.Value));
         foreach (ConfigEntry entry in entries.Values.Where(one => !IsTiering(one.Name) || (isTiered && here.HasStore)))
         {
-            copy.Add(entry, here.Of(ConfigResourceType.Topic, entry.Name), maxInSync);
+            copy.Add(entry, here, maxInSync);
         }
 
         // If one config of the schema validation cannot be set here, none of them is copied. With another subject name
@@ -160,9 +160,10 @@ public sealed class CopiedConfigs
         return entries;
     }
 
-    private void Add(ConfigEntry entry, string? ours, int maxInSync)
+    private void Add(ConfigEntry entry, ClusterDefaults here, int maxInSync)
     {
         (string name, string value) = (entry.Name, entry.Value!);
+        string? ours = here.Of(ConfigResourceType.Topic, name);
         bool differs = ours is not null && ours != value;
         bool isWanted = name switch
         {
@@ -172,7 +173,8 @@ public sealed class CopiedConfigs
             _ when Limits.Contains(name) => differs && IsAbove(value, ours!),
             _ => differs && (Compaction.Contains(name) || IsTiering(name)),
         };
-        if (isWanted && TopicConfigs.All.TryGet(name, out ConfigKey? key) && key.Check(value) is null)
+        if (isWanted && TopicConfigs.All.TryGet(name, out ConfigKey? key) && key.Check(value) is null
+            && !here.Refused.Contains((name, value)))
         {
             Values[name] = value;
             if (differs && entry.Source != (sbyte)ConfigSource.DynamicTopic

@@ -6,6 +6,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
+using SchemaValidation = KRaftSharp.Quorum.Configs.SchemaValidation;
 using TieredTopics = KRaftSharp.Quorum.Configs.TieredTopics;
 using TieringKeys = KRaftSharp.Quorum.Configs.TieringKeys;
 
@@ -33,13 +34,15 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
             ? enabled == "true"
             : await TrialAsync(plain with { Configs = tiered }) is not null;
         int replicas = Math.Max(0, (int)((await TrialAsync(plain))?.ReplicationFactor ?? 0));
+        Dictionary<string, int> existing = (await link.ListTopicsAsync(cancellation))
+            .Where(topic => topic.Partitions.Count > 0)
+            .ToDictionary(topic => topic.Name, topic => topic.Partitions[0].Replicas.Count);
         return new Destination
         {
-            Defaults = new ClusterDefaults(broker, hasStore),
+            Defaults = new(broker, hasStore) { Refused = await RefusedValidationAsync(original, [.. existing.Keys]) },
             Replicas = replicas,
             MaxReplicas = await MaxReplicasAsync(plain, replicas, original.Topics.Max(topic => topic.Replicas)),
-            TopicReplicas = (await link.ListTopicsAsync(cancellation)).Where(topic => topic.Partitions.Count > 0)
-                .ToDictionary(topic => topic.Name, topic => topic.Partitions[0].Replicas.Count),
+            TopicReplicas = existing,
             OtherTopics = others.Where(new TopicPattern(null).Matches).ToHashSet(),
             Groups = original.Groups.Count > 0 ? await TryAsync("its groups", GroupsAsync) ?? [] : [],
             OwnConfigs = await TryAsync("its groups' settings", () => GroupConfigsAsync(original)) ?? [],
@@ -78,6 +81,26 @@ internal sealed class TargetSurvey(ClusterLink link, CancellationToken cancellat
             group => group.Key,
             group => group.Value.Value.Where(entry => entry is { Source: (sbyte)ConfigSource.Group, Value: not null })
                 .ToDictionary(entry => entry.Name, entry => entry.Value!));
+    }
+
+    // Apache Kafka and releases before 0.7 do not know the configs of a validated topic. If the cluster refuses the
+    // trial itself, the configs stay, and the check of the whole topic gives the verdict.
+    private async Task<HashSet<(string, string)>> RefusedValidationAsync(Original original, HashSet<string> existing)
+    {
+        ConfigTrials trials = new(link, existing, cancellation);
+        HashSet<(string, string)> refused = [];
+        foreach (OriginalTopic topic in original.Topics)
+        {
+            Dictionary<string, string> configs = CopiedConfigs.Of(topic.Configs, ClusterDefaults.BuiltIn).Values
+                .Where(config => SchemaValidation.IsKey(config.Key)).ToDictionary();
+            NewTopic trial = new(topic.NewName) { Partitions = 1, Configs = configs };
+            if (configs.Count > 0 && await Refusals.CatchAsync(trials.RefusedAsync(trial)) is { IsOk: true } reasons)
+            {
+                refused.UnionWith(reasons.Value.Keys.Select(key => (key, configs[key])));
+            }
+        }
+
+        return refused;
     }
 
     // Finds the highest replication factor that the cluster accepts, by trying to create a topic with validateOnly. The

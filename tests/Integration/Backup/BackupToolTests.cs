@@ -63,6 +63,25 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         Assert.True(again.Code == 1 && again.Error.Contains("has the topic sorts already"), again.Error);
     }
 
+    [Theory]
+    [InlineData("--new-offsets=false")]
+    [InlineData("--new-offsets=true")]
+    public async Task Restore_ValidationThatTheClusterRefuses_IsLeftOutAndNamed(string option)
+    {
+        string name = $"checked-{option.Split('=')[1]}";
+        await Source.CreateTopicAsync(
+            name, 1, new Dictionary<string, string> { ["kraftsharp.schema.validation"] = "id" });
+        await clusters.SaveAsync(name);
+        await using KafkaTestCluster empty = await KafkaTestCluster.StartAsync();
+
+        // The cluster refuses the validation of this one topic, as release 0.6 does for all topics.
+        ToolRun run = Succeeded(await RunAsync(
+            empty, "restore", clusters.FolderOf(name), "--rename", $"{name}=_schemas", "--execute", option));
+
+        Assert.Contains("kraftsharp.schema.validation=id is unknown or invalid here", run.Error);
+        Assert.DoesNotContain("it validates schemas", run.Error);
+    }
+
     [Fact]
     public async Task Restore_UntilATime_HasOnlyTheTransactionsThatWereCommittedThen()
     {

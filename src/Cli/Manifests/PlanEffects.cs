@@ -88,7 +88,7 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
         }
 
         string[] validating = [.. unlisted.Keys.Where(SchemaValidation.IsKey)];
-        if (validating.Length > 0 && SchemaValidation.Of(stored.ToDictionary(one => one.Key, one => one.Value)) != null)
+        if (validating.Length > 0 && ChangesValidation(step, stored, validating))
         {
             effects.Add(Effect.Harm(
                 $"{step.Place}: Topic '{step.Name}' changes or loses its schema validation by values that the file "
@@ -101,6 +101,27 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
 
         Task<DataLoss?> LossAsync(ConfigChange[] changes) =>
             ConfigEdits.LossAsync(context, ConfigResource.Topic(step.Name), changes, cancellation);
+    }
+
+    /// <summary>True if the topic validates schemas, and the step would end with another validation if it kept the
+    /// unlisted keys.</summary>
+    private static bool ChangesValidation(Step.AlterConfigs step, IReadOnlyList<Setting> stored, string[] unlisted)
+    {
+        Dictionary<string, string> configs = stored.ToDictionary(one => one.Key, one => one.Value);
+        if (SchemaValidation.Of(configs) is null)
+        {
+            return false;
+        }
+
+        foreach (ConfigChange change in step.Changes.Where(change => change.Operation == ConfigOperation.Set))
+        {
+            configs[change.Name] = change.Value!;
+        }
+
+        SchemaValidation? kept = SchemaValidation.Of(configs);
+        SchemaValidation? after = SchemaValidation.Of(configs.ExceptBy(unlisted, one => one.Key).ToDictionary());
+        return (kept?.Mode, kept?.Context) != (after?.Mode, after?.Context)
+            || !(kept?.Sides ?? []).SequenceEqual(after?.Sides ?? []);
     }
 
     private static IEnumerable<Effect> At(string place, IEnumerable<Effect> effects) =>

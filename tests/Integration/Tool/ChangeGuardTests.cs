@@ -97,6 +97,21 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
     }
 
     [Theory]
+    [InlineData("confluent.key.schema.validation=false", "kraftsharp.schema.validation: payload", 0)]
+    [InlineData("confluent.key.schema.validation=true", "kraftsharp.schema.validation: payload", 1)]
+    [InlineData("confluent.value.schema.validation=true", "confluent.value.schema.validation: false", 0)]
+    public async Task ValidatedTopic_InAFileWithoutOneSetting_NeedsConsentOnlyIfThatMatters(
+        string stored, string stated, int code)
+    {
+        string name = $"checked-{Guid.NewGuid():N}";
+        await SucceedAsync($"topics create {name} -c kraftsharp.schema.validation=payload -c {stored}");
+
+        Assert.Equal(code, (await ApplyAsync($"topics: [{{name: {name}, configs: {{{stated}}}}}]")).Code);
+
+        await SucceedAsync($"topics delete {name}");
+    }
+
+    [Theory]
     [InlineData("--to-latest", """{"to":"latest"}""", true)]
     [InlineData("quiet --to-latest", """{"to":"latest","topics":["quiet"]}""", false)]
     [InlineData("quiet:0 --to-latest", """{"to":"latest","partitions":[0]}""", false)]

@@ -75,7 +75,11 @@ internal static class ServerCommand
             NodeSetup setup =
                 Complete(source.ReadForCheck(arguments, output.WarnOfFile), source.HasFile(arguments), data);
             setup.Warnings.ToList().ForEach(output.Warn);
-            if (!onlyValues)
+            if (onlyValues)
+            {
+                ServerCheck.WarnOfValues(setup.Config, output.Warn);
+            }
+            else
             {
                 ServerCheck.Run(setup.Config, output.Warn);
             }

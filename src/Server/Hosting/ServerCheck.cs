@@ -41,6 +41,10 @@ internal static class ServerCheck
         }
     }
 
+    /// <summary>Gives only the warnings that need no file, such as those about unknown names.</summary>
+    public static void WarnOfValues(NodeConfig config, Action<string> warn) =>
+        ConfigWarnings.Of(config).ToList().ForEach(warn);
+
     /// <summary>Returns the mistakes that a start does not refuse.</summary>
     public static IEnumerable<string> ToleratedMistakes(NodeConfig config, NodeSecurity security) =>
         security.RejectedCertificates().Append(FindDeniedNodes(config)).OfType<string>();

@@ -8,6 +8,7 @@ public sealed class ServerCheckCommandTests
     [InlineData("--check", MissingCertificate, 1, "https needs")]
     [InlineData("--check-values", MissingCertificate, 0, "the values of node 1 are valid")]
     [InlineData("--check-values", "num.partitions=many", 1, "Invalid value many")]
+    [InlineData("--check-values", "a.b=1", 0, "configuration a.b is not known")]
     public async Task Check_OfValuesOnly_NeedsNoCertificate(string option, string setting, int code, string expected)
     {
         using StringWriter output = new();

@@ -67,7 +67,8 @@ provisioning:
   # topics: [{name: orders, partitions: 6}]
   # SCRAM users, such as {name: shop, secret: shop-kafka, key: password}. A user that you remove here stays.
   users: []
-  # Allows changes that delete records, such as a shorter retention. It gives --yes to 'kraftsharp apply'.
+  # Gives --yes to 'kraftsharp apply'. That allows changes that delete records, such as a shorter retention, and ends
+  # a topic's schema validation or deletion protection if these values no longer state it.
   allowDestructive: false
 
 # A Job tries the image and the settings before a node is touched.

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Text;
 using KRaftSharp.Backup.Restoring;
 using KRaftSharp.Client;
@@ -38,6 +39,11 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
     private bool _hasMark;
 
     public override bool KeepsOffsets => false;
+
+    /// <summary>Returns true if this value of <c>retention.ms</c> marks a topic of an unfinished restore.</summary>
+    public static bool IsMark(string? retentionMs) =>
+        long.TryParse(retentionMs, CultureInfo.InvariantCulture, out long ms)
+        && ms is >= MarkBase and <= MarkBase + uint.MaxValue;
 
     public override async Task<IReadOnlyCollection<string>> ListUnfinishedAsync(
         string id, CancellationToken cancellation) =>

@@ -1,3 +1,4 @@
+using KRaftSharp.Backup.Clusters;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
@@ -83,9 +84,20 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         List<TopicEntry> narrowed = [];
         foreach (TopicEntry topic in wanted.Entries.Where(topic => !unreadable.Contains(topic.Name)))
         {
-            narrowed.Add(found.TryGetValue(topic.Name, out TopicEntry? stored)
-                ? await KeepRestoredRecordsAsync(KeepPartitions(topic, stored), stored)
-                : topic);
+            if (!found.TryGetValue(topic.Name, out TopicEntry? stored))
+            {
+                narrowed.Add(topic);
+            }
+            else if (NewOffsetsTarget.IsMark(RetentionOf(stored)))
+            {
+                // Until the restore ends, the topic's configs keep its old records, and let the restore continue.
+                Fail($"skipped topic '{topic.Name}': a restore has not finished it",
+                    "let the restore end, or repeat its command. To give it up, delete the topic");
+            }
+            else
+            {
+                narrowed.Add(await KeepRestoredRecordsAsync(KeepPartitions(topic, stored), stored));
+            }
         }
 
         return wanted with { Entries = narrowed };
@@ -186,11 +198,15 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         string[] reasons = [.. effects.Where(effect => effect.Kind >= least).Select(effect => effect.Text)];
         if (reasons.Length > 0)
         {
-            CommandErrors.PrintError(
-                context, $"skipped {item}: {string.Join(' ', reasons)}", ErrorCode.None, "--yes makes this change");
-            context.ExitCode = CommandErrors.Failed;
+            Fail($"skipped {item}: {string.Join(' ', reasons)}", "--yes makes this change");
         }
 
         return reasons.Length > 0;
+    }
+
+    private void Fail(string message, string hint)
+    {
+        CommandErrors.PrintError(context, message, ErrorCode.None, hint);
+        context.ExitCode = CommandErrors.Failed;
     }
 }

@@ -204,6 +204,21 @@ public sealed class DataProtectionTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(1L << 62, 1)]
+    [InlineData((1L << 62) + uint.MaxValue, 1)]
+    [InlineData(long.MaxValue, 0)]
+    public async Task Unattended_TopicOfAnUnfinishedRestoreWithNewOffsets_IsSkippedEvenWithYes(long ms, int code)
+    {
+        await RunAsync($"topics create t -c retention.ms={ms}");
+
+        ToolRun run = await ApplyUnattendedAsync("topics: [{name: t, configs: {retention.ms: 1d}}]", " --yes");
+
+        Assert.True(run.Code == code, run.Error);
+        Assert.Equal(code == 1, run.Error.Contains("a restore has not finished it"));
+        await Wait.UntilAsync(async () => await ConfigsAsync() == $"retention.ms={(code == 1 ? ms : 86_400_000)}");
+    }
+
+    [Theory]
     [InlineData("", 1)]
     [InlineData(", min.compaction.lag.ms: 1d", 1)]
     [InlineData(", min.compaction.lag.ms: 7d, delete.retention.ms: 1s", 1)]

@@ -126,9 +126,10 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
             return new(VerdictKind.OverBudget);
         }
 
+        // A tombstone passes with any key, as at Confluent. Otherwise an invalid key could never be deleted.
         foreach (RecordValidator side in sides)
         {
-            if ((side.IsKey ? record.HasKey : record.HasValue)
+            if (record.HasValue && (!side.IsKey || record.HasKey)
                 && side.Check(side.IsKey ? record.Key : record.Value, IdHeaderOf(record, side.IsKey), budget) is
                 { Kind: not VerdictKind.Valid } verdict)
             {

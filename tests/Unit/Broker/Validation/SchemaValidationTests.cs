@@ -116,6 +116,17 @@ public sealed class SchemaValidationTests
     }
 
     [Fact]
+    public void Key_WithoutASchema_PassesOnlyInATombstone()
+    {
+        _cluster.WithOrders("confluent.key.schema.validation=true");
+        using RecordBatchBuilder builder = new();
+        builder.Append(0, Text("alice"), null);
+        builder.Append(0, Text("alice"), Text("tea"));
+
+        Assert.Equal(1, Assert.Single(Send(builder.Build().ToArray()).RecordErrors).BatchIndex);
+    }
+
+    [Fact]
     public void Id_InTheTopicsContext_Passes()
     {
         _cluster.WithOrders($"{ById} confluent.schema.validation.context.name=shop");

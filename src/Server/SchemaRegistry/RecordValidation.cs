@@ -21,8 +21,9 @@ namespace KRaftSharp.Server.SchemaRegistry;
 /// begins on the connection's thread with a small budget of steps. Whenever it exceeds its budget, it begins again with
 /// a larger one: first in the thread pool, then on the threads for large batches, and last on the threads for work that
 /// is out of proportion to its batch. Each connection has only one batch at a time on those threads.</remarks>
+/// <param name="replicas">Null on a dedicated controller, which makes only dry runs.</param>
 internal sealed class RecordValidation(
-    KafkaNode node, LocalRegistry registry, ReplicaManager replicas, TimeProvider time) : IRecordValidation
+    KafkaNode node, LocalRegistry registry, ReplicaManager? replicas, TimeProvider time) : IRecordValidation
 {
     // The budgets in steps. InlineSteps is about 1 ms, for all batches that one read from the socket has brought.
     // PoolSteps is about 20 ms, for one batch in the thread pool.
@@ -74,42 +75,15 @@ internal sealed class RecordValidation(
             return new(ErrorCode.NotLeaderOrFollower, ErrorCodes.Message(ErrorCode.NotLeaderOrFollower), []);
         }
 
-        if (_reads.IsOutdatedAt(context.ReceivedAtMs))
-        {
-            await _reads.ReadAfterAsync(context.ReceivedAtMs);
-        }
-
-        BatchCheck check = await CheckAsync(context, validator, batch, IfUnknown.Stop);
-        if (check.End == CheckEnd.Unknown)
-        {
-            // A record names a schema that this node does not know, so read the registry again. But if the registry is
-            // known to be unavailable, a topic that only reports does not wait for it, so that its producers are not
-            // slowed down.
-            string? outage = validator.OnlyReports && _reads.IsAway
-                ? "it is away"
-                : await _reads.ReadAfterAsync(context.ReceivedAtMs);
-            if (outage is not null && !validator.OnlyReports)
-            {
-                // NOT_ENOUGH_REPLICAS is used because all clients retry it. Kafka also uses it while a transaction's
-                // coordinator is unavailable.
-                return new(
-                    ErrorCode.NotEnoughReplicas,
-                    $"The schema of a record cannot be looked up in the topic {SchemasTopic.Name}: {outage}", []);
-            }
-
-            check = await CheckAsync(context, validator, batch, outage is null ? IfUnknown.Refuse : IfUnknown.Pass);
-        }
-
-        // A batch with a wrong checksum was corrupted on its way, so its records may be valid. Leave it to the log,
-        // which refuses it with an error that the producer retries.
-        if (check is { End: CheckEnd.Complete, Count: 0 } || !ViewOf(batch.Span).IsCrcValid())
-        {
-            return null;
-        }
-
-        BatchRefusal refusal = RefusalOf(check);
-        return validator.OnlyReports ? Report(context, partition, refusal, check.Count) : refusal;
+        (BatchRefusal? refusal, int count) = await JudgeAsync(validator, batch, context.ReceivedAtMs);
+        return refusal is not null && validator.OnlyReports ? Report(context, partition, refusal, count) : refusal;
     }
+
+    /// <summary>Returns the refusal that a leader would give, or null. Counts and reports nothing.</summary>
+    public async Task<BatchRefusal?> DryRunAsync(string topic, ReadOnlyMemory<byte> batch) =>
+        registry.NewValidator(topic, node.Image.Configs) is { OnlyReports: false } validator
+            ? (await JudgeAsync(validator, batch, time.MonotonicMs())).Refusal
+            : null;
 
     /// <summary>Returns null in a single-threaded environment.</summary>
     private static FairQueue? NewThreads(NodeEnvironment environment, TimeProvider time) =>
@@ -135,8 +109,43 @@ internal sealed class RecordValidation(
             "The batch is too costly to check against its schemas. Send fewer records in one batch.", []),
     };
 
+    private async ValueTask<(BatchRefusal? Refusal, int Count)> JudgeAsync(
+        TopicValidator validator, ReadOnlyMemory<byte> batch, long receivedAtMs)
+    {
+        if (_reads.IsOutdatedAt(receivedAtMs))
+        {
+            await _reads.ReadAfterAsync(receivedAtMs);
+        }
+
+        BatchCheck check = await CheckAsync(validator, batch, receivedAtMs, IfUnknown.Stop);
+        if (check.End == CheckEnd.Unknown)
+        {
+            // A record names a schema that this node does not know, so read the registry again. But if the registry is
+            // known to be unavailable, a topic that only reports does not wait for it, so that its producers are not
+            // slowed down.
+            string? outage = validator.OnlyReports && _reads.IsAway
+                ? "it is away"
+                : await _reads.ReadAfterAsync(receivedAtMs);
+            if (outage is not null && !validator.OnlyReports)
+            {
+                // NOT_ENOUGH_REPLICAS is used because all clients retry it. Kafka also uses it while a transaction's
+                // coordinator is unavailable.
+                string cause = $"The schema of a record cannot be looked up in the topic {SchemasTopic.Name}: {outage}";
+                return (new(ErrorCode.NotEnoughReplicas, cause, []), 0);
+            }
+
+            check = await CheckAsync(
+                validator, batch, receivedAtMs, outage is null ? IfUnknown.Refuse : IfUnknown.Pass);
+        }
+
+        // A batch with a wrong checksum was corrupted on its way, so its records may be valid. Leave it to the log,
+        // which refuses it with an error that the producer retries.
+        bool passes = check is { End: CheckEnd.Complete, Count: 0 } || !ViewOf(batch.Span).IsCrcValid();
+        return (passes ? null : RefusalOf(check), check.Count);
+    }
+
     private async Task<BatchCheck> CheckAsync(
-        RequestContext context, TopicValidator validator, ReadOnlyMemory<byte> batch, IfUnknown ifUnknown)
+        TopicValidator validator, ReadOnlyMemory<byte> batch, long receivedAtMs, IfUnknown ifUnknown)
     {
         long largeSteps = Math.Min(LargeStepsPerByte * batch.Length, MaxLargeSteps);
         bool isLarge = largeSteps > PoolSteps;
@@ -160,7 +169,7 @@ internal sealed class RecordValidation(
         async Task<BatchCheck> CheckInAsync(FairQueue? threads, long steps)
         {
             await (threads?.NewSwitch() ?? default);
-            bool isLate = time.MonotonicMs() - context.ReceivedAtMs > MaxWaitMs;
+            bool isLate = time.MonotonicMs() - receivedAtMs > MaxWaitMs;
             BatchCheck result = isLate ? new(CheckEnd.Late, null, 0) : Check(steps);
 
             // Leave the thread for costly checks, so that the append and the connection's next requests do not occupy
@@ -185,7 +194,7 @@ internal sealed class RecordValidation(
 
     private TopicValidator? ValidatorOf(Partition partition)
     {
-        (ConfigsImage configs, Validators known) = (replicas.Image.Configs, _validators);
+        (ConfigsImage configs, Validators known) = (replicas!.Image.Configs, _validators);
         if (!ReferenceEquals(known.Configs, configs))
         {
             _validators = known = new(configs, new(StringComparer.Ordinal));

@@ -8,13 +8,15 @@ internal sealed class RegistryPart : IBrokerPart
     public RegistryPart(PartServices services)
     {
         Registry = new LocalRegistry(services.Node);
-        if (services.Broker is { } broker)
-        {
-            broker.Produce.Validation = new RecordValidation(services.Node, Registry, broker.Replicas, broker.Clock);
-        }
+        Validation = new RecordValidation(
+            services.Node, Registry, services.Broker?.Replicas,
+            services.Broker?.Clock ?? services.Node.Environment.Time);
+        services.Broker?.Produce.Validation = Validation;
     }
 
     public LocalRegistry Registry { get; }
+
+    public RecordValidation Validation { get; }
 
     public Task StopAsync() => Task.CompletedTask;
 }

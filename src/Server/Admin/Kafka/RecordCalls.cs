@@ -11,12 +11,14 @@ using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.SchemaRegistry;
 
 namespace KRaftSharp.Server.Admin.Kafka;
 
 /// <summary>Produces single records and reads small pages for scripts and the console. Not built for
 /// throughput.</summary>
-internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, EffectiveConfigs configs)
+internal sealed class RecordCalls(
+    KafkaGateway kafka, TimeProvider time, EffectiveConfigs configs, RecordValidation validation)
 {
     private const long MaxBatchBytes = 64 * 1024 * 1024;
 
@@ -42,7 +44,7 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, Effecti
         builder.Append(timestamp, key, value, [.. headers]);
         if (isDryRun)
         {
-            CheckAppend(topic, target, builder.Build());
+            await CheckAppendAsync(topic, target, builder.Build());
             return new ProducedRecord(target, -1, timestamp);
         }
 
@@ -179,13 +181,18 @@ internal sealed class RecordCalls(KafkaGateway kafka, TimeProvider time, Effecti
         return target;
     }
 
-    private void CheckAppend(TopicImage topic, int partition, Memory<byte> batch)
+    private async Task CheckAppendAsync(TopicImage topic, int partition, Memory<byte> batch)
     {
         ConfigsImage all = kafka.Image.Configs;
         AdminHttpException.ThrowIf(TopicNames.IsInternal(topic.Name) ? ErrorCode.InvalidTopic : ErrorCode.None);
         AdminHttpException.ThrowIf(topic.Partitions[partition].IsUnderMinIsr(configs.MinInsyncReplicas(all, topic.Name))
             ? ErrorCode.NotEnoughReplicas
             : ErrorCode.None);
+        if (await validation.DryRunAsync(topic.Name, batch) is { } refusal)
+        {
+            throw AdminHttpException.Of(refusal.Error, refusal.Message);
+        }
+
         (ErrorCode error, string? message) = AppendDryRun.Check(
             batch, configs.LogOptionsOf(all, topic.Name), $"{topic.Name}-{partition}",
             time.GetUtcNow().ToUnixTimeMilliseconds());

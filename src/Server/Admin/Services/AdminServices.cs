@@ -47,7 +47,7 @@ internal sealed class AdminServices : IDisposable
         Topics = new TopicCalls(Kafka);
         Offsets = new OffsetCalls(Kafka, time);
         Groups = new GroupCalls(Kafka);
-        Records = new RecordCalls(Kafka, time, Effective);
+        Records = new RecordCalls(Kafka, time, Effective, node.Part<RegistryPart>()!.Validation);
         Peers = new PeerCalls(node, Configs, time, new PeerClient(options, logins.Security, Guard.Signatures), Watch);
         Acls = new AclCalls(Kafka);
         Shares = new ShareOffsetCalls(Kafka);

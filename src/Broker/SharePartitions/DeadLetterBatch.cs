@@ -30,7 +30,7 @@ internal sealed class DeadLetterBatch(SharePartitionKey from, string topic, Stat
         while (nextOffset <= records.LastOffset)
         {
             OriginalRecord original = originals.GetValueOrDefault(nextOffset);
-            RecordHeader[] headers = HeadersOf(nextOffset);
+            RecordHeader[] headers = HeadersOf(nextOffset, original);
             size += RecordOverhead + original.Size + headers.Sum(
                 header => header.Key.Length + header.Value!.Value.Length + RecordOverhead / 4);
             if (size > maxBytes && nextOffset > firstOffset)
@@ -46,7 +46,7 @@ internal sealed class DeadLetterBatch(SharePartitionKey from, string topic, Stat
         if (builder.UncompressedSize > maxBytes && originals.TryGetValue(firstOffset, out OriginalRecord large))
         {
             builder.Reset(new RecordBatchOptions { Compression = CompressionCodec.Zstd });
-            builder.Append(timestampMs, large.Key, large.Value, HeadersOf(firstOffset));
+            builder.Append(timestampMs, large.Key, large.Value, HeadersOf(firstOffset, large));
             Memory<byte> compressed = builder.Build();
             if (compressed.Length <= maxBytes)
             {
@@ -55,14 +55,15 @@ internal sealed class DeadLetterBatch(SharePartitionKey from, string topic, Stat
 
             lacksCopy = true;
             builder.Reset(RecordBatchOptions.Default);
-            builder.Append(timestampMs, key: null, value: null, HeadersOf(firstOffset));
+            builder.Append(timestampMs, key: null, value: null, HeadersOf(firstOffset, default));
         }
 
         return builder.Build().ToArray();
     }
 
-    private RecordHeader[] HeadersOf(long offset) =>
+    private RecordHeader[] HeadersOf(long offset, OriginalRecord copied) =>
     [
+        .. copied.SchemaIds ?? [],
         Header("topic", topic),
         Header("partition", from.Partition.ToString(CultureInfo.InvariantCulture)),
         Header("offset", offset.ToString(CultureInfo.InvariantCulture)),

@@ -156,9 +156,7 @@ internal sealed class DeadLetters(
                 continue;
             }
 
-            OriginalRecord original = new(
-                record.HasKey ? (ReadOnlyMemory<byte>?)record.Key.ToArray() : null,
-                record.HasValue ? (ReadOnlyMemory<byte>?)record.Value.ToArray() : null);
+            OriginalRecord original = OriginalRecord.Of(record);
             found[record.Offset] = original;
             size += original.Size;
         }

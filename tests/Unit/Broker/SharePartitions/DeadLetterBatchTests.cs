@@ -30,4 +30,23 @@ public sealed class DeadLetterBatchTests
         Assert.True(records.MoveNext());
         Assert.True(records.Current.Value.SequenceEqual(isCopied ? value : []));
     }
+
+    [Fact]
+    public void Write_OriginalWithASchemaIdInAHeader_CopiesOnlyThatHeader()
+    {
+        byte[] id = [0, 0, 0, 0, 9];
+        using RecordBatchBuilder builder = new();
+        builder.Append(0, null, new byte[] { 2 }, [new("other", id), new("__value_schema_id", id)]);
+        _ = RecordBatchView.TryParse(builder.Build().Span, out RecordBatchView source);
+        using RecordReader originals = new(source);
+        Assert.True(originals.MoveNext());
+        DeadLetterBatch letters = new(new("g", default, 0), "t", new StateBatch(7, 7, default, 5), "");
+        Dictionary<long, OriginalRecord> copied = new() { [7] = OriginalRecord.Of(originals.Current) };
+
+        ReadOnlySpan<byte> batch = letters.Write(7, copied, Limit, 1, out _, out _);
+
+        ReadOnlySpan<byte> header = [.. "__value_schema_id"u8, 2 * 5, .. id];
+        Assert.True(batch.IndexOf(header) > 0);
+        Assert.Equal(-1, batch.IndexOf("other"u8));
+    }
 }

@@ -37,6 +37,7 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData("t:0 --shift-by -1", "{'to':'shift','value':-1,'topics':['t'],'partitions':[0]}", "")]
     [InlineData("t --to-datetime 0", "{'to':'timestamp','value':0,'topics':['t']}", "")]
     [InlineData("--to-latest", "{'to':'latest'}", "leaves out 1 partition")]
+    [InlineData("t --to-latest", "{'to':'timestamp','value':9223372036854775807,'topics':['t']}", "")]
     [InlineData("--to-current", "{'to':'shift','value':0}", "Nothing moves")]
     [InlineData("t --to-offset 500", "{'to':'offset','value':500,'topics':['t']}", "t-0 gets 10 instead of 500")]
     [InlineData("t --to-offset -1", "{'to':'offset','value':-1,'topics':['t']}", "t-0 gets 0 instead of -1")]

@@ -122,7 +122,7 @@ internal sealed class GroupAdminRoutes(AdminServices services)
     private static ResetTarget TargetOf(ResetOffsetsBody body) => (body.To, body.Value) switch
     {
         ("earliest", _) => new(ResetKind.Earliest),
-        ("latest", _) => new(ResetKind.Latest),
+        ("latest", _) or ("timestamp", long.MaxValue) => new(ResetKind.Latest),
         ("offset", { } offset) => new(ResetKind.Offset, offset),
         ("shift", { } shift) => new(ResetKind.Shift, shift),
         ("timestamp", { } time) => new(ResetKind.Time, time),

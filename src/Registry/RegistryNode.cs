@@ -125,16 +125,17 @@ public sealed class RegistryNode(
         }
     }
 
-    /// <summary>Returns true if a subject has a version. The caller needs this only for a warning, so the method waits
-    /// for the log only briefly, and then accepts the last known state.</summary>
-    public async ValueTask<bool> HasSubjectAsync(string subject)
+    /// <summary>Returns the type of a subject's latest version, such as JSON, or null if it has none. The caller needs
+    /// this only for a warning, so the method waits for the log only briefly, and then accepts the last known state.
+    /// </summary>
+    public async ValueTask<string?> TypeOfSubjectAsync(string subject)
     {
         if (_loader.Recent(options.ReadLease) is null)
         {
             await RefreshAsync(_loader.Current is null ? FirstHintWait : HintWait);
         }
 
-        return _loader.Current?.Latest(subject) is not null;
+        return _loader.Current?.Latest(subject)?.Content.Type;
     }
 
     /// <summary>Converts JSON in UTF-8 to the wire format of a schema.</summary>

@@ -18,6 +18,9 @@ internal sealed class InputRecords(
     /// <summary>True to drop the partition that a line names, so that the producer places the record.</summary>
     public bool PlacesByKey { get; init; }
 
+    /// <summary>The number of the line on which the last record began. It is 0 if no lines were read.</summary>
+    public long Line { get; private set; }
+
     private (string Key, long Bytes) Limit => options.BufferMemory < options.MaxRequestSize
         ? ("buffer.memory", options.BufferMemory)
         : ("max.request.size", options.MaxRequestSize);
@@ -63,6 +66,7 @@ internal sealed class InputRecords(
             {
                 if ((csv is null ? parser.Parse(line, template) : csv.Add(line.Span, template)) is { } record)
                 {
+                    Line = csv?.Line ?? lines.Number;
                     await take(Place(record));
                 }
             }

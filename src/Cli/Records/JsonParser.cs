@@ -56,14 +56,20 @@ internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? war
         }
     }
 
-    private ProducerRecord Restore(ProducerRecord record, Dictionary<string, JsonProperty> fields, string part) =>
-        shown is not null && fields.TryGetValue(part + StoredForm.Suffix, out JsonProperty stored)
-        && stored.Value.ValueKind != JsonValueKind.Null && fields.TryGetValue(part, out JsonProperty field)
-        && field.Name == part
-            ? shown.Restore(
-                record, isKey: part == "key", field.Value, StoredForm.Read(stored),
-                isCopy: !fields.TryGetValue("topic", out JsonProperty origin) || $"{origin.Value}" != record.Topic)
-            : record;
+    private ProducerRecord Restore(ProducerRecord record, Dictionary<string, JsonProperty> fields, string part)
+    {
+        if (!fields.TryGetValue(part + StoredForm.Suffix, out JsonProperty form)
+            || form.Value.ValueKind == JsonValueKind.Null || !fields.TryGetValue(part, out JsonProperty field)
+            || field.Name != part)
+        {
+            return record;
+        }
+
+        (StoredForm stored, bool isKey) = (StoredForm.Read(form), part == "key");
+        bool isCopy = !fields.TryGetValue("topic", out JsonProperty origin) || $"{origin.Value}" != record.Topic;
+        return shown?.Restore(record, isKey, field.Value, stored, isCopy)
+            ?? (stored.HasSchema ? ShownRecords.WithoutId(record, isKey) : record);
+    }
 
     /// <summary>
     /// Returns the fields of a record or a header, each under one name for all its spellings. For example,

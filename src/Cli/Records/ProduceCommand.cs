@@ -163,6 +163,7 @@ internal sealed class ProduceCommand
             hasKeys: context.IsGiven(_key) || context.IsGiven(_separator), cancellation);
         ProducerRecord template = TemplateOf(context, encoders.Key);
         InputRecords records = RecordsOf(context, options, encoders, template);
+        RefusedLines refused = new(delivery, records);
         try
         {
             await using KafkaProducer producer = KafkaProducer.Create(options);
@@ -181,14 +182,19 @@ internal sealed class ProduceCommand
 
             Action<string> warn = !isChecked ? context.Warn : static _ => { };
             Task Send() => SendAllAsync(
-                context, producer, topic, source, delivery, take => read(warn, take), cancellation);
+                context, producer, topic, source, delivery, refused, take => read(warn, take), cancellation);
             await new DeliveryWatch(context, producer, delivery).DuringAsync(
                 options.TransactionalId is null ? Send : () => InTransactionAsync(producer, Send, cancellation),
                 cancellation);
         }
-        catch (Exception) when (options.TransactionalId is null && !context.Screen.IsJson && !context.Value(_quiet))
+        catch (KafkaException) when (options.TransactionalId is not null && refused.FirstError is { } refusal)
         {
-            if (delivery.Acknowledged > 0)
+            throw refusal;
+        }
+        catch (Exception) when (options.TransactionalId is null && !context.Screen.IsJson)
+        {
+            refused.Tell(context.Warn);
+            if (delivery.Acknowledged > 0 && !context.Value(_quiet))
             {
                 context.Warn($"sent {Amounts.Of(delivery.Acknowledged, "record")} before the command stopped");
             }
@@ -205,7 +211,8 @@ internal sealed class ProduceCommand
             await context.Configuration.Error.WriteLineAsync(delivery.ToString());
         }
 
-        return delivery.FirstError is null ? 0 : throw delivery.FirstError;
+        refused.Tell(context.Warn);
+        return delivery.FirstError is null ? 0 : throw refused.FirstError ?? delivery.FirstError;
     }
 
     private async Task<RecordSource> TombstonesAsync(
@@ -256,9 +263,8 @@ internal sealed class ProduceCommand
 
     private async Task SendAllAsync(
         ToolContext context, KafkaProducer producer, ProducedTopic topic, Stream source, DeliveryCounter delivery,
-        Func<Func<ProducerRecord, ValueTask>, Task> read, CancellationToken cancellation)
+        RefusedLines refused, Func<Func<ProducerRecord, ValueTask>, Task> read, CancellationToken cancellation)
     {
-        Action<RecordMetadata, KafkaException?> onDone = delivery.Count;
         bool isCopy = context.Value(_format) == RecordEncoding.Json && !context.IsGiven(_partition);
         using ProgressLine progress = new(context.Configuration);
         await read(async record =>
@@ -269,7 +275,7 @@ internal sealed class ProduceCommand
             }
 
             await topic.RequirePartitionAsync(record.Partition, cancellation, hasSent: delivery.Posted > 0);
-            await topic.CheckSchemasAsync(record);
+            await topic.CheckSchemasAsync(record, cancellation);
             if (isCopy)
             {
                 topic.CheckPlacement(record);
@@ -282,7 +288,7 @@ internal sealed class ProduceCommand
 
             delivery.Posted++;
             delivery.Bytes += InputRecords.SizeOf(record);
-            await producer.PostAsync(record, onDone, cancellation);
+            await producer.PostAsync(record, refused.NewCallback(), cancellation);
 
             // The bar would overwrite what the user types.
             if (progress.IsDue && (source.CanSeek || !context.Configuration.IsInputTerminal))

@@ -3,6 +3,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
@@ -95,20 +96,20 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
         }
     }
 
-    /// <summary>Warns of the first key and the first value without a schema, if the topic has a subject for them.
-    /// </summary>
-    public async ValueTask CheckSchemasAsync(ProducerRecord record)
+    /// <summary>Warns of the first key and the first value without a schema, if the topic has a subject for them
+    /// and is not meant for plain JSON.</summary>
+    public async ValueTask CheckSchemasAsync(ProducerRecord record, CancellationToken cancellation)
     {
         if (!_hasCheckedValues && IsPlain(record.Value, record, isKey: false))
         {
             _hasCheckedValues = true;
-            await WarnOfPlainAsync(isKey: false, "--format avro, json-schema or protobuf");
+            await WarnOfPlainAsync(isKey: false, "--format avro, json-schema or protobuf", cancellation);
         }
 
         if (!_hasCheckedKeys && IsPlain(record.Key, record, isKey: true))
         {
             _hasCheckedKeys = true;
-            await WarnOfPlainAsync(isKey: true, "--key-format schema with --key or --key-separator");
+            await WarnOfPlainAsync(isKey: true, "--key-format schema with --key or --key-separator", cancellation);
         }
     }
 
@@ -159,9 +160,10 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     private static bool IsPlain(ReadOnlyMemory<byte>? part, in ProducerRecord record, bool isKey) =>
         part is { } data && !SchemaFrame.IsLikely(data.Span, RemoteSchemas.IdHeaderOf(record.Headers, isKey));
 
-    private async Task WarnOfPlainAsync(bool isKey, string option)
+    private async Task WarnOfPlainAsync(bool isKey, string option, CancellationToken cancellation)
     {
-        if (await schemas.HasSubjectAsync(name, isKey) == true)
+        if ((await schemas.SubjectAsync(name, isKey)).Type is { } type
+            && (isKey || type != SchemaType.Json || await LimitsAsync(cancellation) is not { AllowsPlainJson: true }))
         {
             context.Warn($"warning: {RecordEffects.OfPlainData(name, isKey).Text} To encode it, use {option}.");
         }

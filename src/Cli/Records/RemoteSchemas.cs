@@ -32,6 +32,14 @@ internal sealed record LoadedSchema(RegisteredSchema Registered, ParsedSchema Pa
     }
 }
 
+/// <summary>The subject of a topic's keys or values.</summary>
+/// <param name="IsKnown">False if the registry is slow, cannot be reached, or is closed to the user.</param>
+/// <param name="Type">That of the latest version; null if no subject was found.</param>
+internal readonly record struct TopicSubject(bool IsKnown, SchemaType? Type)
+{
+    public bool Exists => Type is not null;
+}
+
 /// <summary>The schemas that a command needs for its records. It connects to the registry at the first need, and caches
 /// up to 1,000 answers, separately for the keys and the values of each topic.</summary>
 internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, CancellationToken cancellation)
@@ -113,21 +121,34 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
         }
     }
 
-    /// <summary>Returns true if a topic has a subject for its keys or values, and null if the registry is slow,
-    /// cannot be reached, or is closed to the user.</summary>
-    public async Task<bool?> HasSubjectAsync(string topic, bool isKey)
+    /// <summary>Looks for the subject of a topic's keys or values, for a limited time.</summary>
+    public async Task<TopicSubject> SubjectAsync(string topic, bool isKey)
     {
         try
         {
-            return await LookAsync().WaitAsync(context.DetailTimeout, cancellation);
+            return new(IsKnown: true, await LookAsync().WaitAsync(context.DetailTimeout, cancellation));
         }
         catch (Exception error) when (IsFailure(error) || error is TimeoutException or ArgumentException)
         {
-            return null;
+            return default;
         }
 
-        async Task<bool> LookAsync() =>
-            await IsExpectedAsync() && await LatestAsync(SubjectNames.OfTopic(topic, isKey)) is not null;
+        async Task<SchemaType?> LookAsync() =>
+            await IsExpectedAsync() ? (await LatestAsync(SubjectNames.OfTopic(topic, isKey)))?.Schema.Type : null;
+    }
+
+    /// <summary>Returns true if the registry confirms that a schema is a version of a subject.</summary>
+    public async Task<bool> IsVersionAsync(RegisteredSchema schema, string subject)
+    {
+        try
+        {
+            await (await ConnectAsync()).LookUpAsync(subject, schema.Schema, normalize: false, cancellation);
+            return true;
+        }
+        catch (SchemaRegistryException)
+        {
+            return false;
+        }
     }
 
     public void Dispose() => _registry?.Dispose();

@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
@@ -17,7 +19,8 @@ namespace KRaftSharp.Cli.Records;
 internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
 {
     private readonly MessagePackDecoder _messagePack = new(int.MaxValue);
-    private readonly Dictionary<bool, bool?> _hasSubject = [];
+    private readonly Dictionary<bool, TopicSubject> _subjects = [];
+    private readonly Dictionary<(bool IsKey, int Id, Guid? Guid), bool> _isVersion = [];
     private readonly HashSet<string> _warned = [];
 
     /// <summary>Returns the record with the part in its stored format.</summary>
@@ -32,7 +35,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         ReadOnlySpan<byte> header = RemoteSchemas.IdHeaderOf(record.Headers, isKey);
         LoadedSchema? schema = null;
         ReadOnlyMemory<byte> original;
-        if (stored.Format is StoredForm.Json or StoredForm.MessagePack)
+        if (!stored.HasSchema)
         {
             original = stored.Format == StoredForm.Json ? stored.Bytes
                 : _messagePack.Decode(stored.Bytes) ?? throw new FormatException("the stored bytes are no MessagePack");
@@ -40,15 +43,16 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         else if ((schema = Choose(record.Topic, isKey, stored, header, isCopy)) is not null)
         {
             original = schema.Decode(stored.Bytes, header, withDefaults: true);
-            if (isCopy && HasSubject(record.Topic, isKey) == false)
+            if (isCopy && SubjectOf(record.Topic, isKey).IsKnown && !IsVersion(schema, record.Topic, isKey))
             {
-                WarnOnce($"warning: the records keep their schemas, although topic '{record.Topic}' has no subject for "
+                WarnOnce($"warning: the records keep their schemas, although no subject of topic '{record.Topic}' has "
                     + "them. If its consumers expect plain JSON, use --as-shown");
             }
         }
         else
         {
-            return record;
+            // With a JSON Schema, the header is still true of the plain JSON.
+            return SchemaFiles.TypeOf(stored.Format) == SchemaType.Json ? record : WithoutId(record, isKey);
         }
 
         byte[] json = JsonOf(shown, wasString: original.Span is [(byte)'"', ..]);
@@ -67,6 +71,15 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         };
         return isKey ? record with { Key = bytes } : record with { Value = bytes };
     }
+
+    /// <summary>Drops the header with the schema id of a part, for a record that has this part as plain JSON.</summary>
+    public static ProducerRecord WithoutId(ProducerRecord record, bool isKey) => record with
+    {
+        Headers = record.Headers?.Where(one => !one.Key.Span.SequenceEqual(SchemaFrame.HeaderName(isKey))).ToArray(),
+    };
+
+    private static bool IsOriginal(LoadedSchema schema, StoredForm stored) =>
+        schema.Registered.Guid is not { } guid || guid == (stored.SchemaGuid ?? guid);
 
     private static bool AreSame(ReadOnlySpan<byte> one, ReadOnlyMemory<byte> other) => one.SequenceEqual(other.Span)
         || JsonEscapes.Normalize(one).AsSpan().SequenceEqual(JsonEscapes.Normalize(other.Span));
@@ -88,13 +101,17 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
     {
         try
         {
-            if (!stored.IsDecodedOnRequest || !isCopy || HasSubject(topic, isKey) == true)
+            if (!stored.IsDecodedOnRequest || !isCopy || ExpectsSchema(topic, isKey, stored, header))
             {
                 return Find(topic, isKey, stored, header);
             }
 
             string subject = SubjectNames.OfTopic(topic, isKey);
-            if (HasSubject(topic, isKey) is null)
+            if (SubjectOf(topic, isKey).Exists)
+            {
+                WarnOnce(AsPlainJson(isKey, $"the subject '{subject}' does not have their schema"));
+            }
+            else if (!SubjectOf(topic, isKey).IsKnown)
             {
                 WarnOnce($"warning: {AsPlainJson(isKey, $"the subject '{subject}' could not be looked up")}");
             }
@@ -111,6 +128,12 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         return null;
     }
 
+    // A topic with a JSON Schema may hold plain JSON. So it expects a schema id only if it has that very schema.
+    private bool ExpectsSchema(string topic, bool isKey, StoredForm stored, ReadOnlySpan<byte> header) =>
+        SubjectOf(topic, isKey).Type is { } type && (type != SchemaType.Json
+            || (schemas.Find(SchemaFrame.Require(stored.Bytes, header), topic, isKey) is { } schema
+                && IsOriginal(schema, stored) && IsVersion(schema, topic, isKey)));
+
     /// <summary>Returns null if this cluster lacks the schema, as one without a registry does.</summary>
     private LoadedSchema? Find(string topic, bool isKey, StoredForm stored, ReadOnlySpan<byte> header)
     {
@@ -119,13 +142,13 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         if (schemas.IsExpectedAsync().GetAwaiter().GetResult())
         {
             LoadedSchema? schema = schemas.Find(frame, topic, isKey);
-            if (schema is not null && (schema.Registered.Guid is not { } guid || guid == (stored.SchemaGuid ?? guid)))
+            if (schema is not null && IsOriginal(schema, stored))
             {
                 return schema;
             }
 
             problem = schema is null ? RemoteSchemas.Lacks(frame) : $"id {frame.Id} is another schema in this registry";
-            if (HasSubject(topic, isKey) == true)
+            if (SubjectOf(topic, isKey).Exists)
             {
                 throw new FormatException(
                     $"the {(isKey ? "key" : "value")} cannot keep its schema, because {problem}; 'kraftsharp schemas "
@@ -137,9 +160,18 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         return null;
     }
 
-    private bool? HasSubject(string topic, bool isKey) => _hasSubject.TryGetValue(isKey, out bool? known)
+    private TopicSubject SubjectOf(string topic, bool isKey) => _subjects.TryGetValue(isKey, out TopicSubject known)
         ? known
-        : _hasSubject[isKey] = schemas.HasSubjectAsync(topic, isKey).GetAwaiter().GetResult();
+        : _subjects[isKey] = schemas.SubjectAsync(topic, isKey).GetAwaiter().GetResult();
+
+    private bool IsVersion(LoadedSchema schema, string topic, bool isKey)
+    {
+        (bool, int, Guid?) key = (isKey, schema.Registered.Id, schema.Registered.Guid);
+        return _isVersion.TryGetValue(key, out bool known)
+            ? known
+            : _isVersion[key] = SubjectOf(topic, isKey).Exists && schemas
+                .IsVersionAsync(schema.Registered, SubjectNames.OfTopic(topic, isKey)).GetAwaiter().GetResult();
+    }
 
     private ReadOnlyMemory<byte> ToMessagePack(byte[] json, ReadOnlyMemory<byte> original, byte[] stored)
     {

@@ -16,6 +16,8 @@ internal sealed record StoredForm(string Format, byte[] Bytes, int? SchemaId = n
     /// <summary>True for a line of <c>consume --decode</c>, whose user has asked for JSON.</summary>
     public bool IsDecodedOnRequest { get; init; }
 
+    public bool HasSchema => Format is not (Json or MessagePack);
+
     /// <exception cref="FormatException">The field is not from <see cref="Write"/>.</exception>
     public static StoredForm Read(JsonProperty field)
     {

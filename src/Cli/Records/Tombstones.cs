@@ -36,7 +36,7 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
         string failure = $"nothing was sent, because topic '{template.Topic}' has no value for this key";
         throw _lookup.Undecoded is { } cause
             ? new ToolException($"{failure} among those that could be read: {cause}", SchemaHint)
-            : new ToolException(failure, await schemas.HasSubjectAsync(template.Topic, isKey: true) == true
+            : new ToolException(failure, (await schemas.SubjectAsync(template.Topic, isKey: true)).Exists
                 ? $"its keys have a schema; give the key as 'kraftsharp search {template.Topic} --format %k' prints it"
                 : Hint);
     }
@@ -46,7 +46,7 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
     public async Task<ProducerRecord[]> PlaceAsync(CancellationToken cancellation)
     {
         if (shown is null || SchemaFrame.IsLikely(template.Key!.Value.Span, [])
-            || await schemas.HasSubjectAsync(template.Topic, isKey: true) != true)
+            || !(await schemas.SubjectAsync(template.Topic, isKey: true)).Exists)
         {
             return [template];
         }

@@ -4,6 +4,7 @@ using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -25,6 +26,10 @@ internal sealed class TopicLimits(IReadOnlyDictionary<string, string?> configs, 
     public bool AreKnown => configs.Count > 0;
 
     public bool IsCompacted { get; } = HasPolicy(configs, "compact");
+
+    public bool AllowsPlainJson =>
+        SchemaValidation.Of(configs.Where(one => one.Value is not null).ToDictionary(one => one.Key, one => one.Value!))
+            is { AllowsPlainJson: true };
 
     /// <summary>
     /// The age at which a record expires, counted from the timestamp that the producer gives it. It is

@@ -50,6 +50,10 @@ public sealed record SchemaValidation(ValidationMode Mode, string? Context, IRea
         ],
         static key => key with { IsInternal = true });
 
+    /// <summary>True if the values may be JSON without a schema id, provided that their subject has a JSON Schema.
+    /// </summary>
+    public bool AllowsPlainJson => Sides.Any(side => side is { AllowsPlainJson: true, Strategy: ByTopic });
+
     public static bool IsKey(string name) => Array.Exists(Keys, key => key.Name == name);
 
     /// <summary>Returns null for a topic that validates nothing.</summary>

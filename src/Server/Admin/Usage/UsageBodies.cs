@@ -104,7 +104,8 @@ internal sealed record TopicRow(
 }
 
 /// <param name="Mode">id, payload or report.</param>
-internal sealed record TopicValidation(string Mode, bool Keys, bool Values);
+/// <param name="PlainJson">True if a value may be JSON without a schema id.</param>
+internal sealed record TopicValidation(string Mode, bool Keys, bool Values, bool PlainJson);
 
 /// <param name="IsAvailable">True if this node has tiered storage.</param>
 /// <param name="IsCopying">False for a tiered topic whose remote records are only read.</param>

@@ -4,6 +4,8 @@ using System.Text.Json;
 using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Configs;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry;
 using KRaftSharp.Registry.Api;
@@ -28,6 +30,9 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
 
     private bool MayReadSchemas => services.Image.Topics.ByName.ContainsKey(SchemasTopic.Name)
         && call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
+
+    private bool AllowsPlainJson =>
+        SchemaValidation.Of(services.Image.Configs.For(ConfigResource.Topic(topic))) is { AllowsPlainJson: true };
 
     public static byte[] FromBase64(string what, string text)
     {
@@ -136,7 +141,8 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
         if (!_warnings.TryGetValue(isKey, out string? warning))
         {
             string subject = SubjectNames.OfTopic(topic, isKey);
-            if (MayReadSchemas && await services.Registry.Api.HasSubjectAsync(subject))
+            if (MayReadSchemas && await services.Registry.Api.TypeOfSubjectAsync(subject) is { } type
+                && (isKey || type != "JSON" || !AllowsPlainJson))
             {
                 warning = Warn($"{RecordEffects.OfPlainData(topic, isKey).Text} To encode it, give "
                     + $"\"subject\":\"{subject}\" in place of the type.");

@@ -14,13 +14,14 @@ const headerLine = ({ name, value }) => `${name}=${
   !value ? '(null)' : value.format === 'base64' ? `(base64) ${value.text}` : value.text}`.replace(/\r\n?|\n/g, '↵');
 
 /** Returns the fields of the key or the value, and their conversion for the request. */
-function part(name, label, record, latest) {
+function part(name, label, record, latest, allowsPlainJson) {
   const data = record?.[name], idHeader = record?.headers.find(header => header.name === `__${name}_schema_id`);
   // The form names no message of a Protobuf file, so it fits only the first, whose path is a zero byte after the id.
   const frame = data?.schema?.type === 'PROTOBUF' && storedBytes(idHeader?.value ?? data);
   const isDecoded = data?.schema && !(frame && frame[frame[0] ? 17 : 5]);
   const schema = isDecoded ? data.schema : latest, formatName = `${name}Format`;
-  const format = isDecoded || (!record && schema) ? 'SCHEMA'
+  const isPlain = allowsPlainJson && name === 'value' && schema?.schemaType === 'JSON';
+  const format = isDecoded || (!record && schema && !isPlain) ? 'SCHEMA'
     : data?.schema || data?.encoding || data?.format === 'base64' ? 'BINARY'
       : data === null && name === 'value' ? 'NULL' : 'STRING';
   // A text area normalizes line ends.
@@ -61,14 +62,14 @@ async function withExample(schema, signal) {
   return { ...schema, example: exampleOf(schema.schemaType, sources) };
 }
 
-export async function produce(topic, record) {
+export async function produce(topic, record, allowsPlainJson = false) {
   const signal = AbortSignal.timeout(3000);
   const all = await get(REGISTRY + url`/schemas?latestOnly=true&subjectPrefix=${topic}-`, signal).catch(() => []);
   const schemas = await Promise.all(all.filter(({ subject }) => /^-(key|value)$/.test(subject.slice(topic.length)))
     .map(schema => withExample(schema, signal).catch(() => schema)));
   if (document.querySelector('dialog:modal')) return; // after a double click
   const [key, value] = [['key', 'Key'], ['value', 'Value']].map(([name, label]) =>
-    part(name, label, record, schemas.find(schema => schema.subject === `${topic}-${name}`)));
+    part(name, label, record, schemas.find(schema => schema.subject === `${topic}-${name}`), allowsPlainJson));
   const headerOf = line => {
     const original = record?.headers.find(header => headerLine(header) === line);
     return original ? { name: original.name, value: stored(original.value) }

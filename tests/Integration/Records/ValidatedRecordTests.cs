@@ -1,0 +1,104 @@
+using System.Text;
+using KRaftSharp.Client.Producer;
+using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Tests.Integration.Tool;
+
+namespace KRaftSharp.Tests.Integration.Records;
+
+/// <summary>The CLI and HTTP as writers of validated topics, and of topics with plain JSON.</summary>
+[Collection(nameof(RecordsGroup))]
+public sealed class ValidatedRecordTests(RecordsNode node)
+{
+    private const string Avro = "{'type':'record','name':'V','fields':[{'name':'id','type':'int'}]}";
+    private const string Json = "{'properties':{'id':{'type':'integer'}}}";
+    private const string Valid = """{"id":1}""";
+    private const string Invalid = """{"id":"1"}""";
+
+    [Theory]
+    [InlineData("payload", Valid, 200)]
+    [InlineData("payload", Invalid, 40002)]
+    [InlineData("report", Invalid, 200)]
+    [InlineData("id", Valid, 40002)]
+    public async Task DryRun_InAValidatedTopic_GivesTheVerdictOfTheWrite(string mode, string value, int code)
+    {
+        string topic = await CreateAsync($"dry-{mode}-{code}", mode);
+        string body = $$$"""{"value":{"data":{{{value}}}}}""";
+
+        string dry = (await node.SendAsync($"POST ~/topics/{topic}/records?dry_run=true", body)).Body;
+        Assert.Empty(await node.StoredAsync(topic));
+        string real = (await node.SendAsync($"POST ~/topics/{topic}/records", body)).Body;
+
+        Assert.All([dry, real], result => Assert.Contains($"\"error_code\":{code}", result));
+    }
+
+    [Theory]
+    [InlineData("plain-json", "", false)]
+    [InlineData("framed-json", " -c confluent.value.schema.validation=true", true)]
+    public async Task PlainJson_InAValidatedTopic_IsWarnedOfOnlyIfAnIdIsExpected(string topic, string more, bool warns)
+    {
+        await CreateAsync(topic, "report" + more);
+
+        ToolRun run = await node.DoAsync($"produce {topic} -q", Valid);
+        var posted = await node.SendAsync($"POST ~/topics/{topic}/records", """{"value":{"data":{"id":1}}}""");
+
+        Assert.All([run.Error, posted.Warnings], text => Assert.Equal(warns, text.Contains("has no schema")));
+    }
+
+    [Theory]
+    [InlineData("refused-lines", "", true)]
+    [InlineData("refused-transaction", " --transactional-id refused", false)]
+    public async Task Produce_LinesThatTheTopicRefuses_AreNamed(string topic, string option, bool writesOthers)
+    {
+        await CreateAsync(topic, "payload");
+
+        ToolRun run = await node.RunAsync(
+            $"produce {topic} -q{option}", string.Join('\n', Valid, Valid, Invalid, Valid, Invalid, Invalid));
+
+        Assert.Equal(1, run.Code);
+        Assert.Contains("line 3: the value does not match", run.Error);
+        Assert.Equal(writesOthers, run.Error.Contains("refused lines 3, 5-6."));
+    }
+
+    [Fact]
+    public async Task Copy_IntoATopicWithAnotherSchema_IsPlainJsonOrWarnedOf()
+    {
+        await node.RegisterAsync("from-avro-value", SchemaType.Avro, Avro);
+        await node.RegisterAsync("to-avro-value", SchemaType.Avro, Avro);
+        await node.DoAsync("produce from-avro -f avro", Valid);
+        await CreateAsync("to-json", "report");
+        string line = (await node.DoAsync("consume from-avro --from-beginning -e --decode -f json")).Output;
+        string hit = (await node.DoAsync("search from-avro -f json")).Output;
+
+        await node.DoAsync("produce to-json -f json", line);
+
+        Assert.Equal(Valid, Encoding.UTF8.GetString(Assert.Single(await node.StoredAsync("to-json")).Value!));
+        Assert.Contains("--as-shown", (await node.DoAsync("produce to-json -f json", hit)).Error);
+        Assert.DoesNotContain("warning", (await node.DoAsync("produce to-avro -f json", line + hit)).Error);
+    }
+
+    [Theory]
+    [InlineData("decoded-id", "consume decoded-id --from-beginning -e --decode", "")]
+    [InlineData("shown-id", "search shown-id", " --as-shown")]
+    public async Task Copy_AsPlainJson_LosesOnlyTheHeaderWithTheSchemaId(string topic, string read, string option)
+    {
+        byte id = (byte)(await node.RegisterAsync($"{topic}-value", SchemaType.Avro, Avro)).Id;
+        await node.ProduceAsync(new ProducerRecord
+        {
+            Topic = topic,
+            Value = new byte[] { 2 },
+            Headers = [new("__value_schema_id", new byte[] { 0, 0, 0, 0, id }), new("kept", "x"u8.ToArray())],
+        });
+        await CreateAsync($"{topic}-copy", "payload");
+
+        await node.DoAsync($"produce {topic}-copy -f json{option}", (await node.DoAsync($"{read} -f json")).Output);
+
+        Assert.Contains("kept", (await node.DoAsync($"search {topic}-copy -f json")).Output);
+    }
+
+    private async Task<string> CreateAsync(string topic, string mode)
+    {
+        await node.RegisterAsync($"{topic}-value", SchemaType.Json, Json);
+        await node.DoAsync($"topics create {topic} -c kraftsharp.schema.validation={mode}");
+        return topic;
+    }
+}

@@ -51,6 +51,18 @@ internal sealed record ProduceDataBody(
     internal bool NamesSchema =>
         (SchemaId ?? SchemaVersion) is not null
         || (Subject ?? SubjectNameStrategy ?? Schema ?? ProtobufMessage) is not null;
+
+    /// <summary>Turns 0 and empty texts into null. Some serializers send them for the fields that are not set.
+    /// </summary>
+    internal ProduceDataBody WithoutBlanks() => this with
+    {
+        SchemaId = SchemaId is 0 ? null : SchemaId,
+        SchemaVersion = SchemaVersion is 0 ? null : SchemaVersion,
+        Subject = Subject is "" ? null : Subject,
+        SubjectNameStrategy = SubjectNameStrategy is "" ? null : SubjectNameStrategy,
+        Schema = Schema is "" ? null : Schema,
+        ProtobufMessage = ProtobufMessage is "" ? null : ProtobufMessage,
+    };
 }
 
 internal sealed record ProduceBatchBody(IReadOnlyList<ProduceBatchEntryBody> Entries);

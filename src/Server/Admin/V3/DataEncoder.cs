@@ -56,6 +56,7 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
             return default;
         }
 
+        body = body.WithoutBlanks();
         string what = isKey ? "key" : "value";
         int index = headers.FindLastIndex(header => header.Key.Span.SequenceEqual(RecordDecoder.HeaderName(isKey)));
         byte[]? idHeader = index >= 0 && headers[index].Value is { IsEmpty: false } id ? id.ToArray() : null;

@@ -202,6 +202,7 @@ internal sealed class ProduceCommand
             throw;
         }
 
+        await topic.EndChecksAsync(cancellation);
         if (context.Screen.IsJson)
         {
             context.Screen.Show(delivery.Summary(context.Required(_topic)));
@@ -275,7 +276,7 @@ internal sealed class ProduceCommand
             }
 
             await topic.RequirePartitionAsync(record.Partition, cancellation, hasSent: delivery.Posted > 0);
-            await topic.CheckSchemasAsync(record, cancellation);
+            topic.CheckSchemas(record, cancellation);
             if (isCopy)
             {
                 topic.CheckPlacement(record);

@@ -24,11 +24,14 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     // A broker learns of added partitions a moment after the command that adds them has returned.
     private const int PartitionLookups = 5;
     private static readonly TimeSpan LookupPause = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan LastWait = TimeSpan.FromMilliseconds(700);
     private static readonly Crc32Partitioner Crc32 = new();
 
     private TopicView? _view;
     private Task? _lookup;
     private Task<TopicLimits>? _limits;
+    private Task _ofValues = Task.CompletedTask;
+    private Task _ofKeys = Task.CompletedTask;
     private bool _isMissing;
     private bool _hasWarnedOfAge;
     private bool _hasWarnedOfPlacement;
@@ -97,21 +100,26 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     }
 
     /// <summary>Warns of the first key and the first value without a schema, if the topic has a subject for them
-    /// and is not meant for plain JSON.</summary>
-    public async ValueTask CheckSchemasAsync(ProducerRecord record, CancellationToken cancellation)
+    /// and is not meant for plain JSON. The records do not wait for the registry's answer.</summary>
+    public void CheckSchemas(ProducerRecord record, CancellationToken cancellation)
     {
         if (!_hasCheckedValues && IsPlain(record.Value, record, isKey: false))
         {
             _hasCheckedValues = true;
-            await WarnOfPlainAsync(isKey: false, "--format avro, json-schema or protobuf", cancellation);
+            _ofValues = WarnOfPlainAsync(isKey: false, "--format avro, json-schema or protobuf", cancellation);
         }
 
         if (!_hasCheckedKeys && IsPlain(record.Key, record, isKey: true))
         {
             _hasCheckedKeys = true;
-            await WarnOfPlainAsync(isKey: true, "--key-format schema with --key or --key-separator", cancellation);
+            _ofKeys = WarnOfPlainAsync(isKey: true, "--key-format schema with --key or --key-separator", cancellation);
         }
     }
+
+    /// <summary>Waits a moment for the warnings of <see cref="CheckSchemas"/>, or as long as the user allows.</summary>
+    public async Task EndChecksAsync(CancellationToken cancellation) => await Task.WhenAll(_ofValues, _ofKeys)
+        .WaitAsync(context.HasTimeout ? context.DetailTimeout : LastWait, cancellation)
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>
     /// Suppresses the warning about keys without a schema if one of the tombstones has a key with a schema. The same
@@ -162,6 +170,8 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
 
     private async Task WarnOfPlainAsync(bool isKey, string option, CancellationToken cancellation)
     {
+        // The look-up for the keys follows that for the values, so that both use one connection to the registry.
+        await _ofValues;
         if ((await schemas.SubjectAsync(name, isKey)).Type is { } type
             && (isKey || type != SchemaType.Json || await LimitsAsync(cancellation) is not { AllowsPlainJson: true }))
         {

@@ -18,6 +18,8 @@ public sealed class SchemaRecordTests(RecordsNode node)
     [InlineData("'schema_id':ID", null)]
     [InlineData("'schema_version':1", null)]
     [InlineData("'subject':'R'", null)]
+    [InlineData("'schema_id':ID,'subject':'','schema_version':0,'schema':'','protobuf_message':''", null)]
+    [InlineData("'schema_id':0,'subject':'R','subject_name_strategy':''", null)]
     [InlineData("'subject_name_strategy':'TOPIC_NAME'", null)]
     [InlineData("'type':'AVRO','schema_id':ID,'subject':'named-value','schema_version':1", null)]
     [InlineData("'type':'AVRO','schema':" + IdAsText, null)]
@@ -139,7 +141,8 @@ public sealed class SchemaRecordTests(RecordsNode node)
         await node.RegisterAsync("keyed-value", SchemaType.Avro, Id);
 
         await node.DoAsync("produce keyed -f avro -k =", "a={\"id\":1}\n\"b\"={\"id\":2}\n");
-        ToolRun text = await node.DoAsync("produce keyed -f avro --key c --key-format string", """{"id":3}""");
+        ToolRun text = await node.DoAsync(
+            "produce keyed -f avro --key c --key-format string --timeout-ms 30s", """{"id":3}""");
         ToolRun idle = await node.DoAsync("produce keyed --key a --tombstone");
 
         Assert.Equal(
@@ -156,7 +159,8 @@ public sealed class SchemaRecordTests(RecordsNode node)
         await node.DoAsync("topics create mixed unmixed");
 
         await node.DoAsync("produce mixed -f avro", """{"id":1}""");
-        Assert.Contains("subject 'mixed-value'", (await node.DoAsync("produce mixed", "plain")).Error);
+        Assert.Contains(
+            "subject 'mixed-value'", (await node.DoAsync("produce mixed --timeout-ms 30s", "plain")).Error);
         var posted = await node.SendAsync("POST ~/topics/mixed/records", """{"value":{"data":{"id":0}}}""");
         await node.DoAsync("produce mixed -f hex", "0000007fff02");
         await node.DoAsync("produce mixed -f avro", """{"id":2}""");

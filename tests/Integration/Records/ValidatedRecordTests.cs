@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
@@ -38,7 +40,7 @@ public sealed class ValidatedRecordTests(RecordsNode node)
     {
         await CreateAsync(topic, "report" + more);
 
-        ToolRun run = await node.DoAsync($"produce {topic} -q", Valid);
+        ToolRun run = await node.DoAsync($"produce {topic} -q --timeout-ms 30s", Valid);
         var posted = await node.SendAsync($"POST ~/topics/{topic}/records", """{"value":{"data":{"id":1}}}""");
 
         Assert.All([run.Error, posted.Warnings], text => Assert.Equal(warns, text.Contains("has no schema")));
@@ -93,6 +95,21 @@ public sealed class ValidatedRecordTests(RecordsNode node)
         await node.DoAsync($"produce {topic}-copy -f json{option}", (await node.DoAsync($"{read} -f json")).Output);
 
         Assert.Contains("kept", (await node.DoAsync($"search {topic}-copy -f json")).Output);
+    }
+
+    [Fact]
+    public async Task Produce_WhileTheRegistryIsSilent_SendsWithoutItsAnswer()
+    {
+        await node.DoAsync("topics create unanswered");
+        using TcpListener registry = new(IPAddress.Loopback, 0);
+        registry.Start();
+
+        Task<ToolRun> run =
+            node.RunAsync($"produce unanswered --registry http://{registry.LocalEndpoint} --timeout-ms 10m", "x");
+        ToolRun read = await node.DoAsync("consume unanswered --from-beginning -n 1");
+        registry.Stop();
+
+        Assert.Equal(("x\n", 0), (read.Output, (await run).Code));
     }
 
     private async Task<string> CreateAsync(string topic, string mode)

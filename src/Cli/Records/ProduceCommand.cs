@@ -163,7 +163,7 @@ internal sealed class ProduceCommand
             hasKeys: context.IsGiven(_key) || context.IsGiven(_separator), cancellation);
         ProducerRecord template = TemplateOf(context, encoders.Key);
         InputRecords records = RecordsOf(context, options, encoders, template);
-        RefusedLines refused = new(delivery, records);
+        FailedLines failed = new(delivery, records);
         try
         {
             await using KafkaProducer producer = KafkaProducer.Create(options);
@@ -182,18 +182,18 @@ internal sealed class ProduceCommand
 
             Action<string> warn = !isChecked ? context.Warn : static _ => { };
             Task Send() => SendAllAsync(
-                context, producer, topic, source, delivery, refused, take => read(warn, take), cancellation);
+                context, producer, topic, source, delivery, failed, take => read(warn, take), cancellation);
             await new DeliveryWatch(context, producer, delivery).DuringAsync(
                 options.TransactionalId is null ? Send : () => InTransactionAsync(producer, Send, cancellation),
                 cancellation);
         }
-        catch (KafkaException) when (options.TransactionalId is not null && refused.FirstError is { } refusal)
+        catch (KafkaException) when (options.TransactionalId is not null && failed.Refusal is { } refusal)
         {
             throw refusal;
         }
         catch (Exception) when (options.TransactionalId is null && !context.Screen.IsJson)
         {
-            refused.Tell(context.Warn);
+            failed.Tell(context.Warn);
             if (delivery.Acknowledged > 0 && !context.Value(_quiet))
             {
                 context.Warn($"sent {Amounts.Of(delivery.Acknowledged, "record")} before the command stopped");
@@ -212,8 +212,8 @@ internal sealed class ProduceCommand
             await context.Configuration.Error.WriteLineAsync(delivery.ToString());
         }
 
-        refused.Tell(context.Warn);
-        return delivery.FirstError is null ? 0 : throw refused.FirstError ?? delivery.FirstError;
+        failed.Tell(context.Warn);
+        return delivery.FirstError is null ? 0 : throw failed.Refusal ?? delivery.FirstError;
     }
 
     private async Task<RecordSource> TombstonesAsync(
@@ -264,7 +264,7 @@ internal sealed class ProduceCommand
 
     private async Task SendAllAsync(
         ToolContext context, KafkaProducer producer, ProducedTopic topic, Stream source, DeliveryCounter delivery,
-        RefusedLines refused, Func<Func<ProducerRecord, ValueTask>, Task> read, CancellationToken cancellation)
+        FailedLines failed, Func<Func<ProducerRecord, ValueTask>, Task> read, CancellationToken cancellation)
     {
         bool isCopy = context.Value(_format) == RecordEncoding.Json && !context.IsGiven(_partition);
         using ProgressLine progress = new(context.Configuration);
@@ -289,7 +289,7 @@ internal sealed class ProduceCommand
 
             delivery.Posted++;
             delivery.Bytes += InputRecords.SizeOf(record);
-            await producer.PostAsync(record, refused.NewCallback(), cancellation);
+            await producer.PostAsync(record, failed.NewCallback(), cancellation);
 
             // The bar would overwrite what the user types.
             if (progress.IsDue && (source.CanSeek || !context.Configuration.IsInputTerminal))

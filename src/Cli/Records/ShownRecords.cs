@@ -51,8 +51,10 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         }
         else
         {
-            // With a JSON Schema, the header is still true of the plain JSON.
-            return SchemaFiles.TypeOf(stored.Format) == SchemaType.Json ? record : WithoutId(record, isKey);
+            // The header of a JSON Schema is still true of the plain JSON, so it stays unless the topic has another.
+            return SchemaFiles.TypeOf(stored.Format) == SchemaType.Json && !SubjectOf(record.Topic, isKey).Exists
+                ? record
+                : WithoutId(record, isKey);
         }
 
         byte[] json = JsonOf(shown, wasString: original.Span is [(byte)'"', ..]);

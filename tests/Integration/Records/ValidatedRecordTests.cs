@@ -58,7 +58,18 @@ public sealed class ValidatedRecordTests(RecordsNode node)
 
         Assert.Equal(1, run.Code);
         Assert.Contains("line 3: the value does not match", run.Error);
-        Assert.Equal(writesOthers, run.Error.Contains("refused lines 3, 5-6."));
+        Assert.Equal(writesOthers, run.Error.Contains("lines 3, 5-6 failed."));
+    }
+
+    [Fact]
+    public async Task Produce_LinesThatFailForTwoReasons_AreAllNamed()
+    {
+        await CreateAsync("two-reasons", "payload -c max.message.bytes=2000");
+
+        ToolRun run = await node.RunAsync(
+            "produce two-reasons -q", string.Join('\n', Valid, Invalid, Valid + new string(' ', 3000)));
+
+        Assert.All(["line 2: ", "line 3: ", "lines 2-3 failed"], text => Assert.Contains(text, run.Error));
     }
 
     [Fact]
@@ -79,15 +90,17 @@ public sealed class ValidatedRecordTests(RecordsNode node)
     }
 
     [Theory]
-    [InlineData("decoded-id", "consume decoded-id --from-beginning -e --decode", "")]
-    [InlineData("shown-id", "search shown-id", " --as-shown")]
-    public async Task Copy_AsPlainJson_LosesOnlyTheHeaderWithTheSchemaId(string topic, string read, string option)
+    [InlineData("decoded-id", "consume decoded-id --from-beginning -e --decode", "", SchemaType.Avro)]
+    [InlineData("json-id", "consume json-id --from-beginning -e --decode", "", SchemaType.Json)]
+    [InlineData("shown-id", "search shown-id", " --as-shown", SchemaType.Avro)]
+    public async Task Copy_AsPlainJson_LosesOnlyTheHeaderWithTheSchemaId(
+        string topic, string read, string option, SchemaType type)
     {
-        byte id = (byte)(await node.RegisterAsync($"{topic}-value", SchemaType.Avro, Avro)).Id;
+        byte id = (byte)(await node.RegisterAsync($"{topic}-value", type, type == SchemaType.Avro ? Avro : "{}")).Id;
         await node.ProduceAsync(new ProducerRecord
         {
             Topic = topic,
-            Value = new byte[] { 2 },
+            Value = type == SchemaType.Avro ? [2] : Encoding.UTF8.GetBytes(Valid),
             Headers = [new("__value_schema_id", new byte[] { 0, 0, 0, 0, id }), new("kept", "x"u8.ToArray())],
         });
         await CreateAsync($"{topic}-copy", "payload");

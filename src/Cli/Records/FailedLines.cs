@@ -5,16 +5,17 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Records;
 
-/// <summary>Collects the input lines whose records the broker refuses as invalid, as a validated topic does.</summary>
+/// <summary>Collects the input lines whose records fail, such as those that a validated topic refuses.</summary>
 /// <remarks>The broker names a record by its place in a batch, which tells the user nothing. The other lines are
-/// written, so the user needs the number of each refused one. Read the results after the last delivery.</remarks>
-internal sealed partial class RefusedLines(DeliveryCounter delivery, InputRecords records)
+/// written, so the user needs the number of each failed one. Read the results after the last delivery.</remarks>
+internal sealed partial class FailedLines(DeliveryCounter delivery, InputRecords records)
 {
     private readonly List<long> _lines = [];
     private long _firstLine = long.MaxValue;
+    private string? _otherError;
 
-    /// <summary>The error of the first line that the broker has named, or null.</summary>
-    public KafkaException? FirstError { get; private set; }
+    /// <summary>The error of the first line that the broker has named as invalid, or null.</summary>
+    public KafkaException? Refusal { get; private set; }
 
     /// <summary>Returns the delivery callback for the record that was read last.</summary>
     public Action<RecordMetadata, KafkaException?> NewCallback()
@@ -22,18 +23,24 @@ internal sealed partial class RefusedLines(DeliveryCounter delivery, InputRecord
         long line = records.Line;
         return (where, error) =>
         {
-            if (error is { Code: ErrorCode.InvalidRecord } && line > 0)
+            if (error is not null && line > 0)
             {
-                Add(line, error.Message);
+                Add(line, error);
             }
 
             delivery.Count(where, error);
         };
     }
 
-    /// <summary>Lists the refused lines, if others were written.</summary>
+    /// <summary>Lists the failed lines if others were written, and an error that <see cref="Refusal"/> would hide.
+    /// </summary>
     public void Tell(Action<string> warn)
     {
+        if (Refusal is not null && _otherError is not null)
+        {
+            warn(_otherError);
+        }
+
         if (_lines.Count == 0 || delivery.Acknowledged == 0)
         {
             return;
@@ -42,19 +49,23 @@ internal sealed partial class RefusedLines(DeliveryCounter delivery, InputRecord
         // Adjacent lines have the same distance to their place in the sorted list.
         IEnumerable<string> ranges = _lines.Order().Index().GroupBy(one => one.Item - one.Index, one => one.Item)
             .Select(range => range.Count() == 1 ? $"{range.First()}" : $"{range.First()}-{range.Last()}");
-        warn($"the topic refused {(_lines.Count == 1 ? "line" : "lines")} {string.Join(", ", ranges)}. "
+        warn($"{(_lines.Count == 1 ? "line" : "lines")} {string.Join(", ", ranges)} failed. "
             + "A second run of the whole input repeats the records that were written");
     }
 
     [GeneratedRegex("^Record [0-9]+ of the batch: ")]
     private static partial Regex PlaceInBatch();
 
-    private void Add(long line, string message)
+    private void Add(long line, KafkaException error)
     {
         _lines.Add(line);
-        if (line < _firstLine && PlaceInBatch().Match(message) is { Success: true } place)
+        if (error.Code != ErrorCode.InvalidRecord)
         {
-            (_firstLine, FirstError) = (line, new(ErrorCode.InvalidRecord, $"line {line}: {message[place.Length..]}"));
+            _otherError ??= $"line {line}: {error.Message}";
+        }
+        else if (line < _firstLine && PlaceInBatch().Match(error.Message) is { Success: true } place)
+        {
+            (_firstLine, Refusal) = (line, new(error.Code, $"line {line}: {error.Message[place.Length..]}"));
         }
     }
 }

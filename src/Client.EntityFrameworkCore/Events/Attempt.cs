@@ -12,7 +12,7 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <list type="bullet">
 /// <item>If the work is done again with a new event, the new event replaces the old one.</item>
 /// <item>If the work is still there, the event is saved.</item>
-/// <item>If the work is gone, the event is dropped.</item>
+/// <item>If the work is gone, and the event cannot describe an earlier write, the event is dropped.</item>
 /// <item>If the save cannot tell which events are meant, the save fails.</item>
 /// </list></remarks>
 /// <param name="events">The events that the attempt has left unsaved.</param>
@@ -32,10 +32,6 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
     private enum Fate
     {
         Saved,
-
-        /// <summary>It is not certain that the event still applies. It is saved with a warning, because most
-        /// applications that get into this case do want it sent.</summary>
-        Doubtful,
         Dropped,
         Unclear,
     }
@@ -123,12 +119,12 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             // content.
             bool hasRival = fate != Fate.Dropped && topics.Contains(old.Row.Topic);
             bool isSameCode = hasFailed && work.Changes.Count > 0 && (isRepeated || old.IsUndone);
-            bool isUnclear = hasRival && (isRunAgain || isRedone || (isSameCode && added.Exists(old.IsLike))
-                || (fate == Fate.Doubtful && added.Exists(old.HasTypeOf)));
+            bool isUnclear = hasRival && (isRunAgain || isRedone || (isSameCode && added.Exists(old.IsLike)));
             if (fate == Fate.Unclear || isUnclear)
             {
                 throw new InvalidOperationException($"The context still has an event for '{old.Row.Topic}' from a "
-                    + $"failed attempt, and it is not clear whether this save should send it. {Remedy}");
+                    + $"failed attempt, and it is not clear whether this save should send it. {Remedy}. If all "
+                    + "events still hold, take them back and add them again");
             }
 
             if (fate == Fate.Dropped)
@@ -136,8 +132,7 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
                 dropped += all.Remove(old) ? 1 : 0;
                 notices.Add((EventNotice.Dropped, old));
             }
-            else if (fate == Fate.Doubtful
-                || (hasFailed ? hasRival || difference.HasOtherValues : hasRival && isRepeated))
+            else if (hasFailed ? hasRival || difference.HasOtherValues : hasRival && isRepeated)
             {
                 notices.Add((EventNotice.Kept, old));
             }
@@ -227,29 +222,16 @@ internal sealed class Attempt(List<UnsavedEvent> events, IEnumerable<UnsavedEven
             return now.Find(own) is null ? Fate.Dropped : Fate.Saved;
         }
 
-        // An event that needs a generated id is added after the save of its entity. So it probably belongs to that
-        // earlier save, and not to the later inserts or deletes that were given up. An update is different: EF Core
-        // notices it only at the save, so it may have come before the event.
-        bool keepsAllUpdates = difference.GivenUp.TrueForAll(change => change.State != EntityState.Modified);
-        if (one.Follows == EarlierWrites.Unannounced && keepsAllUpdates)
-        {
-            return Fate.Doubtful;
-        }
+        // An event that needs a generated id is added after the save of its entity, so it may describe that save. Even
+        // in a loop of like saves, it may do so if it came before the next change. Only for an update does the order
+        // tell nothing, because EF Core notices an update at the save.
+        bool isOfEarlierWrite = !work.StandsAlone || one.Follows == EarlierWrites.Unannounced
+            || (one.Follows != EarlierWrites.None && work.Changes.Exists(it => it.State != EntityState.Modified));
 
-        // All unsaved work of the event is gone, so it is dropped, unless it may describe an earlier write. And if the
-        // application has made a similar change or run a statement without adding a new event, that may be the failed
-        // change in a new form.
-        if (difference.Remaining == 0)
-        {
-            bool isOfEarlierWrite = !work.StandsAlone || one.Follows == EarlierWrites.Unannounced;
-            bool isInNewForm = (difference.HasSimilar || now.HasWrittenSince(work)) && !hasNewEvents;
-            return isOfEarlierWrite || isInNewForm ? Fate.Unclear : Fate.Dropped;
-        }
+        // A similar change or a statement without a new event may be the failed change in a new form.
+        bool isInNewForm = (difference.HasSimilar || now.HasWrittenSince(work)) && !hasNewEvents;
 
-        // Only a part of the work is gone. If all events have one key, the missing part is usually a secondary row,
-        // such as a tag that another request has created first, so the events are saved. If one of ten orders is gone,
-        // nobody can tell which of their events no longer applies.
-        bool isOnTheSide = keepsAllUpdates && !difference.HasSimilar && events.TrueForAll(one.HasKeyOf);
-        return isOnTheSide ? Fate.Doubtful : Fate.Unclear;
+        // If a part of the work is left, the event may describe that part or the one that is gone.
+        return difference.Remaining > 0 || isOfEarlierWrite || isInNewForm ? Fate.Unclear : Fate.Dropped;
     }
 }

@@ -3,6 +3,7 @@ using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.DependencyInjection;
@@ -25,6 +26,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     private readonly HashSet<object> _trackedByInterceptors = new(ReferenceEqualityComparer.Instance);
     private (UnsavedEvent Event, string Type)? _detachedAfter;
     private List<UnsavedEvent> _writing = [];
+    private HashSet<IEntityType> _savingTypes = [];
+    private HashSet<IEntityType> _announcedTypes = [];
     private Work? _saving;
     private TransactionPart? _part;
     private ContextOutbox? _outbox;
@@ -125,6 +128,9 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             notices.ToList().ForEach(same => Log(same.Key, [.. same]));
         }
 
+        _savingTypes = _events.All is [] ? []
+            : _saving is null ? Work.ChangedTypesOf(db)
+            : [.. _saving.Changes.Select(change => change.Type)];
         CheckDetached(part);
     }
 
@@ -157,6 +163,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             return;
         }
 
+        _announcedTypes = _savingTypes;
         written.ForEach(one => one.IsWritten = true);
         if (!_events.IsUnsaved(written[0].Row))
         {
@@ -171,7 +178,6 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         else if (work is not null)
         {
             _attempts.Remember(new(written, [], work, isSave: true));
-            part.AnnouncedTypes = [.. work.Changes.Select(change => change.Type)];
         }
 
         // The relay is woken when the events are committed. A transaction from UseTransaction can be committed by its
@@ -215,7 +221,11 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         _statements++;
     }
 
-    public void ForgetWrites() => _part?.ForgetWrites();
+    public void ForgetWrites()
+    {
+        _part?.ForgetWrites();
+        _lastWrite = EarlierWrites.None;
+    }
 
     public void OnSaveFailed()
     {
@@ -339,7 +349,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         ForgetCleared();
         part.End(TransactionStatus.Aborted, isWhole);
         _part = isWhole ? null : part.Previous?.Next();
-        (_announce, _lastWrite) = (isWhole ? null : _announce, EarlierWrites.None);
+        (_announce, _lastWrite) = (isWhole ? null : _announce, _part?.Writes ?? EarlierWrites.None);
         EndAttempt(part, one => one.IsUndone || one.IsWritten, isSave: false);
         _trackedAfterRollback.Clear();
 
@@ -409,6 +419,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             Work work = new(db, part, _statements, IsIgnored)
             {
                 Strategy = ExecutionStrategy.Current ?? events[^1].Strategy,
+                LastWrite = _lastWrite,
+                AnnouncedTypes = _announcedTypes,
             };
             _attempts.Failed.Add(new(events, _events.All, work, isSave));
         }

@@ -1,6 +1,5 @@
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
@@ -31,9 +30,6 @@ internal sealed class TransactionPart(
     public bool HasLostWrites => IsUndone && _hasOwnWrites;
 
     public EarlierWrites Writes { get; set; } = previous?.Writes ?? EarlierWrites.None;
-
-    /// <summary>The entity types of the last save that had events.</summary>
-    public HashSet<IEntityType> AnnouncedTypes { get; set; } = previous?.AnnouncedTypes ?? [];
 
     public bool MayLackAnEvent => Writes > EarlierWrites.Announced;
 

@@ -34,18 +34,15 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, object? value, Func<Task>
     /// <summary>True if a rollback has undone the part in which the event was added.</summary>
     public bool IsUndone => Part is { IsUndone: true };
 
-    public bool HasKeyOf(UnsavedEvent other) => row.Topic == other.Row.Topic && AreEqual(row.Key, other.Row.Key);
-
-    public bool HasTypeOf(UnsavedEvent other) =>
-        row.Topic == other.Row.Topic && value?.GetType() == other.Value?.GetType();
-
-    public bool IsLike(UnsavedEvent other) => HasKeyOf(other) && HasTypeOf(other);
+    public bool IsLike(UnsavedEvent other) => HasKeyOf(other) && value?.GetType() == other.Value?.GetType();
 
     public bool IsEqualTo(UnsavedEvent other) => HasKeyOf(other) && AreEqual(row.Value, other.Row.Value);
 
     /// <summary>Waits until the row is filled. After a failure, it tries again.</summary>
     public Task SerializeAsync() =>
         _serializing.IsFaulted || _serializing.IsCanceled ? _serializing = serialize() : _serializing;
+
+    private bool HasKeyOf(UnsavedEvent other) => row.Topic == other.Row.Topic && AreEqual(row.Key, other.Row.Key);
 
     private static bool AreEqual(byte[]? one, byte[]? other) =>
         (one is null) == (other is null) && one.AsSpan().SequenceEqual(other);

@@ -14,7 +14,6 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
 {
     private readonly int _statements = statements;
     private readonly EarlierWrites _writes = part?.Writes ?? EarlierWrites.None;
-    private readonly HashSet<IEntityType> _announcedTypes = part?.AnnouncedTypes ?? [];
     private Dictionary<object, Change>? _byEntity;
     private ILookup<(IEntityType, string?), Change>? _byKey;
 
@@ -28,10 +27,18 @@ internal sealed class Work(DbContext db, TransactionPart? part, int statements, 
     /// <summary>The writes of the transaction by then, unless a rollback has undone them.</summary>
     public EarlierWrites Writes => part is { IsUndone: true } ? EarlierWrites.None : _writes;
 
-    /// <summary>True if no earlier write of the transaction is likely to be what an event of these changes describes.
-    /// That holds in a loop, where the last save had changes of the same type and brought its own events.</summary>
-    public bool StandsAlone => Writes == EarlierWrites.None
-        || (Writes == EarlierWrites.Announced && Changes.Exists(change => _announcedTypes.Contains(change.Type)));
+    /// <summary>The last write of the context, even if it has committed.</summary>
+    public EarlierWrites LastWrite { get; init; }
+
+    /// <summary>The entity types of the last save that had events.</summary>
+    public HashSet<IEntityType> AnnouncedTypes { get; init; } = [];
+
+    /// <summary>True if the context has no earlier write that an event of these changes could describe. That also holds
+    /// in a loop, where the last save had changes of the same types and brought its own events.</summary>
+    public bool StandsAlone => Writes <= EarlierWrites.Announced && (LastWrite == EarlierWrites.None
+        || (LastWrite == EarlierWrites.Announced && Changes.Exists(change => AnnouncedTypes.Contains(change.Type))));
+
+    public static HashSet<IEntityType> ChangedTypesOf(DbContext db) => [.. EntriesOf(db).Select(it => it.Metadata)];
 
     public static bool HasChanges(DbContext db) => EntriesOf(db).Any();
 

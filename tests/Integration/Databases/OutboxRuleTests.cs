@@ -35,21 +35,38 @@ public sealed class OutboxRuleTests() : Shop(null)
         // The work is gone.
         ("item a; event x; fail; detach a; item b; event y; save", "y, warned"),
         ("begin; item a; event x; save; item b; event y; fail; detach b; save; commit", "x, warned"),
+        ("item a; event x; save; item b; event y; fail; detach b; save", "x, warned"),
+        ("sell a; event x; save; sell b; event y; conflict; save", "x, warned"),
+        ("delete; event x; conflict; save", "warned"),
         ("begin; update; event x; roll back; item a; save", "warned"),
         ("begin; event x; savepoint; item a; save; undo; commit", ""),
         ("item a; event x; fail; clear; item b; save", ""),
         ("begin; update; item a; event x; savepoint; save; undo; commit", "warned"),
 
-        // A part of the work is gone.
-        ("sell a; item b; event x; fail; detach b; save", "x, warned"),
-        ("item a; save; event x; item b; fail; detach b; save", "x, warned"),
-        ("item a; save; event x; delete; conflict; save", "x, warned"),
+        // The event may describe an earlier write.
+        ("item a; save; event x; item b; fail; detach b; save", "refused"),
+        ("item a; save; item b; event x; fail; detach b; save", "refused"),
+        ("item a; save; event x; delete; conflict; save", "refused"),
+        ("item a; save; delete; event x; conflict; save", "refused"),
+        ("item a; save; begin; item b; event x; fail; detach b; save; commit", "refused"),
+        ("item a; event x; save; delete; event y; conflict; save", "x, refused"),
+        ("item a; event x; save; event y; item b; fail; detach b; save", "x, refused"),
+        ("begin; update; event x; item a; fail; detach a; commit", "refused"),
+
+        // The application says which events hold.
+        ("item a; save; delete; event x; conflict; remove x; event x; save", "x"),
+        ("item a; save; event x; delete; event y; conflict; remove y; save", "x"),
+        ("sell a; item b; event x; fail; detach b; remove x; event x; save", "x"),
+        ("begin; update; event x; item a; fail; detach a; remove x; event x; commit", "x"),
+
+        // The work is unclear for another reason.
+        ("sell a; item b; event x; fail; detach b; save", "refused"),
+        ("item a; delete; event x; conflict; save", "refused"),
         ("item a; item b; event x; fail; detach b; save", "refused"),
         ("begin; sell a; event x; save; item b; event y; fail; detach b; save; commit", "refused"),
         ("begin; update; event x; roll back; save", "refused"),
         ("begin; update; item a; event x; fail; detach a; save; commit", "refused"),
         ("begin; update; item a; event x; fail; detach a; commit", "refused"),
-        ("begin; update; event x; item a; fail; detach a; commit", "x, warned"),
         ("item a; save; event x; sell a; conflict; save", "refused"),
         ("sell a; event x; fail; clear; attach; save", "refused"),
         ("sell a; item b; event x; conflict; save", "refused"),
@@ -142,12 +159,15 @@ public sealed class OutboxRuleTests() : Shop(null)
         StatementHooks hooks = scope.GetRequiredService<StatementHooks>();
         ShopDb.Product product = await db.Products.SingleAsync();
         Dictionary<string, ShopDb.Item> items = new() { ["a"] = new("a"), ["b"] = new("b") };
+        IOutbox<string, string> outbox = scope.GetRequiredService<IOutbox<string, string>>();
+        Dictionary<string, Guid> ids = [];
         foreach (string step in steps.Split("; "))
         {
             await (step.Split(' ') switch
             {
                 ["item", var name] => db.AddAsync(items[name]).AsTask(),
-                ["event", var text] => Do(() => scope.GetRequiredService<IOutbox<string, string>>().Add("k", text)),
+                ["event", var text] => Do(() => ids[text] = outbox.Add("k", text)),
+                ["remove", var text] => Do(() => outbox.Remove(ids[text])),
                 ["sell", var buyer] => Do(() => product.Buyer = buyer),
                 ["raise", var amount] => Do(() => product.Version += int.Parse(amount)),
                 ["detach", var name] => Do(() => db.Entry(items[name]).State = EntityState.Detached),
@@ -184,6 +204,10 @@ public sealed class OutboxRuleTests() : Shop(null)
                 other.Products.ExecuteUpdateAsync(set => set.SetProperty(it => it.Version, it => it.Version + 1)));
             await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync());
             await db.Entry(product).ReloadAsync();
+
+            // A reload leaves the owned value of a deleted product deleted.
+            db.ChangeTracker.Entries().Where(entry => entry.State == EntityState.Deleted).ToList()
+                .ForEach(entry => entry.State = EntityState.Unchanged);
         }
     }
 

@@ -291,9 +291,10 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         || (!_breaker.IsOpen && job is { IsInStreak: false, HasErrorOfOutage: false });
 
     /// <summary>Returns true for a bad job, or if the rest of the group suggests that the server works.</summary>
-    /// <remarks>Finished offsets can mislead: the markers of transactions can fill half of a window, and a server with
-    /// a quota lets other instances advance while this one fails. So the fewer attempts a job has left, the more
-    /// offsets behind it must be finished.</remarks>
+    /// <remarks>Finished offsets can mislead: the markers of committed transactions can fill half of a window, and a
+    /// server with a quota lets other instances advance while this one fails. So the fewer attempts a job has left, the
+    /// more offsets behind it must be finished. Aborted transactions can fill a whole window, and cannot be told from
+    /// finished jobs.</remarks>
     private bool MayRelease(Job job) => job.Attempt switch
     {
         _ when LooksBad(job) => true,

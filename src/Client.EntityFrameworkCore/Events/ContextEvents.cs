@@ -33,6 +33,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     private ContextOutbox? _outbox;
     private Action? _announce;
     private EarlierWrites _lastWrite;
+    private EarlierWrites _lastCommitted;
     private EarlierWrites _nextFollows;
     private int _statements;
     private bool _isSavingAlone;
@@ -321,7 +322,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     {
         _part?.End(TransactionStatus.Committed, isWhole: true);
         Action? announce = _announce;
-        (_part, _announce) = (null, null);
+        (_part, _announce, _lastCommitted) = (null, null, _lastWrite);
         _attempts.Past.Clear();
         announce?.Invoke();
     }
@@ -349,7 +350,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         ForgetCleared();
         part.End(TransactionStatus.Aborted, isWhole);
         _part = isWhole ? null : part.Previous?.Next();
-        (_announce, _lastWrite) = (isWhole ? null : _announce, _part?.Writes ?? EarlierWrites.None);
+        _announce = isWhole ? null : _announce;
+        _lastWrite = _part is { Writes: not EarlierWrites.None } ? _part.Writes : _lastCommitted;
         EndAttempt(part, one => one.IsUndone || one.IsWritten, isSave: false);
         _trackedAfterRollback.Clear();
 
@@ -375,7 +377,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
 
         _part?.Ambient?.Objection = () => lost?.Part?.Ambient is null ? null : UnsavedAtCommit;
         (_part, _announce, _detachedAfter, _saving, _writing, IsWriting) = (null, null, null, null, [], false);
-        _lastWrite = EarlierWrites.None;
+        _lastWrite = _lastCommitted = EarlierWrites.None;
         _events.Forget();
         _attempts.Failed.Clear();
         _attempts.Past.Clear();
@@ -396,6 +398,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     private void OnWritten(TransactionPart? part, bool hasEvents)
     {
         _lastWrite = hasEvents ? EarlierWrites.Announced : EarlierWrites.Unannounced;
+        _lastCommitted = part is null ? _lastWrite : _lastCommitted;
         part?.OnWritten(_lastWrite);
     }
 

@@ -129,9 +129,12 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             notices.ToList().ForEach(same => Log(same.Key, [.. same]));
         }
 
-        _savingTypes = _events.All is [] ? []
-            : _saving is null ? Work.ChangedTypesOf(db)
-            : [.. _saving.Changes.Select(change => change.Type)];
+        _savingTypes = [];
+        if (_events.All is [_, ..])
+        {
+            _savingTypes = _saving is null ? Work.ChangedTypesOf(db) : [.. _saving.Changes.Select(it => it.Type)];
+        }
+
         CheckDetached(part);
     }
 

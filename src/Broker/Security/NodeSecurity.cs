@@ -35,6 +35,7 @@ internal sealed class NodeSecurity : IDisposable
     private readonly NodeConfig _config;
     private readonly TimeProvider _time;
     private readonly ConditionBoard _conditions;
+    private readonly (string User, string Password)? _controllerPassword;
     private readonly Lock _httpsLock = new();
     private HttpsTls? _https;
     private ITimer? _renewalTimer;
@@ -74,6 +75,7 @@ internal sealed class NodeSecurity : IDisposable
         };
         BrokerLogin =
             ToBrokers is PeerSecurity ? PasswordOf(LoginAt(config.InterBrokerListener, BrokerMechanism)) : null;
+        _controllerPassword = PasswordOf(ControllerLogin);
     }
 
     /// <summary>Null for plaintext.</summary>
@@ -94,7 +96,7 @@ internal sealed class NodeSecurity : IDisposable
     /// </summary>
     public string? ControllerPrincipal => ControllerLogin switch
     {
-        { UsesSasl: true } login => PasswordOf(login) is var (user, _) ? $"User:{user}" : null,
+        { UsesSasl: true } => _controllerPassword is var (user, _) ? $"User:{user}" : null,
         { HasLogins: true, Name: var name } =>
             _tls[name].Stores.ClientIdentity is { } own ? _tls[name].PrincipalOf(own.Certificate) : null,
         _ => $"User:{ConnectionContext.Anonymous}",
@@ -104,6 +106,9 @@ internal sealed class NodeSecurity : IDisposable
     public TlsStores? BrokerStores => _tls.GetValueOrDefault(_config.InterBrokerListener)?.Stores;
 
     public StoreRenewal Renewal { get; }
+
+    /// <inheritdoc cref="SaslMechanisms.ListenersWithoutKeys"/>
+    public string[] ListenersWithoutKeys => _sasl.ListenersWithoutKeys;
 
     public bool HasClientCertificates => _certificateLogins.Exists(tls => ServesUsers(_config, tls.Config.Name));
 
@@ -192,7 +197,7 @@ internal sealed class NodeSecurity : IDisposable
 
     /// <summary>Returns the reasons why a peer with this config and image would reject this node's own password. Open
     /// connections outlast a new password, so nothing else shows that before a restart.</summary>
-    public IEnumerable<string> RejectedLogins(MetadataImage image)
+    public IEnumerable<(string Listener, string Reason)> RejectedLogins(MetadataImage image)
     {
         ListenerConfig broker = LoginAt(_config.InterBrokerListener, BrokerMechanism);
         foreach (ListenerConfig login in _config.IsBroker ? new[] { ControllerLogin, broker } : [ControllerLogin])
@@ -205,10 +210,13 @@ internal sealed class NodeSecurity : IDisposable
                 _ when login == broker && image.Cluster.Brokers.Count < 2 => null,
                 var scram => new ScramUsers(scram, () => image, tokenSecret: null),
             };
-            if (users is not null && PasswordOf(login) is var (user, password) && !users.Accepts(user, password))
+            if (users is not null && (login == broker ? BrokerLogin : _controllerPassword) is var (user, password)
+                && !users.Accepts(user, password))
             {
-                yield return $"The node could not log in at listener {login.Name}: there is no {login.Mechanism} user "
-                    + $"{user} with the password of this node's JAAS entry. Correct the entry or the user";
+                yield return (
+                    login.Name,
+                    $"The node could not log in at listener {login.Name}: there is no {login.Mechanism} user "
+                    + $"{user} with the password of this node's JAAS entry. Correct the entry or the user");
             }
         }
     }

@@ -42,7 +42,7 @@ internal static class SafeToRestartCommand
                     ("node", id))
                 : throw new ToolException(
                     $"node {id} is not safe to restart after {limitMs} ms",
-                    "start the nodes that are down, or give those that catch up a longer --wait-ms");
+                    "remove the cause that it has waited for, or give nodes that catch up a longer --wait-ms");
         });
     }
 

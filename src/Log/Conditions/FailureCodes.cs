@@ -44,6 +44,14 @@ public static class FailureCodes
         LapseMs = 15_000, // A node that stops or starts breaks a single handshake.
     };
 
+    public static readonly ConditionKind NodePassword = new(
+        "node-password-outdated", "A running node has a password that the other nodes no longer accept",
+        "Give the nodes' user its previous password again. If only a few nodes have this finding, you can instead "
+        + "correct their files and restart them.")
+    {
+        PatienceMs = 0,
+    };
+
     public static readonly ConditionKind RegistrationRejected = new(
         "registration-rejected", "The controller rejects the registration of a broker",
         "Check that broker's node.id, cluster id, version and log directories.")

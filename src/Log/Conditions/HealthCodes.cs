@@ -214,6 +214,11 @@ public static class HealthCodes
         "Wait.")
     { IsRed = true, IsOfCheck = true };
 
+    public static readonly ConditionKind NoTokenKeys = new(
+        "no-token-keys", "A node has no keys of its identity provider, so it cannot take over from a node with keys.",
+        "Wait for the provider, or correct sasl.oauthbearer.jwks.endpoint.url and restart the node without keys.")
+    { IsRed = true, IsOfCheck = true };
+
     public static readonly ConditionKind Quorum = new(
         "quorum", "The quorum has no leader, or would lose its majority without this voter.",
         "Start the other voters, and let them catch up before you stop this one.")

@@ -5,7 +5,7 @@ namespace KRaftSharp.Quorum.Raft;
 /// without node 3, which would now elect itself and lose the record. So a start compares the new list with the stored
 /// list. It refuses the change if a leader could be elected without a voter of each former majority. See
 /// docs/internals/histories.md.</remarks>
-internal static class StaticVoterChange
+public static class StaticVoterChange
 {
     private const string Key = "controller.quorum.voters";
 

@@ -7,12 +7,14 @@ using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Server.Hosting;
 
 /// <summary>A running node has read its file once, so a wrong edit or a removed keytab shows only when it cannot start
 /// again. This check repeats <c>server --check</c> on the files as they are now, with the current dynamic configs, and
-/// reports the result to the node's board. Thread-safe.</summary>
+/// reports the result to the node's board. It also checks the password that the running node has. Thread-safe.
+/// </summary>
 /// <param name="readConfig">See <see cref="ServerServices.ReadConfig"/>.</param>
 internal sealed class NextStartCheck(
     KafkaNode node, NodeSecurity running, Func<Action<string>, NodeConfig> readConfig, ServerServices services)
@@ -80,6 +82,7 @@ internal sealed class NextStartCheck(
         }
 
         Volatile.Write(ref _runningSinceMs, services.Time.MonotonicMs());
+        ReportRunningPassword();
         string? gone = null;
         string? cause =
             FindMistake(path => gone ??= path) is { } mistake ? $"The next start would fail: {mistake}" : null;
@@ -95,6 +98,24 @@ internal sealed class NextStartCheck(
             cause is null ? null : new(cause) { PatienceMs = isAskedFor ? 0 : null });
     }
 
+    // A node keeps the password of its start, even after its files have been corrected.
+    private void ReportRunningPassword()
+    {
+        string[] rejected =
+        [
+            .. from one in running.RejectedLogins(node.Image)
+               where !_toleratedAtJoin.Contains(one.Reason)
+               select one.Listener,
+        ];
+        foreach (string listener in new[] { node.Config.ControllerListenerNames[0], node.Config.InterBrokerListener })
+        {
+            node.Conditions.Report(FailureCodes.NodePassword, listener, rejected.Contains(listener)
+                ? new($"New connections to listener {listener} fail, because the node's user has been changed or "
+                    + "deleted since its start")
+                : null);
+        }
+    }
+
     private string? FindMistake(Action<string> onDeleted)
     {
         try
@@ -106,7 +127,7 @@ internal sealed class NextStartCheck(
             security.RequireKeyFiles();
             return InDirectories(next).Concat(StartBlocks.InMetadata(next, image))
                 .Concat(BetweenNodes(next, security, image).Except(_toleratedAtJoin))
-                .FirstOrDefault() ?? FindDeniedVotes(next, security);
+                .FirstOrDefault() ?? FindChangedVoters(next) ?? FindDeniedVotes(next, security);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -115,7 +136,13 @@ internal sealed class NextStartCheck(
     }
 
     private static IEnumerable<string> BetweenNodes(NodeConfig config, NodeSecurity security, MetadataImage image) =>
-        security.RejectedLogins(image).Concat(ServerCheck.ToleratedMistakes(config, security));
+        security.RejectedLogins(image).Select(static one => one.Reason)
+            .Concat(ServerCheck.ToleratedMistakes(config, security));
+
+    private string? FindChangedVoters(NodeConfig next) => next.IsController && node.Quorum.KRaftVersion == 0
+        ? StaticVoterChange.Refusal(
+            next.NodeId, VoterSet.FromEndpoints(node.Config.Voters), VoterSet.FromEndpoints(next.Voters))
+        : null;
 
     /// <summary>Finds the mistake that controllers would deny each other's votes. A controller that starts serves only
     /// super users until a leader has confirmed its ACLs. If the nodes are no super users, a rolling restart works,

@@ -4,6 +4,7 @@ using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
+using KRaftSharp.Tests.Integration.Security;
 using KRaftSharp.Tests.Integration.Tool;
 
 namespace KRaftSharp.Tests.Integration.Hosting;
@@ -14,6 +15,7 @@ public sealed class NextStartTests
 {
     private const string Code = "restart-would-fail";
     private const string Plain = $"{FileCluster.Modules}plain.PlainLoginModule required";
+    private const string OAuth = $"{FileCluster.Modules}oauthbearer.OAuthBearerLoginModule required";
     private const string Authorizer = $"{AuthorizerOptions.ClassKey}={AuthorizerOptions.StandardClass}";
 
     [Fact]
@@ -71,6 +73,90 @@ public sealed class NextStartTests
         // Open connections outlast a new password, and the files still have the old one.
         Assert.Equal(0, (await cluster.RunAsync("users set node", "other\n")).Code);
         await cluster.UntilAsync("cluster health", run => run.Output.Contains("could not log in at listener"));
+    }
+
+    [Fact]
+    public async Task StaticVoters_RemovedFromTheFile_AreNamedBeforeARestart()
+    {
+        await using FileCluster cluster = new(1);
+        FileNode node = cluster.Nodes[0];
+        string without = await File.ReadAllTextAsync(node.ConfigFile);
+        node.Edit($"controller.quorum.voters=1@127.0.0.1:{node.ControllerPort}");
+        StorageFormatter.Format(new DiskStorage(), node.ReadConfig(), new("files", Bootstrap.LatestProduction));
+        await cluster.StartAsync();
+        await cluster.UntilAsync("cluster health");
+
+        await File.WriteAllTextAsync(node.ConfigFile, without);
+
+        await cluster.UntilAsync("cluster safe-to-restart 1", run => run.Error.Contains("voters is missing"));
+    }
+
+    [Fact]
+    public async Task Password_ChangedWithTheFiles_HoldsRestartsUntilItIsSetBack()
+    {
+        await using FileCluster cluster = new(3);
+        cluster.Edit($"""
+            listener.security.protocol.map=CLIENT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+            {FileCluster.Scram("SCRAM-SHA-512")}
+            """);
+        await cluster.FoundAsync();
+        await cluster.UntilAsync("cluster health");
+
+        await SetAsync("other");
+        await cluster.UntilAsync("cluster health", run => run.Output.Contains("node-password-outdated"));
+        await cluster.UntilAsync(
+            "cluster safe-to-restart 1 --wait-ms 9000", run => run.Code == 1 && run.Error.Contains("no longer accept"));
+
+        await SetAsync("secret");
+        await cluster.UntilAsync("cluster safe-to-restart 1");
+        await cluster.UntilAsync("cluster health");
+
+        async Task SetAsync(string password)
+        {
+            Assert.Equal(0, (await cluster.RunAsync("users set node -m SCRAM-SHA-512", $"{password}\n")).Code);
+            cluster.Edit(FileCluster.Scram("SCRAM-SHA-512", password));
+        }
+    }
+
+    [Fact]
+    public async Task Keys_MissingAtOneNode_HoldOnlyTheOthersRestartAndItsOwnReadiness()
+    {
+        const string Plaintext = "CLIENT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT";
+        using MockProvider provider = new();
+        using HttpClient http = new();
+        await using FileCluster cluster = new(2);
+        foreach (FileNode node in cluster.Nodes)
+        {
+            node.Edit($"""
+                listeners={FileCluster.ListenersOf(node)},OUT://127.0.0.1:{TestServer.FreePort()}
+                listener.security.protocol.map={Plaintext},OUT:SASL_PLAINTEXT
+                sasl.enabled.mechanisms=OAUTHBEARER
+                listener.name.out.oauthbearer.sasl.jaas.config={OAuth};
+                sasl.oauthbearer.jwks.endpoint.url={provider.Url}
+                sasl.oauthbearer.expected.audience=kafka
+                sasl.oauthbearer.expected.issuer=idp
+                kraftsharp.admin.listeners=http://127.0.0.1:{node.OtherPort}
+                """);
+        }
+
+        cluster.Nodes[1].Edit($"sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:{TestServer.FreePort()}/");
+        provider.IsDown = true;
+        await cluster.FoundAsync();
+        await cluster.UntilAsync("cluster safe-to-restart 1");
+        await Wait.UntilAsync(async () => (await ReadinessAsync()).Contains("Green"));
+
+        provider.IsDown = false;
+        await cluster.UntilAsync(
+            "cluster safe-to-restart 1 --wait-ms 2000", run => run.Code == 1 && run.Error.Contains("has no keys"));
+        await cluster.UntilAsync("cluster safe-to-restart 2");
+        await Wait.UntilAsync(async () => (await ReadinessAsync()).Contains("no-token-keys"));
+
+        async Task<string> ReadinessAsync()
+        {
+            using HttpResponseMessage response =
+                await http.GetAsync(new Uri($"http://127.0.0.1:{cluster.Nodes[1].OtherPort}/readyz"));
+            return await response.Content.ReadAsStringAsync();
+        }
     }
 
     [Fact]

@@ -22,7 +22,9 @@ internal static class HealthCodesPage
         ("partition-limit", "[The partition limit](../operate/sizing.md#the-partition-limit)"),
         ("too-few-brokers|internal-topic-refused", "[Groups](../concepts/groups.md)"),
         ("certificate-.*|tls-.*", "[Rotate a certificate](../operate/authentication.md#rotate-a-certificate)"),
-        ("unsigned-tokens|token-keys-stale", "[Authentication](../operate/authentication.md)"),
+        ("unsigned-tokens|token-keys-stale|no-token-keys", "[Authentication](../operate/authentication.md)"),
+        ("node-password-outdated",
+            "[Change the nodes' SCRAM password](../operate/authentication.md#change-the-nodes-scram-password)"),
         (".*disk-(nearly-)?full", "[A disk is full](symptoms.md#a-disk-is-full)"),
         ("offline-dirs",
             "[A disk that fails](disks.md#a-disk-that-fails) and [A disk is full](symptoms.md#a-disk-is-full)"),
@@ -55,7 +57,8 @@ internal static class HealthCodesPage
         Write(page, Kinds().ExceptBy(judged.Select(one => one.Code), same => same.Key).Select(CodeOf));
         page.Section("Readiness and restart checks", """
             Only `/readyz` and `/v1/brokers/{id}/safe-to-restart` have these codes. The first can also report
-            `no-controller`. The second reports `leaderless` and `under-min-isr` for what a restart would cause.
+            `no-controller`. The second reports `leaderless` and `under-min-isr` for what a restart would cause, and
+            `node-password-outdated`.
             """);
         Write(page, judged.Where(one => one.IsOfCheck));
         return page;

@@ -67,6 +67,9 @@ internal sealed class JwksCache : IDisposable
             : Math.Clamp(config.GetLong("sasl.oauthbearer.jwks.endpoint.refresh.ms"), MinIntervalMs, uint.MaxValue);
     }
 
+    /// <summary>The listener's name until the first keys have arrived, and then null.</summary>
+    public string? ListenerWithoutKeys => _keys == SigningKeys.None ? _config.Name : null;
+
     /// <summary>Reads the keys of a file: URL. Unlike a provider that is down, a wrong file stops a start.</summary>
     /// <exception cref="NodeConfigException">The file has no keys.</exception>
     public void RequireFile()

@@ -35,6 +35,10 @@ internal sealed partial class SaslMechanisms(
     /// <summary>The users of PLAIN, for each listener that enables it.</summary>
     public List<PlainServer> PlainServers { get; } = [];
 
+    /// <summary>The listeners that accept no token, because their identity provider has given no keys yet.</summary>
+    public string[] ListenersWithoutKeys =>
+        [.. _keySets.Select(static keys => keys.ListenerWithoutKeys).OfType<string>()];
+
     /// <inheritdoc cref="JwksCache.RequireFile"/>
     public void RequireKeyFiles() => _keySets.ForEach(static keys => keys.RequireFile());
 

@@ -47,6 +47,10 @@ internal sealed record NodeSample(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? NextStart { get; init; }
 
+    /// <summary>The listeners that have no keys of their identity provider yet. Null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ListenersWithoutKeys { get; init; }
+
     /// <summary>The node's lasting failures. Null if it has none, and on an older release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Condition>? Conditions { get; init; }

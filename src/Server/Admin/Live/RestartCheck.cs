@@ -11,11 +11,13 @@ namespace KRaftSharp.Server.Admin.Live;
 
 /// <summary>Answers <c>safe-to-restart</c>: it finds what would break if a node were stopped now.</summary>
 /// <remarks>It checks the quorum's majority, the partitions that would lose their leader or fall below
-/// min.insync.replicas, and whether the node could start again with its files as they are now. The result also says
-/// which findings will end by themselves. A follower that is catching up is worth waiting for, but a partition with
-/// only one replica is not.</remarks>
+/// min.insync.replicas, the logins of the nodes that stay, and whether the node could start again with its files as
+/// they are now. The result also says which findings to wait for. A follower that is catching up is worth waiting for,
+/// but a partition with only one replica is not.</remarks>
 internal static class RestartCheck
 {
+    private static readonly TimeSpan SlowQuorum = TimeSpan.FromSeconds(2);
+
     /// <summary>Returns null for an unknown node.</summary>
     public static async Task<HealthResult?> RunAsync(AdminServices services, int id)
     {
@@ -31,8 +33,17 @@ internal static class RestartCheck
         IReadOnlyList<HealthReason> quorum = [];
         if (reach.Voters.Contains(id))
         {
+            // This call hangs if this node's password is outdated, and the caller should learn that cause.
+            Task<QuorumData?> describing = QuorumCalls.TryDescribeAsync(services.Kafka);
+            await ((Task)describing).WaitAsync(SlowQuorum, services.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!describing.IsCompleted && await AskNodesAsync(services, reach, id) is ([_, ..] causes, _))
+            {
+                return HealthResult.Of(causes) with { WaitFor = causes };
+            }
+
             quorum = ClusterHealth.CheckVoterRestart(
-                await QuorumCalls.TryDescribeAsync(services.Kafka), services.Image.Cluster, id,
+                await describing, services.Image.Cluster, id,
                 services.Node.Config.GetInt("controller.quorum.fetch.timeout.ms"), reach.IsUnreachable);
         }
         else if (services.Image.Cluster.Broker(id) is null)
@@ -48,23 +59,29 @@ internal static class RestartCheck
         // A quorum of one or two voters always loses its majority when one stops, so waiting would not help.
         HealthReason[] waitFor = [.. awaited, .. reach.Voters.Count > 2 ? quorum : []];
 
-        // A caller asks each second while it waits, so the node reads its files only when the wait is over.
-        IEnumerable<HealthReason> nextStart = waitFor.Length == 0 ? await CheckNextStartAsync(services, reach, id) : [];
-        return HealthResult.Of([.. failing.Count > 0 ? failing : awaited, .. quorum, .. nextStart]) with
+        // A caller asks each second while it waits, so the nodes read their files only when that wait is over.
+        (HealthReason[] logins, IEnumerable<HealthReason> warnings) =
+            waitFor.Length == 0 ? await AskNodesAsync(services, reach, id) : ([], []);
+        return HealthResult.Of([.. failing.Count > 0 ? failing : awaited, .. quorum, .. logins, .. warnings]) with
         {
-            WaitFor = waitFor,
+            WaitFor = [.. waitFor, .. logins],
         };
     }
 
-    private static async Task<IEnumerable<HealthReason>> CheckNextStartAsync(
+    private static async Task<(HealthReason[] WaitFor, IEnumerable<HealthReason> Warnings)> AskNodesAsync(
         AdminServices services, Reachability reach, int id)
     {
         using IDisposable scope = AdminCaller.AsNode();
-        await (id == reach.Self ? services.CheckNextStartAsync() : Task.CompletedTask);
-        (NodeSample[] samples, int[] silent, _) = await new PeerSamples(services.Node, services.Peers, services.Time)
-            .CollectAsync(reach, checksNextStart: true, only: id);
-        return (id == reach.Self ? services.NextStartWarning() : samples.FirstOrDefault()?.NextStart) is { } warning
-            ? [FailureCodes.RestartWouldFail.Finding($"Node {id}: {warning}", [])]
-            : SilenceHealth.Reasons(silent);
+        Task ownCheck = services.CheckNextStartAsync();
+        (NodeSample[] others, int[] silent, _) = await new PeerSamples(services.Node, services.Peers, services.Time)
+            .CollectAsync(reach, checksNextStart: true);
+        await ownCheck;
+        NodeSample[] samples = [.. others, services.Sample()];
+        TakeoverCheck takeover = new(services.Image.Cluster, reach, samples);
+        return (
+            [.. takeover.MissingKeys(id), .. takeover.OutdatedPasswords(id, silent, services.Node.Config)],
+            Array.Find(samples, one => one.Node == id)?.NextStart is { } warning
+                ? [FailureCodes.RestartWouldFail.Finding($"Node {id}: {warning}", [])]
+                : SilenceHealth.Reasons(silent.Where(one => one == id)));
     }
 }

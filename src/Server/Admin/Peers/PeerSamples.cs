@@ -17,13 +17,12 @@ internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvi
 
     /// <summary>Returns the samples, and the running nodes that should have sent one but did not.</summary>
     /// <returns>Also the nodes that have responded without a sample, as Apache Kafka does.</returns>
-    /// <param name="only">The node to ask, or null for all.</param>
     public async Task<(NodeSample[] Samples, int[] Silent, int[] Foreign)> CollectAsync(
-        Reachability reach, bool checksNextStart, int? only = null)
+        Reachability reach, bool checksNextStart)
     {
         (NodeSample? Sample, int? Silent, int? Foreign)[] results = await Task.WhenAll(
             from id in _calls.Nodes
-            where id != reach.Self && !reach.IsUnreachable(id) && id == (only ?? id)
+            where id != reach.Self && !reach.IsUnreachable(id)
             select AskAsync(id, node.Image.Cluster.Broker(id), isExpected: reach.Outage is null, checksNextStart));
         return (
             [.. results.Select(one => one.Sample).OfType<NodeSample>()],

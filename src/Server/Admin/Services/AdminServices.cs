@@ -173,6 +173,7 @@ internal sealed class AdminServices : IDisposable
             {
                 Store = Store?.State(),
                 NextStart = NextStartWarning(),
+                ListenersWithoutKeys = Logins.Security.ListenersWithoutKeys is [_, ..] names ? names : null,
                 Conditions = Node.Conditions.Read() is { Count: > 0 } conditions ? conditions : null,
             };
         }

@@ -3,6 +3,7 @@ using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Live;
+using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Routes.Cluster;
@@ -21,8 +22,9 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
             _ => new(AdminResponse.Ok(HealthResult.Of([]), AdminJson.Default.HealthResult)))
         { Response = AdminJson.Default.HealthResult },
         new("GET", "/readyz", Right.Open,
-            "Readiness: 200 when this node follows the quorum's leader, has read the metadata, is not fenced, and has"
-            + " loaded its coordinators. Otherwise 503 with the findings.", Ready)
+            "Readiness: 200 when this node follows the quorum's leader, has read the metadata, is not fenced, has"
+            + " loaded its coordinators, and lacks no keys of an identity provider that another node has. Otherwise"
+            + " 503 with the findings.", ReadyAsync)
         { Response = AdminJson.Default.HealthResult, OtherStatus = (503, "Not ready."), Query = [WithoutQuorum] },
         new("GET", "/v1/health", Right.DescribeCluster, "The health of the cluster, with its findings (reasons).",
             async _ => AdminResponse.Ok((await hub.TakeAsync()).Health, AdminJson.Default.HealthResult))
@@ -44,7 +46,7 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
         { Response = AdminJson.Default.HealthResult },
     ];
 
-    private ValueTask<AdminResponse> Ready(AdminCall call)
+    private async ValueTask<AdminResponse> ReadyAsync(AdminCall call)
     {
         List<HealthReason> reasons = [];
         if (!services.Node.Quorum.HasWorkingLeader && !(call.Flag(WithoutQuorum.Name) && services.Node.HasStarted))
@@ -68,8 +70,26 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
             reasons.Add(new HealthReason(HealthStatus.Red, "loading", "Coordinators are being loaded", []));
         }
 
-        return new(AdminResponse.Of(
-            reasons.Count == 0 ? 200 : 503, HealthResult.Of(reasons), AdminJson.Default.HealthResult));
+        if (reasons.Count == 0 && services.Logins.Security.ListenersWithoutKeys.Length > 0)
+        {
+            reasons.AddRange(await CompareKeysAsync());
+        }
+
+        return AdminResponse.Of(
+            reasons.Count == 0 ? 200 : 503, HealthResult.Of(reasons), AdminJson.Default.HealthResult);
+    }
+
+    // A node without keys is not ready while another has them, which stops a rollout. If no node has them, all are
+    // ready, because their other listeners must be reachable, and the provider may itself need Kafka.
+    private async Task<IEnumerable<HealthReason>> CompareKeysAsync()
+    {
+        using IDisposable scope = AdminCaller.AsNode();
+        Reachability reach = await services.Watch.LookAsync();
+        (NodeSample[] others, _, _) = await new PeerSamples(services.Node, services.Peers, services.Time)
+            .CollectAsync(reach, checksNextStart: false);
+        NodeSample own = services.Sample();
+        return others.SelectMany(one => new TakeoverCheck(services.Image.Cluster, reach, [one, own])
+            .MissingKeys(one.Node)).Take(1);
     }
 
     private async ValueTask<AdminResponse> SafeAsync(AdminCall call)

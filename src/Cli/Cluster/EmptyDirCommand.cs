@@ -109,6 +109,7 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
         }
 
         await EmptyAsync(cancellation);
+        context.Warn("stray logs do not move: look for them with 'kraftsharp storage strays list' on the node");
         context.Warn($"to remove the disk, take it out of log.dirs, run 'kraftsharp cluster safe-to-restart {broker}', "
             + $"restart the node, and subtract it from {BalanceConfigs.Cordon}. The directory of the metadata log, by "
             + "default the first of log.dirs, can only be replaced");
@@ -172,9 +173,17 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
             moves.ToDictionary(move => new TopicPartitionReplica(move.Replica.Partition, broker), move => move.To),
             cancellation);
 
-        // A replica that is not available has been deleted or reassigned since the plan.
         foreach ((TopicPartitionReplica replica, Outcome result) in results)
         {
+            if (result.Error == ErrorCode.InvalidTopic)
+            {
+                throw new ToolException(
+                    $"cannot move {replica.Partition}: with the suffix of a move, its name is too long for a folder",
+                    "move this replica to another broker with 'kraftsharp partitions reassign', and run this command "
+                    + "again");
+            }
+
+            // A replica that is not available has been deleted or reassigned since the plan.
             if (!result.IsOk && result.Error != ErrorCode.ReplicaNotAvailable)
             {
                 throw new KafkaException(result.Error, $"cannot move {replica.Partition}: {result.Text}");

@@ -160,6 +160,19 @@ public sealed class NextStartTests
     }
 
     [Fact]
+    public async Task Disk_WithANameTooLongForAMove_NamesTheWayOut()
+    {
+        await using FileCluster cluster = new(1);
+        FileNode node = cluster.Nodes[0];
+        node.Edit($"log.dirs={node.Folder}/a,{node.Folder}/b");
+        await cluster.FoundAsync();
+        await cluster.UntilAsync($"topics create {new string('x', 214)} --partitions 2");
+
+        await cluster.UntilAsync(
+            $"cluster empty-dir 1 {node.Folder}/b --execute", run => run.Code == 1 && run.Error.Contains("too long"));
+    }
+
+    [Fact]
     public async Task Authority_ReplacedForOneNode_IsNamedWhileItRunsAndDoesNotLockItOut()
     {
         await using FileCluster cluster = new(1);

@@ -92,9 +92,6 @@ internal sealed class CircuitBreaker(TimeSpan maxPause)
         }
     }
 
-    /// <summary>Makes the rounds small again.</summary>
-    public void Shrink() => (Allowance, _admitted) = (Math.Min(Allowance, 1), 0);
-
     /// <summary>Begins a round if one is due.</summary>
     /// <returns>The number of failed jobs to call again: one, or several if the queue has no new jobs to try.</returns>
     public int BeginRound(TimeSpan now)

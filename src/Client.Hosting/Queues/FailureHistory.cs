@@ -68,18 +68,8 @@ internal sealed class FailureHistory(int concurrency)
         return !isOvertaken;
     }
 
-    /// <param name="isBad">False if the job leaves during an outage, when nothing shows that it is bad.</param>
-    public void AddRelease(Job job, bool isBad)
-    {
-        if (isBad)
-        {
-            _credit = Math.Min(_credit + CreditOfJob, MaxCredit);
-        }
-        else
-        {
-            Forget(job);
-        }
-    }
+    /// <summary>Notes that a job has gone back to the broker as a bad one.</summary>
+    public void AddRelease() => _credit = Math.Min(_credit + CreditOfJob, MaxCredit);
 
     public void Forget(Job job) => _failed.Remove(job.Place);
 

@@ -5,11 +5,9 @@ namespace KRaftSharp.Client.Hosting;
 /// <remarks>A job is ready, running or waiting. A failed job waits for its delay (<see cref="RetrySchedule"/>) and is
 /// then released, so that the broker delivers it again or gives it up. But while the <see cref="CircuitBreaker"/>
 /// suspects an outage, the worker keeps all failed jobs, and calls them again when a job has succeeded.
-/// <para>That wait must end although the kept jobs can fill the broker's window, so that no new job comes:</para>
-/// <list type="bullet">
-/// <item>If the rest of the group finishes its jobs, the kept ones are released.</item>
-/// <item>If no job is finished anywhere, the worker tries one from beyond the window (<see cref="LookAhead"/>).</item>
-/// </list></remarks>
+/// <para>Only a success in this instance ends that wait. If the kept jobs fill the broker's window, so that no new job
+/// comes, the worker tries one from beyond it (<see cref="LookAhead"/>). The group's offsets cannot show that the
+/// server works for other instances, because the markers of transactions advance them too.</para></remarks>
 internal sealed class JobScheduler(QueueWorkerOptions options)
 {
     /// <summary>The delay of <see cref="RecordErrorAction.Retry"/> and <see cref="RecordErrorAction.Pause"/>.</summary>
@@ -30,8 +28,6 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private Job? _lastFailed;
     private long _calls;
     private int _failedCalls;
-    private bool _wasOutageAtCheck;
-    private bool _isOutageLocal;
     private bool _isDraining;
 
     // A round that begins without new jobs notes where to look ahead. The worker does so only after a kept job has
@@ -75,18 +71,12 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     public TimeSpan DelayAfter(int attempt) => _delays.DelayAfter(attempt, Group.Attempts);
 
     /// <summary>Takes the result of a regular check of the group's progress.</summary>
-    public void Review(IReadOnlyList<ShareProgress> progress, TimeSpan now)
+    public void Review(IReadOnlyList<ShareProgress> progress)
     {
         // A new group has no offset before its first acknowledgement. The oldest job of this worker stands in for it.
         ShareProgress[] known =
             [.. progress.Select(it => it.Start >= 0 ? it : it with { Start = OldestIn(it.Partition) ?? it.End })];
         Progress.Update(known, Group.Window, hasRoom: Limit > _waiting.Count + _ready.Count + _running.Count);
-        _isOutageLocal = _wasOutageAtCheck && IsOutage(now) && Progress.OthersAdvance;
-        _wasOutageAtCheck = IsOutage(now);
-        if (_isOutageLocal)
-        {
-            _breaker.Shrink(); // or it would take back the jobs that it releases
-        }
     }
 
     public void Add(Job job)
@@ -101,7 +91,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         _breaker.Admit();
         if (!hasFailedHere)
         {
-            Progress.OnNewJob(job.Record.TopicPartition, isFirstDelivery: job.Attempt == 1);
+            Progress.OnNewJob(job.Record.TopicPartition);
         }
 
         if (!_late.TryAdd(job, hasFailedHere, Group))
@@ -138,7 +128,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
                 return true;
             }
 
-            if (job.Action != RecordErrorAction.Retry && IsDue(job, now) && MayRelease(job))
+            if (job.Action != RecordErrorAction.Retry && IsDue(job, now) && LooksBad(job))
             {
                 released.Add(job);
                 return true;
@@ -212,7 +202,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         bool needsSecond = wasOutage && !job.IsKept && _lastFailed is { HasErrorOfOutage: true };
         if (_breaker.TryClose(job.CallNumber, needsSecond, now))
         {
-            (_wasOutageAtCheck, _isOutageLocal, _undelivered) = (false, false, null);
+            _undelivered = null;
             CallAgain(wasOutage && !_isDraining ? [.. Streak()] : []);
             _waiting.ForEach(waiting => waiting.IsInStreak = false);
         }
@@ -265,7 +255,6 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     {
         EndCall(job);
         _history.Forget(job);
-        Progress.OnFinished();
     }
 
     private void EndCall(Job job)
@@ -290,25 +279,11 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
     private bool LooksBad(Job job) => !_breaker.SuspectsOutage
         || (!_breaker.IsOpen && job is { IsInStreak: false, HasErrorOfOutage: false });
 
-    /// <summary>Returns true for a bad job, or if the rest of the group suggests that the server works.</summary>
-    /// <remarks>Finished offsets can mislead: the markers of committed transactions can fill half of a window, and a
-    /// server with a quota lets other instances advance while this one fails. So the fewer attempts a job has left, the
-    /// more offsets behind it must be finished. Aborted transactions can fill a whole window, and cannot be told from
-    /// finished jobs.</remarks>
-    private bool MayRelease(Job job) => job.Attempt switch
-    {
-        _ when LooksBad(job) => true,
-        var attempt when attempt >= Group.Attempts - 1 => Progress.FinishedBehind(job) >= 0.95 * Group.Window,
-        1 => _isOutageLocal || Progress.FinishedBehind(job) > 0,
-        _ => _isOutageLocal || Progress.FinishedBehind(job) >= 0.6 * Group.Window,
-    };
-
     private void OnReleased(Job job, TimeSpan now)
     {
-        _history.AddRelease(job, LooksBad(job));
+        _history.AddRelease();
         if (job.Attempt >= Group.Attempts)
         {
-            Progress.OnFinished();
             _delays.OnGivenUp(job, now);
         }
     }
@@ -321,7 +296,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         [
             .. from progress in isFull ? Progress.Standing : Progress.Blocked
                let kept = _waiting.FindAll(job => job.Record.TopicPartition == progress.Partition)
-               where kept.Count > 0 && !kept.Exists(MayRelease)
+               where kept.Count > 0 && !kept.Exists(LooksBad)
                let first = Math.Max(kept.Max(job => job.Record.Offset) + 1, isFull ? 0 : progress.Start + Group.Window)
                where first < progress.End
                select new UndeliveredJobs(progress.Partition, first, progress.End),

@@ -170,19 +170,17 @@ internal sealed class ProgressMonitor(
 
     private async Task<List<ShareProgress>> ReadProgressAsync(TopicPartition[] assigned, CancellationToken cancellation)
     {
-        // The broker computes the lag from an end offset that lies between these two.
+        // The broker computes the lag from this end offset or a later one.
         var ends = await admin.Logs.ListOffsetsAsync(assigned, OffsetSpec.Latest, cancellation: cancellation);
         var offsets = await admin.ShareGroups.ListOffsetsAsync(_group, assigned, cancellation);
-        var laterEnds = await admin.Logs.ListOffsetsAsync(assigned, OffsetSpec.Latest, cancellation: cancellation);
         return
         [
             .. from entry in offsets
                let offset = entry.Value.Value
-               where ends[entry.Key].IsOk && laterEnds[entry.Key].IsOk
+               where ends[entry.Key].IsOk
                let end = ends[entry.Key].Value.Offset
                let finished = offset.Lag < 0 || offset.StartOffset < 0 ? 0 : end - offset.StartOffset - offset.Lag
-               select new ShareProgress(
-                   entry.Key, offset.StartOffset, end, finished, laterEnds[entry.Key].Value.Offset - end),
+               select new ShareProgress(entry.Key, offset.StartOffset, end, finished),
         ];
     }
 }

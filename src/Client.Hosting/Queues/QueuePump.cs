@@ -147,7 +147,7 @@ internal sealed class QueuePump : IAsyncDisposable
     {
         lock (_lock)
         {
-            _jobs.Review(progress, Now);
+            _jobs.Review(progress);
             return _jobs.Progress;
         }
     }

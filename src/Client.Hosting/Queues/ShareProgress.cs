@@ -4,9 +4,4 @@ namespace KRaftSharp.Client.Hosting;
 /// <param name="Start">The offset of the oldest unfinished job, or an earlier one if the broker has not stored it
 /// yet. Negative before the group's first acknowledgement.</param>
 /// <param name="Finished">The least number of later offsets that need no further delivery.</param>
-/// <param name="Uncertain">The records that were written during the requests. So many more can be finished.</param>
-internal sealed record ShareProgress(TopicPartition Partition, long Start, long End, long Finished, long Uncertain)
-{
-    public long FinishedSince(ShareProgress earlier) =>
-        Math.Max(0, Start + Finished - (earlier.Start + earlier.Finished + earlier.Uncertain));
-}
+internal sealed record ShareProgress(TopicPartition Partition, long Start, long End, long Finished);

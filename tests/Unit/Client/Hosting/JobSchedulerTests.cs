@@ -196,30 +196,44 @@ public sealed class JobSchedulerTests
     }
 
     [Theory]
-    [InlineData(1, 1000)]
-    [InlineData(8, 5)]
+    [InlineData(0)]
+    [InlineData(200)]
     [Trait("Category", "Slow")]
-    public void Instance_FailsEveryJob_TheOtherGetsItsJobs(int concurrency, int jobMs)
+    public void Instance_AloneKeepsFailing_IsDegradedAndTheOtherGetsItsJobsAfterItsStop(int outageSeconds)
     {
-        ModelQueue queue = new(concurrency, instances: 2) { End = 4000, Call = (_, by) => Fails(by == 0, true) };
-        queue.DurationMs = (_, by) => by == 0 ? 1 : jobMs;
+        bool isBroken = true;
+        ModelQueue queue = new(8, instances: 2) { End = 5000 };
+        queue.Call = (_, by) => Fails((by == 0 && isBroken) || queue.NowMs < outageSeconds * 1000, isTimeout: true);
+        queue.Run(15 * Minute);
+        Assert.True(queue.IsDegraded);
 
-        Assert.True(queue.Run((4 * jobMs) + (3 * Minute), () => queue.Handled.Count >= 3990));
+        isBroken = false;
+        queue.Restart(0);
+
+        Assert.True(queue.Run(Minute, () => queue.IsEmpty));
         Assert.Empty(queue.GivenUp);
     }
 
+    /// <summary>With two offsets a second, each job has its own committed transaction. With 25, aborted transactions
+    /// fill the window.</summary>
     [Theory]
-    [InlineData(170)]
-    [InlineData(200)]
-    [InlineData(400)]
+    [InlineData(2, 2)]
+    [InlineData(1, 25)]
     [Trait("Category", "Slow")]
-    public void Instance_KeepsFailingAfterAnOutage_TheOtherGetsItsJobs(int seconds)
+    public void Outage_MarkersOfTransactionsAdvanceTheGroup_UsesNoAttempt(int instances, int offsetsPerSecond)
     {
-        ModelQueue queue = new(8, instances: 2) { End = 5000 };
-        queue.Call = (_, by) => Fails(by == 0 || queue.NowMs < seconds * 1000, isTimeout: false);
+        ModelQueue queue = new(1, instances) { IsMarker = offset => offset % offsetsPerSecond > 0 };
+        queue.Call = (_, _) => Outcome.Timeout;
 
-        Assert.True(queue.Run(seconds + (3 * Minute), () => queue.Handled.Count >= 4900));
-        Assert.Empty(queue.GivenUp);
+        for (int second = 0; second < 10 * Minute; second++)
+        {
+            queue.End += offsetsPerSecond;
+            queue.Run(1);
+        }
+
+        Assert.Equal(0, queue.Releases);
+        queue.Call = (_, _) => Outcome.Success;
+        Assert.True(queue.Run(Minute, () => queue.Handled.Count == 10 * Minute));
     }
 
     [Theory]
@@ -340,10 +354,10 @@ public sealed class JobSchedulerTests
     public void Partition_WaitsWhileTheWorkerIsFedByAnother_IsNotBlocked()
     {
         ProgressHistory history = new();
-        ShareProgress[] backlog = [new(new("t", 0), Start: 17, End: 9000, Finished: 0, Uncertain: 0)];
+        ShareProgress[] backlog = [new(new("t", 0), Start: 17, End: 9000, Finished: 0)];
         history.Update(backlog, window: 2000, hasRoom: true);
 
-        history.OnNewJob(new("t", 1), isFirstDelivery: true);
+        history.OnNewJob(new("t", 1));
         history.Update(backlog, window: 2000, hasRoom: true);
         Assert.Empty(history.Blocked);
 
@@ -355,7 +369,7 @@ public sealed class JobSchedulerTests
     public void Partition_IsFinishedButItsStoredStartIsOld_IsNotBlocked()
     {
         ProgressHistory history = new();
-        ShareProgress[] finished = [new(new("t", 0), Start: 17, End: 2500, Finished: 2483, Uncertain: 0)];
+        ShareProgress[] finished = [new(new("t", 0), Start: 17, End: 2500, Finished: 2483)];
 
         history.Update(finished, window: 2000, hasRoom: true);
         history.Update(finished, window: 2000, hasRoom: true);

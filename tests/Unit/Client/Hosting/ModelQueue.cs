@@ -21,6 +21,7 @@ internal sealed class ModelQueue
     private readonly Random _turns = new(1);
     private int _start;
     private int _next;
+    private int _passedMarkers;
     private int _lookAheads;
     private bool _hasAcknowledgements;
 
@@ -48,6 +49,9 @@ internal sealed class ModelQueue
     /// <summary>The number of jobs in the partition.</summary>
     public int End { get; set; }
 
+    /// <summary>Returns true for the offset of a transaction's marker, which the broker finishes by itself.</summary>
+    public Func<int, bool> IsMarker { get; set; } = _ => false;
+
     public long NowMs { get; private set; }
 
     /// <summary>Returns the duration of a call for a job, in the instance with the second number.</summary>
@@ -59,6 +63,8 @@ internal sealed class ModelQueue
     public RecordErrorAction Action { get; set; } = RecordErrorAction.WaitOrRetryLater;
 
     public int Calls { get; private set; }
+
+    public int Releases { get; private set; }
 
     /// <summary>The jobs that were handled ahead of their delivery. Another instance can handle each again.</summary>
     public int SuccessesAhead { get; private set; }
@@ -126,6 +132,7 @@ internal sealed class ModelQueue
 
         for (int room = instance.Jobs.Limit - instance.Held.Count; room > 0; room--)
         {
+            PassMarkers();
             int job = _released.Count > 0 ? _released.Min : _next;
             if (!_released.Remove(job) && (job == End || job >= _start + Window))
             {
@@ -148,7 +155,7 @@ internal sealed class ModelQueue
         if (instance.Jobs.TakeLookAhead() is { } undelivered)
         {
             long offset = undelivered.Choose(_lookAheads++, _turns);
-            if (!instance.HandledAhead.Contains((int)offset))
+            if (!instance.HandledAhead.Contains((int)offset) && !IsMarker((int)offset))
             {
                 instance.Jobs.Add(new(new ConsumerRecord("t", 0, offset, deliveryCount: 1)) { IsLookAhead = true });
             }
@@ -159,6 +166,15 @@ internal sealed class ModelQueue
             Assert.InRange(instance.Jobs.Running.Count, 1, _options.MaxConcurrency);
             _calls.Enqueue((instance, job), NowMs + DurationMs((int)job.Record.Offset, instance.Index));
             Calls++;
+        }
+    }
+
+    private void PassMarkers()
+    {
+        while (_next < Math.Min(End, _start + Window) && IsMarker(_next))
+        {
+            (_next, _passedMarkers) = (_next + 1, _passedMarkers + 1);
+            MoveStart();
         }
     }
 
@@ -198,6 +214,7 @@ internal sealed class ModelQueue
     private void Release(Instance instance, int job)
     {
         instance.Held.Remove(job);
+        Releases++;
         _ = _deliveries[job] < Attempts ? _released.Add(job) : GivenUp.Add(job);
         MoveStart();
     }
@@ -205,7 +222,7 @@ internal sealed class ModelQueue
     private void MoveStart()
     {
         _hasAcknowledgements = true;
-        while (Handled.Contains(_start) || GivenUp.Contains(_start))
+        while (Handled.Contains(_start) || GivenUp.Contains(_start) || (_start < _next && IsMarker(_start)))
         {
             _start++;
         }
@@ -214,8 +231,9 @@ internal sealed class ModelQueue
     private void CheckProgress()
     {
         int start = _hasAcknowledgements ? _start : -1;
-        ShareProgress progress = new(new("t", 0), start, End, Handled.Count + GivenUp.Count - _start, Uncertain: 0);
-        Array.ForEach(_instances, instance => instance.Jobs.Review([progress], Now));
+        long finished = Handled.Count + GivenUp.Count + _passedMarkers - _start;
+        ShareProgress progress = new(new("t", 0), start, End, finished);
+        Array.ForEach(_instances, instance => instance.Jobs.Review([progress]));
     }
 
     private sealed class Instance(int index, JobScheduler jobs)

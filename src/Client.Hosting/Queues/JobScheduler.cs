@@ -26,6 +26,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
 
     private Job? _pausing;
     private Job? _lastFailed;
+    private Job? _firstOfStreak;
     private long _calls;
     private int _failedCalls;
     private bool _isDraining;
@@ -236,6 +237,7 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         bool isSignOfOutage = _history.AddFailure(job) && job.Action != RecordErrorAction.RetryLater;
         if (isSignOfOutage)
         {
+            _firstOfStreak = _breaker.HasStreak ? _firstOfStreak : job;
             _breaker.Count(job.HasErrorOfOutage, _calls, now);
         }
 
@@ -245,8 +247,10 @@ internal sealed class JobScheduler(QueueWorkerOptions options)
         }
 
         _hasRoundFailed |= job.IsKept;
-        job.IsInStreak =
-            _breaker.HasStreak && (isSignOfOutage || job.HasErrorOfOutage || job.IsKept || _breaker.IsOpen);
+
+        // The first job of a streak can come again before a second one makes the worker suspect an outage.
+        bool isCounted = isSignOfOutage || job.Place == _firstOfStreak?.Place;
+        job.IsInStreak = _breaker.HasStreak && (isCounted || job.HasErrorOfOutage || job.IsKept || _breaker.IsOpen);
         _waiting.Add(job);
     }
 

@@ -237,6 +237,22 @@ public sealed class JobSchedulerTests
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    [InlineData(55)]
+    public void Outage_SecondJobFailsWhileTheFirstHasAttemptsLeft_CostsNoJob(int seconds)
+    {
+        ModelQueue queue = new(1) { End = 1, Call = (_, _) => Outcome.Exception };
+        queue.Run(seconds);
+
+        queue.End++;
+        queue.Run(10 * Minute);
+        queue.Call = (_, _) => Outcome.Success;
+
+        Assert.True(queue.Run(Minute, () => queue.Handled.Count == 2));
+    }
+
+    [Theory]
     [InlineData(1500, false)]
     [InlineData(5000, true)]
     [Trait("Category", "Slow")]

@@ -24,8 +24,13 @@ internal sealed class TakeoverCheck(ClusterImage cluster, Reachability reach, IR
         bool losesMajority = locked.Length > 0 && reach.Voters.Count > 2 && reach.Voters.Contains(id)
             && !reach.IsUnreachable(id)
             && reach.Voters.Except([id, .. locked, .. silent]).Count(reach.Reached.Contains) <= reach.Voters.Count / 2;
+
+        // Brokers log in to the controllers too, so a voter waits for each node that could not log in to a new leader.
+        bool strandsOthers = locked.Length > 0 && reach.Voters.Contains(id) && !locked.Contains(id)
+            && samples.Any(one => one.Node == id);
         return Findings(
-            FailureCodes.NodePassword, losesMajority ? locked : Unfit(id, static one => Rejecting(one).Any()));
+            FailureCodes.NodePassword,
+            losesMajority || strandsOthers ? locked : Unfit(id, static one => Rejecting(one).Any()));
     }
 
     private static IEnumerable<string> Rejecting(NodeSample sample) =>

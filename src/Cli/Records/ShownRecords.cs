@@ -48,6 +48,11 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
                 WarnOnce($"warning: the records keep their schemas, although no subject of topic '{record.Topic}' has "
                     + "them. If its consumers expect plain JSON, use --as-shown");
             }
+            else if (isCopy && SubjectOf(record.Topic, isKey).Type == SchemaType.Json)
+            {
+                WarnOnce($"the records keep the ids of their JSON Schemas. If the consumers of topic '{record.Topic}' "
+                    + "expect plain JSON, use --as-shown");
+            }
         }
         else
         {

@@ -45,19 +45,39 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
     /// then, because a tombstone with their text would delete nothing.</summary>
     public async Task<ProducerRecord[]> PlaceAsync(CancellationToken cancellation)
     {
-        if (shown is null || SchemaFrame.IsLikely(template.Key!.Value.Span, [])
-            || !(await schemas.SubjectAsync(template.Topic, isKey: true)).Exists)
+        if (shown is null || SchemaFrame.IsLikely(template.Key!.Value.Span, []))
         {
             return [template];
         }
 
+        TopicSubject subject = await schemas.SubjectAsync(template.Topic, isKey: true);
+        if (!subject.Exists)
+        {
+            return AsGiven(subject.IsKnown ? null : "the subject of the topic's keys could not be looked up");
+        }
+
         try
         {
-            return await ReadAsync(cancellation) is [_, ..] found ? RecordsFor(found) : [template];
+            return await ReadAsync(cancellation) is [_, ..] found ? RecordsFor(found) : AsGiven(_lookup.Undecoded);
         }
         catch (ToolException error) when (error.Error == ErrorCode.TopicAuthorizationFailed)
         {
-            return [template];
+            return AsGiven("you may not read the topic");
+        }
+    }
+
+    /// <param name="doubt">The reason why the stored forms of the key are unknown, or null.</param>
+    private ProducerRecord[] AsGiven(string? doubt)
+    {
+        WarnOfOtherForms(doubt);
+        return [template];
+    }
+
+    private void WarnOfOtherForms(string? doubt)
+    {
+        if (doubt is not null)
+        {
+            context.Warn($"warning: the key may also be stored with a schema, and stay: {doubt}");
         }
     }
 
@@ -110,11 +130,7 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
             context.Warn($"found the key in partition {places}" + (forms > 1 ? $", in {forms} stored forms" : ""));
         }
 
-        if (_lookup.Undecoded is { } cause)
-        {
-            context.Warn($"warning: the key may also be stored with a schema, and stay: {cause}");
-        }
-
+        WarnOfOtherForms(_lookup.Undecoded);
         return Array.ConvertAll(found, one => template with
         {
             Partition = one.Partition,

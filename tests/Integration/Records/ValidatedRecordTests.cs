@@ -89,6 +89,28 @@ public sealed class ValidatedRecordTests(RecordsNode node)
         Assert.DoesNotContain("warning", (await node.DoAsync("produce to-avro -f json", line + hit)).Error);
     }
 
+    [Fact]
+    public async Task Copy_IntoATopicWithTheSameJsonSchema_SaysThatTheIdsStay()
+    {
+        await CreateAsync("with-ids", "id");
+        await CreateAsync("same-schema", "payload");
+        await node.DoAsync("produce with-ids -f json-schema", Valid);
+        string line = (await node.DoAsync("consume with-ids --from-beginning -e --decode -f json")).Output;
+
+        Assert.Contains("--as-shown", (await node.DoAsync("produce same-schema -f json", line)).Error);
+    }
+
+    [Fact]
+    public async Task Tombstone_ForAPartitionWithoutTheRegistry_WarnsThatTheKeyMayStay()
+    {
+        await node.DoAsync("topics create unknown-keys -c cleanup.policy=compact");
+
+        ToolRun run = await node.DoAsync(
+            $"produce unknown-keys --key 8 --tombstone -p 0 --registry http://127.0.0.1:{TestServer.FreePort()}");
+
+        Assert.Contains("may also be stored with a schema", run.Error);
+    }
+
     [Theory]
     [InlineData("decoded-id", "consume decoded-id --from-beginning -e --decode", "", SchemaType.Avro)]
     [InlineData("json-id", "consume json-id --from-beginning -e --decode", "", SchemaType.Json)]

@@ -35,7 +35,9 @@ function part(name, label, record, latest, allowsPlainJson) {
       ['STRING', 'Text or JSON, as typed'], ['BINARY', 'Base64'],
       ['NULL', name === 'key' ? 'Null' : 'Null (tombstone)'],
       ...schema ? [['SCHEMA', `JSON, encoded by ${schema.subject} v${schema.version}`]] : []] }),
-    isOutdated: (header, values) => header.name === idHeader?.name && format === 'SCHEMA' && !isUnchanged(values),
+    /** True if the part no longer has the header's schema. An edit keeps the header, so that a key keeps its form. */
+    isOutdated: (header, values) => header.name === idHeader?.name && format === 'SCHEMA'
+      && (values[formatName] !== 'SCHEMA' || (name === 'key' && values[name] === '')),
     /** True if the request has the original's bytes, also where the user has only chosen another format. */
     isSame(values) {
       const sent = this.encode(values);

@@ -91,8 +91,8 @@ internal static class UsersCommand
             if (code == 0 && await LacksSaslAsync(admin, cancellation))
             {
                 context.Warn(
-                    "warning: the password is stored but has no effect: no listener of the brokers uses SASL, "
-                    + "so no client is asked for it");
+                    "warning: the password is stored but has no effect on clients: no listener of the brokers uses "
+                    + "SASL, so no client is asked for it");
             }
 
             return code;

@@ -40,8 +40,8 @@ internal sealed class NextStartCheck(
     /// <summary>Call it when the node has joined, because the check needs the current metadata.</summary>
     public void Start()
     {
-        // Remember the mistakes between nodes that the running config has, and never report them. The node has just
-        // joined with them, so its peers or the ACLs evidently make up for them.
+        // Remember the mistakes between nodes that the running config has, and do not report them while they last. The
+        // node has just joined with them, so its peers or the ACLs evidently make up for them.
         _toleratedAtJoin = [.. BetweenNodes(node.Config, running, node.Image)];
         _timer = services.Time.CreateTimer(_ => Queue(isAskedFor: false), null, Interval, Interval);
     }
@@ -82,10 +82,10 @@ internal sealed class NextStartCheck(
         }
 
         Volatile.Write(ref _runningSinceMs, services.Time.MonotonicMs());
-        ReportRunningPassword();
         string? gone = null;
         string? cause =
             FindMistake(path => gone ??= path) is { } mistake ? $"The next start would fail: {mistake}" : null;
+        ReportRunningPassword();
         Volatile.Write(ref _runningSinceMs, long.MaxValue);
 
         // A deleted file gives only this warning, and no health finding. Some launchers delete a generated config or a
@@ -96,6 +96,16 @@ internal sealed class NextStartCheck(
         node.Conditions.Report(
             FailureCodes.RestartWouldFail, $"{node.Config.NodeId}",
             cause is null ? null : new(cause) { PatienceMs = isAskedFor ? 0 : null });
+    }
+
+    // A mistake that has ended counts if it returns. For example, a dedicated controller can join before it has loaded
+    // its users, so its password only seems wrong at first.
+    private void ForgetEndedMistakes()
+    {
+        if (_toleratedAtJoin.Length > 0)
+        {
+            _toleratedAtJoin = [.. _toleratedAtJoin.Intersect(BetweenNodes(node.Config, running, node.Image))];
+        }
     }
 
     // A node keeps the password of its start, even after its files have been corrected.
@@ -120,6 +130,7 @@ internal sealed class NextStartCheck(
     {
         try
         {
+            ForgetEndedMistakes();
             NodeConfig next = readConfig(onDeleted);
             MetadataImage image = RememberedMetadata.Resolve(node.Image, next);
             using NodeSecurity security =

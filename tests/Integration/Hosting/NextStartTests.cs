@@ -119,6 +119,28 @@ public sealed class NextStartTests
     }
 
     [Fact]
+    public async Task Password_OfADedicatedController_IsReportedAfterAChange()
+    {
+        await using FileCluster cluster = new(2);
+        FileNode controller = cluster.Nodes[0];
+        cluster.Edit($"""
+            listener.security.protocol.map=CLIENT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+            {FileCluster.Scram("SCRAM-SHA-512")}
+            """);
+        controller.Edit($"""
+            process.roles=controller
+            listeners=CONTROLLER://127.0.0.1:{controller.ControllerPort}
+            """);
+        await cluster.FoundAsync();
+        await cluster.UntilAsync("cluster safe-to-restart 2", run => !run.Error.Contains("node 1"));
+
+        Assert.Equal(0, (await cluster.RunAsync("users set node -m SCRAM-SHA-512", "other\n")).Code);
+
+        await cluster.UntilAsync(
+            "cluster health", _ => controller.Lines.Any(line => line.Contains("listener CONTROLLER fail")));
+    }
+
+    [Fact]
     public async Task Keys_MissingAtOneNode_HoldOnlyTheOthersRestartAndItsOwnReadiness()
     {
         const string Plaintext = "CLIENT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT";

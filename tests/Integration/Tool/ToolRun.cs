@@ -24,4 +24,7 @@ public sealed record ToolRun(int Code, string Output, string Error)
             return [.. Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('\t'))];
         }
     }
+
+    // A record prints all its properties, and those above throw for a failed command.
+    public override string ToString() => $"code {Code}\n{Output}{Error}";
 }

@@ -176,6 +176,7 @@ internal sealed class LogModel
 
         // An entry without batches remains when the log start reaches the log end.
         Assert.Equal(expected, log.Epochs.Entries.Where(entry => entry.StartOffset < End));
+        Assert.DoesNotContain(log.Epochs.Entries, entry => entry.StartOffset > End);
     }
 
     private void CheckProducers(PartitionLog log)

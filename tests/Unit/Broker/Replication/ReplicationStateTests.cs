@@ -130,10 +130,14 @@ public sealed class ReplicationStateTests
     [Fact]
     public void Expansion_BeforeTheHighWatermark_IsNotAsked()
     {
-        Lead(isr: [1], highWatermark: 8, end: 10);
-        _state.Fetched(_facts.Fetch(2, 7), out _);
-
+        // The term starts at offset 0, so only the high watermark can hold the replica back.
+        Lead(isr: [1]);
+        _state.Appended(10, 0);
+        _state.Fetched(_facts.Fetch(2, 9), out _);
         Assert.Null(_state.ProposeExpansion(2));
+
+        _state.Fetched(_facts.Fetch(2, 10), out _);
+        Assert.NotNull(_state.ProposeExpansion(2));
     }
 
     [Fact]

@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using Confluent.Kafka;
+using Confluent.SchemaRegistry;
 using KRaftSharp.Tests.Interop.Clients;
 using KRaftSharp.Tests.Interop.Cluster;
 using Microsoft.Playwright;
@@ -234,6 +236,39 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
         Assert.Matches(@"^(00\w+)\n\1\s*$", stored);
         await page.GoAsync("events?filter=subject+console-avro");
         await page.ShowsAsync("subject console-avro-value: registered version 2", "main");
+    }
+
+    [Fact]
+    public async Task ProduceAgain_KeyWithItsSchemaIdInAHeader_KeepsTheHeaderOnlyWhileItHasThatSchema()
+    {
+        Require.All(Installed.Chromium);
+        const string Topic = "console-header";
+        using CachedSchemaRegistryClient registry = new(
+            new SchemaRegistryConfig { Url = $"http://{cluster.AdminAddressOf(1)}/v1/schema-registry" });
+        int id = await registry.RegisterSchemaAsync($"{Topic}-key", new Schema(
+            """{"type":"record","name":"K","fields":[{"name":"id","type":"long"}]}""", SchemaType.Avro));
+        byte[] header = new byte[5];
+        BinaryPrimitives.WriteInt32BigEndian(header.AsSpan(1), id);
+        Message<byte[], byte[]> original = Record("\u0002", "v"); // Avro stores the number 1 as the byte 2
+        original.Headers.Add("__key_schema_id", header);
+        await console.CreateAsync(Topic, original);
+        await using ConsolePage page = await console.OpenAsync($"topics/{Topic}?record=0-0");
+
+        await page.BeginAsync("Produce again", "Key", """{"id":2}""", "Partition", "0");
+        await page.SubmitAsync("at offset 1");
+        await page.GoAsync($"topics/{Topic}?record=0-1");
+        await page.BeginAsync("Produce again", "Key format", "STRING", "Key", "text", "Partition", "0");
+        await page.SubmitAsync("at offset 2");
+
+        using IConsumer<string, Ignore> consumer = new ConsumerBuilder<string, Ignore>(
+            new ConsumerConfig { BootstrapServers = cluster.Bootstrap, GroupId = Topic }).Build();
+        consumer.Assign(new TopicPartitionOffset(Topic, 0, 1));
+        Message<string, Ignore> edited = consumer.Consume(TimeSpan.FromMinutes(1)).Message;
+        Message<string, Ignore> plain = consumer.Consume(TimeSpan.FromMinutes(1)).Message;
+        Assert.Equal("\u0004", edited.Key);
+        Assert.Equal(header, Assert.Single(edited.Headers).GetValueBytes());
+        Assert.Equal("text", plain.Key);
+        Assert.Empty(plain.Headers);
     }
 
     [Fact]

@@ -21,23 +21,28 @@ internal sealed class CloudFigures(string data, string[] tool, Turns turns)
     private const int OldMb = 800;
     private const int DistantMb = 300;
 
-    private readonly OrderedDictionary<string, List<Figure>> _rows = [];
+    private readonly List<(string Row, CloudSide Side, double Value)> _runs = [];
 
     public async Task<Figures> MeasureAsync(CloudSide[] sides)
     {
-        foreach (CloudSide side in sides)
+        // A p99 of these short loads rests on about ten records, so one run does not show what to expect.
+        for (int round = 1; round <= Math.Min(turns.Rounds, Turns.FewRounds); round++)
         {
-            turns.Say($"cloud: {side.Name}");
-            await using CloudCluster cluster = new(side, data, tool);
-            await Task.WhenAll(cluster.StartAsync(1), cluster.StartAsync(2));
-            await MeasureDisksAsync(cluster, side);
-            await MeasureLinkAsync(cluster, side);
+            foreach (CloudSide side in sides)
+            {
+                turns.Say($"cloud: round {round}, {side.Name}");
+                await using CloudCluster cluster = new(side, data, tool);
+                await Task.WhenAll(cluster.StartAsync(1), cluster.StartAsync(2));
+                await MeasureDisksAsync(cluster, side);
+                await MeasureLinkAsync(cluster, side);
+            }
         }
 
         Figures table = new("cloud", ["125 MB/s, 60 ms", .. sides.Select(side => side.Name)]);
-        foreach ((string row, List<Figure> cells) in _rows)
+        foreach (string row in _runs.Select(run => run.Row).Distinct())
         {
-            table.Add(row, cells);
+            table.Add(row, sides.Select(side =>
+                Figure.Of(from run in _runs where run.Row == row && run.Side == side select run.Value)));
         }
 
         return table;
@@ -157,20 +162,21 @@ internal sealed class CloudFigures(string data, string[] tool, Turns turns)
         // The warm-up, while the disks write.
         Replay(0, end / 8);
         await live.BesideAsync(Task.Run(() => Parallel.For(1, 3, cluster.Evict)), pauseMs: 1);
-        Add("A producer's p99 without other load, ms", (await live.BesideAsync(Task.Delay(3000))).P99Ms);
+        Add(side, "A producer's p99 without other load, ms", (await live.BesideAsync(Task.Delay(3000))).P99Ms);
         foreach ((string name, int readers, long each) in new[] { ("one", 1, end / 2), ("eight", 8, end / 8) })
         {
             (double p99Ms, double listingMs) = await live.BesideAsync(Task.WhenAll(Enumerable.Range(0, readers)
                 .Select(i => LiveTraffic.OnThread(() => Replay(i * each, (i + 1) * each)))));
-            Add($"Readers of old records, {name}: the producer's p99, ms", p99Ms);
-            Add($"Readers of old records, {name}: the slowest listing, ms", listingMs);
+            Add(side, $"Readers of old records, {name}: the producer's p99, ms", p99Ms);
+            Add(side, $"Readers of old records, {name}: the slowest listing, ms", listingMs);
             cluster.Evict(1);
         }
 
         await (side.IsTuned ? ThrottleAsync(cluster.Admin) : Task.CompletedTask);
         Task<double> copy = LiveTraffic.OnThread(() => Copy(old));
-        Add($"A broker copies {Partitions} partitions: the producer's p99, ms", (await live.BesideAsync(copy)).P99Ms);
-        Add($"That copy of {OldMb} MB, s", await copy);
+        Add(side, $"A broker copies {Partitions} partitions: the producer's p99, ms",
+            (await live.BesideAsync(copy)).P99Ms);
+        Add(side, $"That copy of {OldMb} MB, s", await copy);
     }
 
     private async Task MeasureLinkAsync(CloudCluster cluster, CloudSide side)
@@ -178,18 +184,17 @@ internal sealed class CloudFigures(string data, string[] tool, Turns turns)
         // From the page cache, so that only the link counts.
         await new ThroughputLoad(CloudCluster.OptionsOf(Distant)).FetchAsync();
         ConsumerOptions options = new() { BootstrapServers = CloudCluster.Far, OffsetReset = OffsetReset.Earliest };
-        Add("One distant partition: our consumer, MB/s", await ConsumeAsync(options));
-        Add("The same with the 1 MiB of other clients, MB/s",
+        Add(side, "One distant partition: our consumer, MB/s", await ConsumeAsync(options));
+        Add(side, "The same with the 1 MiB of other clients, MB/s",
             await ConsumeAsync(options with { MaxPartitionFetchBytes = 1 << 20 }));
-        Add("One distant partition: a mirror, MB/s", side.HasMirrors ? await MirrorAsync(cluster) : double.NaN);
+        Add(side, "One distant partition: a mirror, MB/s", side.HasMirrors ? await MirrorAsync(cluster) : double.NaN);
         CloudCluster.Reassign(Distant, 1, 2, 1);
-        Add("One distant partition: a follower, MB/s", await LinkRateAsync());
+        Add(side, "One distant partition: a follower, MB/s", await LinkRateAsync());
     }
 
-    private void Add(string row, double value)
+    private void Add(CloudSide side, string row, double value)
     {
         turns.Say($"{row}: {Figure.Format(value)}");
-        _rows.TryAdd(row, []);
-        _rows[row].Add(Figure.Of(value));
+        _runs.Add((row, side, value));
     }
 }

@@ -21,28 +21,15 @@ internal sealed class CloudFigures(string data, string[] tool, Turns turns)
     private const int OldMb = 800;
     private const int DistantMb = 300;
 
-    private readonly List<(string Row, CloudSide Side, double Value)> _runs = [];
-
     public async Task<Figures> MeasureAsync(CloudSide[] sides)
     {
         // A p99 of these short loads rests on about ten records, so one run does not show what to expect.
-        for (int round = 1; round <= Math.Min(turns.Rounds, Turns.FewRounds); round++)
-        {
-            foreach (CloudSide side in sides)
-            {
-                turns.Say($"cloud: round {round}, {side.Name}");
-                await using CloudCluster cluster = new(side, data, tool);
-                await Task.WhenAll(cluster.StartAsync(1), cluster.StartAsync(2));
-                await MeasureDisksAsync(cluster, side);
-                await MeasureLinkAsync(cluster, side);
-            }
-        }
-
+        List<OrderedDictionary<string, double>>[] runs =
+            await turns.MeasureAsync("cloud", sides, RunAsync, Turns.FewRounds);
         Figures table = new("cloud", ["125 MB/s, 60 ms", .. sides.Select(side => side.Name)]);
-        foreach (string row in _runs.Select(run => run.Row).Distinct())
+        foreach (string row in runs[0][0].Keys)
         {
-            table.Add(row, sides.Select(side =>
-                Figure.Of(from run in _runs where run.Row == row && run.Side == side select run.Value)));
+            table.Add(row, runs.Select(own => Figure.Of(own.Select(run => run[row]))));
         }
 
         return table;
@@ -150,7 +137,7 @@ internal sealed class CloudFigures(string data, string[] tool, Turns turns)
         return rate;
     }
 
-    private async Task MeasureDisksAsync(CloudCluster cluster, CloudSide side)
+    private static async Task MeasureDisksAsync(CloudCluster cluster, CloudSide side, Action<string, double> add)
     {
         await CloudCluster.CreateAsync(LiveTraffic.Topic, 1, 20, 1, 2);
         Task distant = Task.Run(() => CloudCluster.CreateAsync(Distant, 1, DistantMb, 2));
@@ -162,39 +149,49 @@ internal sealed class CloudFigures(string data, string[] tool, Turns turns)
         // The warm-up, while the disks write.
         Replay(0, end / 8);
         await live.BesideAsync(Task.Run(() => Parallel.For(1, 3, cluster.Evict)), pauseMs: 1);
-        Add(side, "A producer's p99 without other load, ms", (await live.BesideAsync(Task.Delay(3000))).P99Ms);
+        add("A producer's p99 without other load, ms", (await live.BesideAsync(Task.Delay(3000))).P99Ms);
         foreach ((string name, int readers, long each) in new[] { ("one", 1, end / 2), ("eight", 8, end / 8) })
         {
             (double p99Ms, double listingMs) = await live.BesideAsync(Task.WhenAll(Enumerable.Range(0, readers)
                 .Select(i => LiveTraffic.OnThread(() => Replay(i * each, (i + 1) * each)))));
-            Add(side, $"Readers of old records, {name}: the producer's p99, ms", p99Ms);
-            Add(side, $"Readers of old records, {name}: the slowest listing, ms", listingMs);
+            add($"Readers of old records, {name}: the producer's p99, ms", p99Ms);
+            add($"Readers of old records, {name}: the slowest listing, ms", listingMs);
             cluster.Evict(1);
         }
 
         await (side.IsTuned ? ThrottleAsync(cluster.Admin) : Task.CompletedTask);
         Task<double> copy = LiveTraffic.OnThread(() => Copy(old));
-        Add(side, $"A broker copies {Partitions} partitions: the producer's p99, ms",
-            (await live.BesideAsync(copy)).P99Ms);
-        Add(side, $"That copy of {OldMb} MB, s", await copy);
+        add($"A broker copies {Partitions} partitions: the producer's p99, ms", (await live.BesideAsync(copy)).P99Ms);
+        add($"That copy of {OldMb} MB, s", await copy);
     }
 
-    private async Task MeasureLinkAsync(CloudCluster cluster, CloudSide side)
+    private static async Task MeasureLinkAsync(CloudCluster cluster, CloudSide side, Action<string, double> add)
     {
         // From the page cache, so that only the link counts.
         await new ThroughputLoad(CloudCluster.OptionsOf(Distant)).FetchAsync();
         ConsumerOptions options = new() { BootstrapServers = CloudCluster.Far, OffsetReset = OffsetReset.Earliest };
-        Add(side, "One distant partition: our consumer, MB/s", await ConsumeAsync(options));
-        Add(side, "The same with the 1 MiB of other clients, MB/s",
+        add("One distant partition: our consumer, MB/s", await ConsumeAsync(options));
+        add("The same with the 1 MiB of other clients, MB/s",
             await ConsumeAsync(options with { MaxPartitionFetchBytes = 1 << 20 }));
-        Add(side, "One distant partition: a mirror, MB/s", side.HasMirrors ? await MirrorAsync(cluster) : double.NaN);
+        add("One distant partition: a mirror, MB/s", side.HasMirrors ? await MirrorAsync(cluster) : double.NaN);
         CloudCluster.Reassign(Distant, 1, 2, 1);
-        Add(side, "One distant partition: a follower, MB/s", await LinkRateAsync());
+        add("One distant partition: a follower, MB/s", await LinkRateAsync());
     }
 
-    private void Add(CloudSide side, string row, double value)
+    /// <summary>Measures one side on a new cluster. Returns a value for each row of the table.</summary>
+    private async Task<OrderedDictionary<string, double>> RunAsync(CloudSide side)
     {
-        turns.Say($"{row}: {Figure.Format(value)}");
-        _runs.Add((row, side, value));
+        await using CloudCluster cluster = new(side, data, tool);
+        await Task.WhenAll(cluster.StartAsync(1), cluster.StartAsync(2));
+        OrderedDictionary<string, double> run = [];
+        await MeasureDisksAsync(cluster, side, Add);
+        await MeasureLinkAsync(cluster, side, Add);
+        return run;
+
+        void Add(string row, double value)
+        {
+            turns.Say($"{side.Name}: {row}: {Figure.Format(value)}");
+            run.Add(row, value);
+        }
     }
 }

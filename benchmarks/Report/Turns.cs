@@ -41,14 +41,14 @@ internal sealed class Turns(int rounds, bool isQuick)
     public void Say(string progress) => Console.Error.WriteLine($"{Elapsed:h\\:mm\\:ss}  {progress}");
 
     /// <summary>Returns the runs of each side, in the order of the sides.</summary>
-    public async Task<List<JsonObject>[]> MeasureAsync(
-        string load, Side[] sides, Func<Side, Task<JsonObject>> run, int maxRounds = int.MaxValue)
+    public async Task<List<TRun>[]> MeasureAsync<TSide, TRun>(
+        string load, TSide[] sides, Func<TSide, Task<TRun>> run, int maxRounds = int.MaxValue)
     {
-        List<JsonObject>[] runs = [.. sides.Select(_ => new List<JsonObject>())];
+        List<TRun>[] runs = [.. sides.Select(_ => new List<TRun>())];
         for (int round = 1; round <= Math.Min(rounds, maxRounds); round++)
         {
             Say($"{load}: round {round}");
-            foreach ((int index, Side side) in sides.Index())
+            foreach ((int index, TSide side) in sides.Index())
             {
                 runs[index].Add(await run(side));
             }

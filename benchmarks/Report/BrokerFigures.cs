@@ -132,8 +132,14 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
             topics[side] = await side.CreateTopicAsync();
         }
 
+        // Each side has a row of its own in this table.
+        foreach (Side side in sides)
+        {
+            await turns.WarmAsync(
+                Row(nodes, side.Name), [side], own => SendAsync(own, turns.Seconds), TimeSpan.FromSeconds(60));
+        }
+
         string load = Row(nodes, "latency");
-        await turns.WarmAsync(load, sides, side => SendAsync(side, turns.Seconds), TimeSpan.FromSeconds(60));
         List<JsonObject>[] runs = await turns.MeasureAsync(load, sides, side => SendAsync(side, 2 * turns.Seconds));
         (Side busiest, Figure busy) = sides.Zip(Turns.FiguresOf(runs, "busy")).MaxBy(pair => pair.Second.Median);
         if (busy.Median > MaxBusyShare)

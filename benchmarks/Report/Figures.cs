@@ -20,15 +20,20 @@ internal sealed class Figures(string name, params string[] headings)
     /// <summary>Says below the table what it lacks, and why.</summary>
     public void LeaveOut(string row, string reason) => _notes.Add($"\nLeft out: {row}. {reason}.\n");
 
-    /// <summary>Names the loads whose cost was still falling at the end of their warm-up.</summary>
+    /// <summary>Names the rows whose cost was still falling at the end of their warm-up.</summary>
+    /// <remarks>The loads can include those of other tables, which this table ignores.</remarks>
     public void NoteCold(IEnumerable<(string Side, string Load)> loads)
     {
-        IEnumerable<string> sides = loads.GroupBy(cold => cold.Side, cold => RowOf(cold.Load))
-            .Select(rows => $"{rows.Key} ({string.Join(", ", rows)})");
-        _notes.Add($"\nNot fully warm: {string.Join("; ", sides)}.\n");
-
-        // A load of another table, such as a latency, keeps its name.
-        string RowOf(string load) => _rows.ContainsKey(load) ? $"row {_rows.IndexOf(load) + 1}" : load;
+        string[] sides =
+        [
+            .. loads.Where(cold => _rows.ContainsKey(cold.Load))
+                .GroupBy(cold => cold.Side, cold => $"row {_rows.IndexOf(cold.Load) + 1}")
+                .Select(rows => $"{rows.Key} ({string.Join(", ", rows)})"),
+        ];
+        if (sides.Length > 0)
+        {
+            _notes.Add($"\nNot fully warm: {string.Join("; ", sides)}.\n");
+        }
     }
 
     public override string ToString()

@@ -112,17 +112,14 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 "clients" => await ClientFigures.MeasureAsync(sides[0], options["--client"], turns),
                 _ => throw new InvalidDataException($"unknown part {part}"),
             };
-            if (turns.NotWarm.Count > 0)
-            {
-                measured[0].NoteCold(turns.NotWarm);
-                turns.NotWarm.Clear();
-            }
-
             foreach (Figures table in measured)
             {
+                table.NoteCold(turns.NotWarm);
                 Console.WriteLine(table);
                 tables[table.Name] = table;
             }
+
+            turns.NotWarm.Clear();
         }
 
         Console.Write(Machine);

@@ -17,7 +17,8 @@ internal sealed class Turns(int rounds, bool isQuick)
 
     private readonly Stopwatch _time = Stopwatch.StartNew();
 
-    /// <summary>The loads whose cost was still falling when the time for their warm-up had passed.</summary>
+    /// <summary>The loads whose cost was still falling when the time for their warm-up had passed. A load has the name
+    /// of its row in a table.</summary>
     public List<(string Side, string Load)> NotWarm { get; } = [];
 
     public int Rounds => rounds;

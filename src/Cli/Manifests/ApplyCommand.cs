@@ -59,9 +59,9 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             Confirmation.Tell(context, PlanEffects.OfKeys(file));
             await using KafkaAdmin admin = context.Admin();
             UnattendedPlan? plan = context.Value(unattended) ? new(context, admin, cancellation) : null;
-            file = plan is null ? file : await plan.NarrowAsync(file);
-            return await new ApplyCommand(context, admin, file, cancellation) { Unattended = plan }
-                .RunAsync(context.Value(execute), confirmation);
+            Manifest narrowed = plan is null ? file : await plan.NarrowAsync(file);
+            return await new ApplyCommand(context, admin, narrowed, cancellation) { Unattended = plan }
+                .RunAsync(file.Topics?.Entries ?? [], context.Value(execute), confirmation);
         });
     }
 
@@ -79,10 +79,10 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         return [.. sent.Where(one => !TopicConfigs.All.TryGet(one.Key, out var key) || key.Check(one.Value) != null)];
     }
 
-    private async Task<int> RunAsync(bool executes, Confirmation confirmation)
+    /// <param name="listed">All topics of the user's file, including those that an unattended run skips.</param>
+    private async Task<int> RunAsync(IEnumerable<TopicEntry> listed, bool executes, Confirmation confirmation)
     {
-        string[] others =
-            [.. (await _cluster.TopicNamesAsync()).Except(file.Topics?.Entries.Select(topic => topic.Name) ?? [])];
+        string[] others = [.. (await _cluster.TopicNamesAsync()).Except(listed.Select(topic => topic.Name))];
         Manifest cluster = await _cluster.ReadAsync(file);
         List<Step> steps = await CompareAsync(cluster);
         context.Screen.Show(new Report("action", "kind", "name", "detail") { Empty = "no changes" }.AddRange(

@@ -4,7 +4,10 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
+using LackKind = KRaftSharp.Quorum.Metadata.LackKind;
 using SchemaValidation = KRaftSharp.Quorum.Configs.SchemaValidation;
 using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
@@ -81,6 +84,7 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         HashSet<string> unreadable = [];
         Section<TopicEntry> existing = await _cluster.TopicsAsync(wanted.Entries.Select(one => one.Name), Skip);
         var found = existing.Entries.ToDictionary(topic => topic.Name);
+        HashSet<string> restoring = await FindRestoringAsync(existing.Entries);
         List<TopicEntry> narrowed = [];
         foreach (TopicEntry topic in wanted.Entries.Where(topic => !unreadable.Contains(topic.Name)))
         {
@@ -88,9 +92,8 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
             {
                 narrowed.Add(topic);
             }
-            else if (NewOffsetsTarget.IsMark(RetentionOf(stored)))
+            else if (restoring.Contains(topic.Name))
             {
-                // Until the restore ends, the topic's configs keep its old records, and let the restore continue.
                 Fail($"skipped topic '{topic.Name}': a restore has not finished it",
                     "let the restore end, or repeat its command. To give it up, delete the topic");
             }
@@ -107,6 +110,24 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
             unreadable.Add(name);
             context.Skip($"topic '{name}'", failure);
         }
+    }
+
+    /// <summary>Returns the topics of a restore that runs, or has stopped before its end.</summary>
+    /// <remarks>The effect of a change on such a topic cannot be judged. For example, a shorter retention deletes
+    /// nothing while the topic is empty, but then deletes the old records that the restore writes. A restore with new
+    /// offsets marks its topics in their configs, and the brokers report the topics of any other restore.</remarks>
+    private async Task<HashSet<string>> FindRestoringAsync(IReadOnlyList<TopicEntry> stored)
+    {
+        MetadataResponse metadata =
+            await admin.Topics.MetadataAsync(stored.Select(topic => topic.Name), withRights: false, cancellation);
+        return
+        [
+            .. from topic in stored where NewOffsetsTarget.IsMark(RetentionOf(topic)) select topic.Name,
+            .. from topic in metadata.Topics
+               where CopyOrigins.Of(topic) is { } origin
+                   && CopyOrigins.LacksOf(origin).Any(lack => lack is { Kind: LackKind.Unfinished, IsInherited: false })
+               select topic.Name!,
+        ];
     }
 
     private async Task<bool> CanReadAsync(Manifest part)
@@ -150,8 +171,8 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         }
 
         // If the file states the other keys too, an earlier file may have given the topic all of them. Only then does
-        // it matter whether records are at stake now. Otherwise even an empty topic stays as it is, because a restore
-        // may not have reached it yet.
+        // it matter whether records are at stake now. Otherwise even an empty topic stays as it is, because a mirror
+        // may not have filled it yet.
         string[] unlisted = [.. CopiedConfigs.AlwaysSetKeys.Except(wanted.Configs.Select(config => config.Key))];
         string? retention = RetentionOf(wanted);
         ConfigChange change = retention is null

@@ -1,4 +1,7 @@
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Tool;
@@ -192,7 +195,7 @@ public sealed class DataProtectionTests : IAsyncLifetime
     [Theory]
     [InlineData("", "retention.ms=-1")]
     [InlineData(OtherKeysOfACopy, "retention.ms=86400000")]
-    public async Task Unattended_EmptyTopicAsARestoreCreatesIt_IsProtectedUnlessTheFileExplainsItsKeys(
+    public async Task Unattended_EmptyTopicWithTheKeysOfACopy_IsProtectedUnlessTheFileExplainsItsKeys(
         string configs, string expected)
     {
         await ApplyUnattendedAsync($"topics: [{{name: t, configs: {{retention.ms: -1{OtherKeysOfACopy}}}}}]");
@@ -216,6 +219,35 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.True(run.Code == code, run.Error);
         Assert.Equal(code == 1, run.Error.Contains("a restore has not finished it"));
         await Wait.UntilAsync(async () => await ConfigsAsync() == $"retention.ms={(code == 1 ? ms : 86_400_000)}");
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --yes")]
+    public async Task Unattended_TopicOfAnUnfinishedRestoreWithItsOffsets_IsSkippedUntilTheRestoreEnds(string options)
+    {
+        const string Shorter = "topics: [{name: t, configs: {retention.ms: 1d}}, {name: other}]";
+        await using KafkaAdmin admin = _cluster.CreateAdmin();
+        CreateTopicsRequest creation = new()
+        {
+            Topics = [new() { Name = "t", NumPartitions = 1, ReplicationFactor = 1 }],
+        };
+        await SendAsync(RestoreRequests.Begin("slow", creation));
+
+        ToolRun during = await ApplyUnattendedAsync(Shorter, options);
+
+        Assert.True(during.Code == 1 && during.Error.Contains("'t': a restore has not finished it"), during.Error);
+        Assert.StartsWith("create\ttopic\tother", Assert.Single(during.Output.Trim().Split('\n')));
+        Assert.DoesNotContain("the file does not name", during.Error);
+
+        await SendAsync(RestoreRequests.Finish("slow", []));
+        ToolRun after = await ApplyUnattendedAsync(Shorter, options);
+
+        Assert.True(after.Code == 0, after.Error);
+        Assert.Equal("retention.ms=86400000", await ConfigsAsync());
+
+        Task SendAsync(WriteTxnMarkersRequest step) => admin.Calls.AnyAsync<WriteTxnMarkersResponse, bool>(
+            step, response => Outcome.Of(RestoreRequests.ResultOf(response)!.ErrorCode, null, true), default);
     }
 
     [Theory]

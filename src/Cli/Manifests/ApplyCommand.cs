@@ -1,7 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
@@ -83,7 +82,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
     private async Task<int> RunAsync(IEnumerable<TopicEntry> listed, bool executes, Confirmation confirmation)
     {
         string[] others = [.. (await _cluster.TopicNamesAsync()).Except(listed.Select(topic => topic.Name))];
-        Manifest cluster = await _cluster.ReadAsync(file);
+        Manifest cluster = Unattended?.Cluster ?? await _cluster.ReadAsync(file);
         List<Step> steps = await CompareAsync(cluster);
         context.Screen.Show(new Report("action", "kind", "name", "detail") { Empty = "no changes" }.AddRange(
             steps.Select(Cell[] (step) => [step.Action, step.Kind, step.Name, step.Detail])));
@@ -169,7 +168,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             return steps;
         }
 
-        _copies = [.. reset.Where((await MirroredTopics.ReadAsync(context, cancellation)).Contains)];
+        _copies = [.. reset.Where((await TopicCopies.ReadAsync(admin, reset, cancellation)).IsMirrored)];
         if (_copies.Count > 0)
         {
             context.Warn($"keeps the unlisted settings of {Amounts.Of(_copies.Count, "topic")} that a mirror copies; "

@@ -15,6 +15,7 @@ internal static class CompactionLoss
 {
     private static readonly string[] Delays = ["min.compaction.lag.ms", "delete.retention.ms"];
 
+    /// <summary>Returns a loss for each such change, or only a notice if the topic is empty.</summary>
     /// <param name="changes">Changes that the cluster has validated.</param>
     public static async Task<List<Effect>> FindAsync(StoredRecords cluster, string topic, ConfigChange[] changes)
     {
@@ -36,7 +37,9 @@ internal static class CompactionLoss
                select Effect.Loss(
                    $"{config.Name} falls from {config.Value} to {after}, so compaction can delete stored records."),
         ];
-        return effects.Count == 0 || await IsEmptyAsync(cluster, topic) ? [] : effects;
+        return effects.Count > 0 && await IsEmptyAsync(cluster, topic)
+            ? effects.ConvertAll(effect => effect with { Kind = EffectKind.Notice })
+            : effects;
     }
 
     private static string? Inherited(ConfigEntry config) =>

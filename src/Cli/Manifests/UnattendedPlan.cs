@@ -1,13 +1,9 @@
-using KRaftSharp.Backup.Clusters;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
-using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Messages;
-using LackKind = KRaftSharp.Quorum.Metadata.LackKind;
 using SchemaValidation = KRaftSharp.Quorum.Configs.SchemaValidation;
 using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
@@ -21,6 +17,7 @@ namespace KRaftSharp.Cli.Manifests;
 internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, CancellationToken cancellation)
 {
     private readonly ClusterReader _cluster = new(admin, cancellation);
+    private TopicCopies _copies = new([]);
 
     private enum ConfigGroup
     {
@@ -34,12 +31,22 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
     /// <summary>True if the cluster keeps a value that differs from the file, and that is no drift.</summary>
     public bool KeepsDifference { get; private set; }
 
+    /// <summary>The state of the cluster that <see cref="NarrowAsync(Manifest)"/> has read.</summary>
+    /// <remarks>The steps must be planned from this state. A second read could find a topic that a restore has created
+    /// meanwhile, and that this class has not checked.</remarks>
+    public Manifest? Cluster { get; private set; }
+
     /// <summary>Returns the file without the parts that the cluster cannot describe, and with the cluster's values
     /// where a difference is no drift.</summary>
-    public async Task<Manifest> NarrowAsync(Manifest file) => new(
-        file.Topics is null ? null : await NarrowAsync(file.Topics),
-        await CanReadAsync(new(null, file.Acls, null)) ? file.Acls : null,
-        await CanReadAsync(new(null, null, file.Quotas)) ? file.Quotas : null);
+    public async Task<Manifest> NarrowAsync(Manifest file)
+    {
+        (Section<TopicEntry>? wanted, Section<TopicEntry>? stored) =
+            file.Topics is null ? default : await NarrowAsync(file.Topics);
+        Manifest? acls = await TryReadAsync(new(null, file.Acls, null));
+        Manifest? quotas = await TryReadAsync(new(null, null, file.Quotas));
+        Cluster = new(stored, acls?.Acls, quotas?.Quotas);
+        return new(wanted, acls is null ? null : file.Acls, quotas is null ? null : file.Quotas);
+    }
 
     /// <summary>Returns the steps without the changes that need <c>--yes</c>: those that delete records, and those
     /// for which a plain <c>apply</c> needs it in a script.</summary>
@@ -79,12 +86,12 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
     private static string? RetentionOf(TopicEntry topic) =>
         topic.Configs.FirstOrDefault(config => config.Key == RetentionPolicy.MsKey)?.Value;
 
-    private async Task<Section<TopicEntry>> NarrowAsync(Section<TopicEntry> wanted)
+    private async Task<(Section<TopicEntry> Wanted, Section<TopicEntry> Stored)> NarrowAsync(Section<TopicEntry> wanted)
     {
         HashSet<string> unreadable = [];
         Section<TopicEntry> existing = await _cluster.TopicsAsync(wanted.Entries.Select(one => one.Name), Skip);
         var found = existing.Entries.ToDictionary(topic => topic.Name);
-        HashSet<string> restoring = await FindRestoringAsync(existing.Entries);
+        _copies = await TopicCopies.ReadAsync(admin, found.Keys, cancellation);
         List<TopicEntry> narrowed = [];
         foreach (TopicEntry topic in wanted.Entries.Where(topic => !unreadable.Contains(topic.Name)))
         {
@@ -92,7 +99,7 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
             {
                 narrowed.Add(topic);
             }
-            else if (restoring.Contains(topic.Name))
+            else if (_copies.IsRestoring(topic.Name, RetentionOf(stored)))
             {
                 Fail($"skipped topic '{topic.Name}': a restore has not finished it",
                     "let the restore end, or repeat its command. To give it up, delete the topic");
@@ -103,7 +110,7 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
             }
         }
 
-        return wanted with { Entries = narrowed };
+        return (wanted with { Entries = narrowed }, existing);
 
         void Skip(string name, Outcome failure)
         {
@@ -112,36 +119,17 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         }
     }
 
-    /// <summary>Returns the topics of a restore that runs, or has stopped before its end.</summary>
-    /// <remarks>The effect of a change on such a topic cannot be judged. For example, a shorter retention deletes
-    /// nothing while the topic is empty, but then deletes the old records that the restore writes. A restore with new
-    /// offsets marks its topics in their configs, and the brokers report the topics of any other restore.</remarks>
-    private async Task<HashSet<string>> FindRestoringAsync(IReadOnlyList<TopicEntry> stored)
-    {
-        MetadataResponse metadata =
-            await admin.Topics.MetadataAsync(stored.Select(topic => topic.Name), withRights: false, cancellation);
-        return
-        [
-            .. from topic in stored where NewOffsetsTarget.IsMark(RetentionOf(topic)) select topic.Name,
-            .. from topic in metadata.Topics
-               where CopyOrigins.Of(topic) is { } origin
-                   && CopyOrigins.LacksOf(origin).Any(lack => lack is { Kind: LackKind.Unfinished, IsInherited: false })
-               select topic.Name!,
-        ];
-    }
-
-    private async Task<bool> CanReadAsync(Manifest part)
+    private async Task<Manifest?> TryReadAsync(Manifest part)
     {
         try
         {
-            await _cluster.ReadAsync(part);
-            return true;
+            return await _cluster.ReadAsync(part);
         }
         catch (KafkaException error) when (error.Code is ErrorCode.SecurityDisabled
             or ErrorCode.ClusterAuthorizationFailed or ErrorCode.UnsupportedVersion)
         {
             context.Skip("a section", new Outcome(error.Code, error.Message));
-            return false;
+            return null;
         }
     }
 
@@ -203,6 +191,13 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
             List<Effect> found = group.Key == ConfigGroup.Compaction
                 ? await CompactionLoss.FindAsync(new StoredRecords(admin, cancellation), step.Name, [.. group])
                 : await effects.OfConfigsAsync(step with { Changes = [.. group] }, stored);
+
+            // A notice says that the change deletes no records now. That proves nothing while a mirror fills the topic.
+            if (found.Exists(effect => effect.Kind == EffectKind.Notice) && _copies.IsMirrored(step.Name))
+            {
+                found.Add(Effect.Loss("A mirror writes it, so this can delete records that have yet to arrive."));
+            }
+
             string keys = string.Join(", ", group.Select(change => change.Name));
             if (!Skips($"{keys} of topic '{step.Name}'", found, EffectKind.Loss))
             {

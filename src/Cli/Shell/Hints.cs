@@ -77,7 +77,9 @@ internal static class Hints
         ErrorCode.KafkaStorageError => "a disk is full or has failed: 'kraftsharp cluster health' shows which",
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId =>
             "'kraftsharp topics list' shows the existing topics",
-        ErrorCode.TopicAlreadyExists => "change it with 'kraftsharp topics alter', or skip it with --if-not-exists",
+        ErrorCode.TopicAlreadyExists =>
+            "if it was created while your command ran, repeat the command. Otherwise change it with "
+            + "'kraftsharp topics alter', or let 'kraftsharp topics create' skip it with --if-not-exists",
         ErrorCode.ThrottlingQuotaExceeded => "controller_mutation_rate limits the partitions that you may create or "
             + "delete: 'kraftsharp quotas list' shows it. Without --timeout-ms, a command waits for this quota",
         ErrorCode.GroupIdNotFound => "'kraftsharp groups list' shows the existing groups",

@@ -27,6 +27,53 @@ public sealed class ApplyOnCopyTests
         Assert.True(refused.Code == 1 && refused.Error.Contains("add to its configs: retention.ms: -1"), refused.Error);
     }
 
+    [Fact]
+    public async Task Apply_WithoutTheRightToSeeMirrors_LeavesTheMirrorsValues()
+    {
+        await using KafkaTestCluster old = await KafkaTestCluster.StartAsync();
+        await using KafkaTestCluster here = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Properties = new Dictionary<string, string>
+            {
+                ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                ["allow.everyone.if.no.acl.found"] = "true",
+            },
+        });
+        using MirrorTool mirror = new(here);
+        await old.CreateTopicAsync("orders");
+        await mirror.DoAsync($"create old --source {old.BootstrapServers}");
+        await mirror.HasAsync("old", "orders", 0);
+
+        // The first ACL on the cluster ends the access of everyone, so the node needs its own right.
+        ToolRun limited = await RunAsync(
+            here, "apply - --execute --yes", "acls: [{principal: 'User:*', cluster: true, operations: cluster-action}]");
+        Assert.True(limited.Code == 0, limited.Error);
+        Assert.Equal(1, (await mirror.RunAsync("status old")).Code);
+
+        Assert.Empty((await RunAsync(here, "apply -", "topics: [{name: orders}]")).Rows);
+    }
+
+    [Theory]
+    [InlineData("delete", "retention.ms")]
+    [InlineData("compact", "min.compaction.lag.ms")]
+    public async Task Unattended_ShorterLimitOnAnEmptyCopy_NeedsYesUntilThePromotion(string policy, string key)
+    {
+        await using KafkaTestCluster old = await KafkaTestCluster.StartAsync();
+        await using KafkaTestCluster here = await KafkaTestCluster.StartAsync();
+        using MirrorTool mirror = new(here);
+        await RunAsync(old, $"topics create orders -c cleanup.policy={policy} -c {key}=30d");
+        await mirror.DoAsync($"create old --source {old.BootstrapServers}");
+        await mirror.HasAsync("old", "orders", 0);
+        string file = $"topics: [{{name: orders, configs: {{cleanup.policy: {policy}, {key}: 1d}}}}]";
+
+        ToolRun refused = await RunAsync(here, "apply - --unattended --execute", file);
+        await mirror.DoAsync("promote old");
+        ToolRun made = await RunAsync(here, "apply - --unattended --execute", file);
+
+        Assert.True(refused.Code == 1 && refused.Error.Contains("have yet to arrive"), refused.Error);
+        Assert.Contains($"{key}: 2592000000 (30 days) -> 86400000", Assert.Single(made.Rows)[3]);
+    }
+
     private static Task<ToolRun> RunAsync(KafkaTestCluster cluster, string line, string input = "") =>
         ToolCluster.RunLineAsync($"{line} --timeout-ms 1m", cluster.BootstrapServers, input);
 }

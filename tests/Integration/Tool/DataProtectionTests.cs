@@ -227,12 +227,7 @@ public sealed class DataProtectionTests : IAsyncLifetime
     public async Task Unattended_TopicOfAnUnfinishedRestoreWithItsOffsets_IsSkippedUntilTheRestoreEnds(string options)
     {
         const string Shorter = "topics: [{name: t, configs: {retention.ms: 1d}}, {name: other}]";
-        await using KafkaAdmin admin = _cluster.CreateAdmin();
-        CreateTopicsRequest creation = new()
-        {
-            Topics = [new() { Name = "t", NumPartitions = 1, ReplicationFactor = 1 }],
-        };
-        await SendAsync(RestoreRequests.Begin("slow", creation));
+        await BeginRestoreAsync();
 
         ToolRun during = await ApplyUnattendedAsync(Shorter, options);
 
@@ -240,14 +235,29 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.StartsWith("create\ttopic\tother", Assert.Single(during.Output.Trim().Split('\n')));
         Assert.DoesNotContain("the file does not name", during.Error);
 
-        await SendAsync(RestoreRequests.Finish("slow", []));
+        await RestoreAsync(RestoreRequests.Finish("slow", []));
         ToolRun after = await ApplyUnattendedAsync(Shorter, options);
 
         Assert.True(after.Code == 0, after.Error);
         Assert.Equal("retention.ms=86400000", await ConfigsAsync());
+    }
 
-        Task SendAsync(WriteTxnMarkersRequest step) => admin.Calls.AnyAsync<WriteTxnMarkersResponse, bool>(
-            step, response => Outcome.Of(RestoreRequests.ResultOf(response)!.ErrorCode, null, true), default);
+    [Fact]
+    public async Task Unattended_RestoreBeginsAfterTheClusterWasRead_LeavesItsTopicAlone()
+    {
+        // The warning about the partitions of the first topic comes after the read.
+        await RunAsync("topics create wide --partitions 2");
+        await using MemoryStream file = new(
+            "topics: [{name: wide, partitions: 1}, {name: t, configs: {retention.ms: 1d}}]"u8.ToArray());
+        await using FirstWrite error = new(BeginRestoreAsync);
+
+        int code = await Cli.Usage.RunAsync(
+            Cli.Tool.CreateRoot(_ => null),
+            ["apply", "-", "--unattended", "--execute", "-b", _cluster.BootstrapServers, "--timeout-ms", "1m"],
+            new Cli.Output.ToolConfiguration { InputStream = file, Output = TextWriter.Null, Error = error });
+
+        Assert.True(code == 1 && $"{error}".Contains("TOPIC_ALREADY_EXISTS"), $"{error}");
+        Assert.Equal("", await ConfigsAsync());
     }
 
     [Theory]
@@ -399,6 +409,16 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.Equal(0, sent.Code);
     }
 
+    private Task BeginRestoreAsync() => RestoreAsync(RestoreRequests.Begin(
+        "slow", new() { Topics = [new() { Name = "t", NumPartitions = 1, ReplicationFactor = 1 }] }));
+
+    private async Task RestoreAsync(WriteTxnMarkersRequest step)
+    {
+        await using KafkaAdmin admin = _cluster.CreateAdmin();
+        await admin.Calls.AnyAsync<WriteTxnMarkersResponse, bool>(
+            step, response => Outcome.Of(RestoreRequests.ResultOf(response)!.ErrorCode, null, true), default);
+    }
+
     private async Task<string> ConfigsAsync() =>
         string.Join(' ', (await RunAsync("configs describe topic t")).Rows.Select(row => $"{row[0]}={row[1]}"));
 
@@ -410,6 +430,17 @@ public sealed class DataProtectionTests : IAsyncLifetime
 
     private Task<ToolRun> TypeAsync(string line, string typed) =>
         ToolCluster.RunLineAsync($"{line} --timeout-ms 1m", _cluster.BootstrapServers, typed, onTerminal: true);
+
+    private sealed class FirstWrite(Func<Task> before) : StringWriter
+    {
+        private Task? _done;
+
+        public override void Write(string? value)
+        {
+            (_done ??= before()).GetAwaiter().GetResult();
+            base.Write(value);
+        }
+    }
 
     private sealed class LateYes(Func<Task> meanwhile) : MemoryStream("y\n"u8.ToArray())
     {

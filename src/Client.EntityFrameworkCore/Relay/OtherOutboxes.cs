@@ -53,9 +53,21 @@ internal sealed class OtherOutboxes(ContextSource contexts)
     {
         Dictionary<Type, IDbContextOptionsExtension> extensions = watched.Options.Extensions
             .Where(extension => extension is not CoreOptionsExtension)
-            .Select(it => it is RelationalOptionsExtension { Connection: not null } own ? own.WithConnection(null) : it)
+            .Select(extension => extension switch
+            {
+                RelationalOptionsExtension { Connection: not null } own => own.WithConnection(null),
+
+                // The options may only name the string ("Name=shop"), and only the application can look that up.
+                RelationalOptionsExtension { ConnectionString: not null } own =>
+                    own.WithConnectionString(watched.ConnectionString),
+                _ => extension,
+            })
             .ToDictionary(extension => extension.GetType());
+
+        // EF Core throws once a process has more than twenty kinds of options. An application with that many has turned
+        // this error off in its core options, which this context does not get.
         DbContext db = new(new DbContextOptionsBuilder(new DbContextOptions<DbContext>(extensions))
+            .ConfigureWarnings(warnings => warnings.Ignore(CoreEventId.ManyServiceProvidersCreatedWarning))
             .UseModel(watched.Model)
             .AddInterceptors(watched.Options.FindExtension<CoreOptionsExtension>()?.Interceptors
                 ?.OfType<IDbConnectionInterceptor>() ?? [])

@@ -20,7 +20,7 @@ public sealed class DatabaseStartTests
     [InlineData(true)]
     public Task Context_WithoutTheTables_NamesTheMissingLine(bool isInbox)
     {
-        Services.AddKafka("kafka").AddDbContext<DbContext>(options => options.UseSqlite());
+        Services.AddKafka("kafka").AddDbContext<DbContext>(UseSqlite);
         _ = isInbox
             ? Services.AddKafkaWorker<Idle>("g", "t").WithInbox<DbContext>()
             : Services.AddKafkaOutbox<DbContext>();
@@ -36,7 +36,7 @@ public sealed class DatabaseStartTests
         Services.AddKafka("kafka").AddKafkaOutbox<ShopDb>();
         if (lifetime is not null)
         {
-            Services.AddDbContext<ShopDb>(options => options.UseSqlite(), lifetime.Value);
+            Services.AddDbContext<ShopDb>(UseSqlite, lifetime.Value);
         }
 
         return AssertRefusedAsync("AddDbContext<ShopDb>");
@@ -48,7 +48,7 @@ public sealed class DatabaseStartTests
     public Task Model_WithHiLo_IsRefused(bool isPostgres)
     {
         Services.AddKafka("kafka").AddKafkaOutbox<HiLoDb>()
-            .AddDbContext<HiLoDb>(options => _ = isPostgres ? options.UseNpgsql() : options.UseSqlServer());
+            .AddDbContext<HiLoDb>(it => (isPostgres ? it.UseNpgsql() : it.UseSqlServer()).AllowManyProviders());
         return AssertRefusedAsync("UseIdentityColumn");
     }
 
@@ -57,7 +57,7 @@ public sealed class DatabaseStartTests
     [InlineData(1, "Call AddKafka ")]
     public Task Outbox_WithBadOptionsOrNoCluster_IsRefused(int batchSize, string words)
     {
-        Services.AddDbContext<ShopDb>(it => it.UseSqlite()).AddKafkaOutbox<ShopDb>(new() { MaxBatchSize = batchSize });
+        Services.AddDbContext<ShopDb>(UseSqlite).AddKafkaOutbox<ShopDb>(new() { MaxBatchSize = batchSize });
         return AssertRefusedAsync(words);
     }
 
@@ -68,6 +68,8 @@ public sealed class DatabaseStartTests
         Services.AddKafkaWorker<Idle>("g", "t").WithInbox<ShopDb>();
         Assert.Throws<KafkaConfigException>(() => Services.WithInbox<ShopDb>());
     }
+
+    private static void UseSqlite(DbContextOptionsBuilder options) => options.UseSqlite().AllowManyProviders();
 
     private async Task AssertRefusedAsync(string words)
     {

@@ -101,7 +101,8 @@ public abstract class InboxTests(DatabaseFixture? server) : Shop(server)
     [Fact]
     public async Task Handler_RemovesItsMark_IsRetried()
     {
-        _afterAdd = (db, _) => db.Set<KafkaInboxMark>().Where(_ => _calls.Count == 1).ExecuteDeleteAsync();
+        _afterAdd = (db, _) =>
+            db.Set<KafkaInboxMark>().IgnoreQueryFilters().Where(_ => _calls.Count == 1).ExecuteDeleteAsync();
         await Orders.ProduceAsync("a", "a1");
 
         await StartWorkerAsync("single");

@@ -217,7 +217,8 @@ public abstract class OutboxRelayTests(DatabaseFixture? server) : Shop(server)
         await AssertSentAsync("b1", rowsLeft: 1, "state");
 
         byte[] key = [1];
-        await db.Set<KafkaOutboxRow>().ExecuteUpdateAsync(set => set.SetProperty(row => row.Key, key));
+        await db.Set<KafkaOutboxRow>().IgnoreQueryFilters()
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.Key, key));
 
         await AssertSentAsync("b1 keyless", topic: "state");
     }

@@ -32,6 +32,9 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
 
     protected bool IsPooled { get; set; }
 
+    /// <summary>True if the application's options only name a connection string of its configuration.</summary>
+    protected bool NamesConnections { get; set; }
+
     /// <summary>True if each scope has a <see cref="DomainEvents"/>.</summary>
     protected bool HasDomainEvents { get; set; }
 
@@ -96,15 +99,16 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
         builder.ConfigureContainer(
             new DefaultServiceProviderFactory(new() { ValidateScopes = true, ValidateOnBuild = true }));
         builder.Configuration.AddCommandLine([$"ConnectionStrings:kafka={Cluster.BootstrapServers}", .. Settings]);
+        builder.Configuration.AddCommandLine([.. _connections.Select(it => $"Databases:db{it.Key}={it.Value}")]);
         StatementHooks hooks = new();
         IServiceCollection services = builder.Services.AddSingleton(hooks).AddScoped<DomainEvents>()
             .AddScoped<Request>().AddLogging(logging => logging.AddProvider(new WarningsOf(_log)))
             .AddKafka("kafka").AddTopicProducer<string?, string?>("orders").AddKafkaOutbox<ShopDb>(Options);
         _ = IsPooled
             ? services.AddDbContextPool<ShopDb>(options => UseDatabase(options.AddInterceptors(hooks), tenant: ""))
-            : services.AddDbContext<ShopDb>((scope, options) => UseDatabase(
+            : services.AddDbContext<ShopDb>((scope, options) => Use(
                 options.AddInterceptors(HasDomainEvents ? [hooks, scope.GetRequiredService<DomainEvents>()] : [hooks]),
-                scope.GetRequiredService<Request>().Tenant));
+                ConnectionOf(scope.GetRequiredService<Request>().Tenant)));
         services.AddHealthChecks().AddKafka(timeout: Wait.Timeout);
         register?.Invoke(services);
         _hosts.Add(builder.Build());
@@ -142,7 +146,7 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
     {
         DbContextOptionsBuilder<ShopDb> builder = new();
         UseDatabase(builder, tenant);
-        await using ShopDb db = new(builder.Options);
+        await using ShopDb db = new(builder.Options) { SeesKafkaTables = true };
         return await query(db);
     }
 
@@ -187,9 +191,15 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
 
     protected void UseDatabase(DbContextOptionsBuilder options, string tenant) => Use(options, _connections[tenant]);
 
-    private void Use(DbContextOptionsBuilder options, string connection) =>
+    private string ConnectionOf(string tenant) =>
+        NamesConnections ? $"Name=Databases:db{tenant}" : _connections[tenant];
+
+    private void Use(DbContextOptionsBuilder options, string connection)
+    {
+        options.AllowManyProviders();
         _ = server?.Use(options, connection, Retries) ?? options.UseSqlite(
             connection, sqlite => _ = Retries ? sqlite.ExecutionStrategy(it => new Retrying(it)) : sqlite);
+    }
 
     private Task<string> NewConnectionStringAsync(string name) =>
         server?.NewConnectionStringAsync() ?? Task.FromResult($"Data Source={_folder}/{name}.db");

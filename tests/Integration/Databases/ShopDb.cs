@@ -13,6 +13,9 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
 
     public bool IsMariaDb => Database.ProviderName!.Contains("MySql");
 
+    /// <summary>True in the contexts with which a test inspects the database.</summary>
+    public bool SeesKafkaTables { get; init; }
+
     /// <summary>Stores a product without saving anything else.</summary>
     public Task<int> InsertProductAsync(int id) => IsMariaDb
         ? Database.ExecuteSqlAsync($"INSERT INTO Products (Id, Version) VALUES ({id}, 0)")
@@ -23,6 +26,11 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
         // MariaDB has no schemas inside a database.
         modelBuilder.AddKafkaTables(IsMariaDb ? null : "messaging");
         modelBuilder.Entity<Product>().OwnsOne(product => product.Origin);
+
+        // A service with tenants often puts a query filter on each entity. It must hide no row from our package.
+        modelBuilder.Entity<KafkaOutboxRow>().HasQueryFilter(_ => SeesKafkaTables);
+        modelBuilder.Entity<KafkaOutboxLease>().HasQueryFilter(_ => SeesKafkaTables);
+        modelBuilder.Entity<KafkaInboxMark>().HasQueryFilter(_ => SeesKafkaTables);
     }
 
     // Many teams have such a rule, and it must not cut our columns.

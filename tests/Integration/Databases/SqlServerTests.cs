@@ -22,7 +22,7 @@ public sealed class SqlServerTests : IDisposable
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddDbContext<ShopDb>(
-            options => options.UseSqlServer(new NoConnection()).AddInterceptors(_server));
+            options => options.UseSqlServer(new NoConnection()).AddInterceptors(_server).AllowManyProviders());
         _host = builder.Build();
         _contexts = new(typeof(ShopDb), _host.Services);
     }

@@ -85,12 +85,17 @@ public abstract class TenantTests(DatabaseFixture? server) : Shop(server)
     /// <summary>The cases that wait for the intervals of the background work.</summary>
     public abstract class OnServer(DatabaseFixture server) : TenantTests(server)
     {
-        [Fact]
-        public async Task Tenant_IsNotNamed_IsAnAlarmUntilAnotherProcessRelaysIt()
+        [Theory]
+        [InlineData(false)]
+        [InlineData(true)]
+        public async Task Tenant_IsNotNamed_IsAnAlarmUntilAnotherProcessRelaysIt(bool namesConnections)
         {
+            // A service with a data source for each tenant can have that many, and the watch must still work.
+            ManyProviders.Create();
+            NamesConnections = namesConnections;
             ShiftedClock clock = new();
-            IHost host = await StartAsync(services => services.AddSingleton<TimeProvider>(clock));
             await AddTenantAsync("acme");
+            IHost host = await StartAsync(services => services.AddSingleton<TimeProvider>(clock));
             await SaveAsync(host, "a1", tenant: "acme");
             await WorkerHost.UntilHealthAsync(host, HealthStatus.Healthy);
 

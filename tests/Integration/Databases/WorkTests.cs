@@ -77,7 +77,7 @@ public sealed class WorkTests
         }
 
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
-            optionsBuilder.UseSqlite("Data Source=:memory:");
+            optionsBuilder.UseSqlite("Data Source=:memory:").AllowManyProviders();
 
         protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<Invoice>(invoice =>
         {

@@ -58,7 +58,8 @@ public abstract class ReleasedTablesTests(DatabaseFixture? server) : Shop(server
         [Fact]
         public void Model_OnSqlServer_HasNoPendingChange()
         {
-            using ReleasedDb.SqlServer db = new(new DbContextOptionsBuilder().UseSqlServer().Options);
+            using ReleasedDb.SqlServer db =
+                new(new DbContextOptionsBuilder().UseSqlServer().AllowManyProviders().Options);
 
             Assert.False(db.Database.HasPendingModelChanges());
         }

@@ -1,0 +1,23 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.Caching.Memory;
+
+namespace KRaftSharp.Tests.Integration.Databases;
+
+/// <summary>EF Core builds a service provider for each kind of options, and throws when a process has more than twenty.
+/// Our tests together have that many, so the options of each context must allow it.</summary>
+internal static class ManyProviders
+{
+    public static DbContextOptionsBuilder AllowManyProviders(this DbContextOptionsBuilder options) =>
+        options.ConfigureWarnings(warnings => warnings.Ignore(CoreEventId.ManyServiceProvidersCreatedWarning));
+
+    /// <summary>Takes this process past the limit.</summary>
+    public static void Create()
+    {
+        for (int count = 0; count <= 20; count++)
+        {
+            using MemoryCache cache = new(new MemoryCacheOptions());
+            using DbContext db = new(new DbContextOptionsBuilder().AllowManyProviders().UseMemoryCache(cache).Options);
+        }
+    }
+}

@@ -45,8 +45,8 @@ public sealed class ApplyOnCopyTests
         await mirror.HasAsync("old", "orders", 0);
 
         // The first ACL on the cluster ends the access of everyone, so the node needs its own right.
-        ToolRun limited = await RunAsync(
-            here, "apply - --execute --yes", "acls: [{principal: 'User:*', cluster: true, operations: cluster-action}]");
+        const string Acls = "acls: [{principal: 'User:*', cluster: true, operations: cluster-action}]";
+        ToolRun limited = await RunAsync(here, "apply - --execute --yes", Acls);
         Assert.True(limited.Code == 0, limited.Error);
         Assert.Equal(1, (await mirror.RunAsync("status old")).Code);
 

@@ -9,7 +9,7 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-from=fb8e7707 # release 0.6
+from=0115eb00 # release 0.7
 rest=() commit=''
 while [ $# -gt 0 ]; do
   case $1 in

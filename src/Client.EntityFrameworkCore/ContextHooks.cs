@@ -31,7 +31,6 @@ internal sealed class ContextHooks : IDbContextOptionsExtension
         services.AddScoped<IInterceptor, WriteHooks>();
         services.AddScoped<MarkGuard>().AddScoped<IInterceptor>(context => context.GetRequiredService<MarkGuard>());
         Decorate<IInterceptors>(services, (inner, events, context) => new Interceptors(inner, events, context));
-        Decorate<IDbContextLogger>(services, (inner, events, _) => new FailureHooks(inner, events));
         Decorate<ICommandBatchPreparer>(services, (inner, events, _) => new EventsLastPreparer(inner, events));
     }
 

@@ -1,9 +1,11 @@
+using System.Runtime.CompilerServices;
 using KRaftSharp.Protocol.Records;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Adds events to a database context, so that they are sent if and only if its changes commit.</summary>
+/// <summary>Adds events to a database context, so that they are stored together with its changes.</summary>
 /// <remarks>A service that saves an order and then sends its event loses the event if it dies in between. With an
 /// outbox, the event is a row in the order's transaction, and a relay sends it afterwards. The topic and the serdes are
 /// those of <c>AddTopicProducer</c>. If several topics have the same types, inject the outbox with
@@ -15,12 +17,19 @@ public interface IOutbox<TKey, TValue>
     /// <returns>The id that the record carries in its header <c>outbox-id</c>.</returns>
     Guid Add(TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null);
 
-    /// <summary>Like <see cref="Add"/>, for a context from a factory, or for one of several with an outbox.</summary>
+    /// <summary>Adds an event that is tied to an entity. The event is dropped if you detach or reload the entity
+    /// before a save has stored the event, for example after the database has refused the entity.</summary>
+    /// <param name="tiedTo">The result of <c>db.Entry(entity)</c>. The event is added to that context.</param>
+    [OverloadResolutionPriority(-1)] // A literal null still means "no headers".
+    Guid Add(TKey key, TValue value, EntityEntry tiedTo, IReadOnlyList<RecordHeader>? headers = null) =>
+        AddTo(tiedTo.Context, key, value, headers);
+
+    /// <summary>Like <c>Add</c>, for a context from a factory, or for one of several with an outbox.</summary>
     Guid AddTo(DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null);
 
     /// <summary>Takes back an unsaved event of this scope's context, for example that of an order which the database
     /// has refused. After a failed save, the next save stores the events that you leave.</summary>
-    /// <param name="id">The result of <see cref="Add"/>.</param>
+    /// <param name="id">The result of <c>Add</c>.</param>
     /// <returns>False if the context has no such event, or has saved it.</returns>
     bool Remove(Guid id) => throw new NotSupportedException($"{GetType().Name} cannot take back an event");
 

@@ -22,7 +22,18 @@ internal class Outbox<TKey, TValue>(IServiceProvider scope, OutboxRelays relays)
     public Guid Add(TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null) =>
         AddTo(relays.Only.Contexts.ContextOf(scope), key, value, headers);
 
-    public Guid AddTo(DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null)
+    public Guid Add(TKey key, TValue value, EntityEntry tiedTo, IReadOnlyList<RecordHeader>? headers = null) =>
+        AddEvent(tiedTo.Context, key, value, headers, tiedTo.Entity);
+
+    public Guid AddTo(DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null) =>
+        AddEvent(context, key, value, headers, entity: null);
+
+    public bool Remove(Guid id) => RemoveFrom(relays.Only.Contexts.ContextOf(scope), id);
+
+    public bool RemoveFrom(DbContext context, Guid id) => ContextEvents.Of(context).Remove(id);
+
+    private Guid AddEvent(
+        DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers, object? entity)
     {
         ContextOutbox outbox = relays.Of(context);
         RequireFinalKey(context, value);
@@ -30,13 +41,11 @@ internal class Outbox<TKey, TValue>(IServiceProvider scope, OutboxRelays relays)
         OutgoingRecord<TKey, TValue> record = new(key, value) { Headers = OutboxRecords.WithCurrentTrace(headers) };
         KafkaOutboxRow row = new() { EventId = Guid.CreateVersion7(), TimestampMs = outbox.Contexts.NowMs };
         return ContextEvents.Of(context).Add(
-            new(row, value, async () => OutboxRecords.Fill(row, await producer.SerializeAsync(record).NoContext())),
-            outbox);
+            new(row, value?.GetType(), FillAsync) { Entity = entity }, outbox,
+            outbox.Contexts.Tenants?.SourceOf(scope));
+
+        async Task FillAsync() => OutboxRecords.Fill(row, await producer.SerializeAsync(record).NoContext());
     }
-
-    public bool Remove(Guid id) => RemoveFrom(relays.Only.Contexts.ContextOf(scope), id);
-
-    public bool RemoveFrom(DbContext context, Guid id) => ContextEvents.Of(context).Remove(id);
 
     // Refuses an event whose value is an entity that still waits for a generated id. A new order would otherwise be
     // sent with the id 0.

@@ -1,6 +1,8 @@
 using KRaftSharp.Client.Configuration;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -66,9 +68,34 @@ internal sealed class ContextSource(Type type, IServiceProvider provider, string
     /// <summary>Runs a step with a context of its own.</summary>
     public async Task<T> UseAsync<T>(Func<DbContext, Task<T>> step)
     {
-        await using AsyncServiceScope scope = CreateScope();
-        return await step(ContextOf(scope.ServiceProvider));
+        SemaphoreSlim? turn = tenant is null ? null : Tenants!.TurnOf(tenant);
+        await (turn?.WaitAsync() ?? Task.CompletedTask);
+        try
+        {
+            await using AsyncServiceScope scope = CreateScope();
+            return await step(ContextOf(scope.ServiceProvider));
+        }
+        finally
+        {
+            turn?.Release();
+        }
     }
+
+    /// <summary>Like <see cref="UseAsync"/>, for a step that a loop repeats. The loop logs once that the database is
+    /// down or missing, so EF Core is told not to log an error for each attempt to connect.</summary>
+    public Task<T> PollAsync<T>(Func<DbContext, Task<T>> step, CancellationToken cancellation) => UseAsync(async db =>
+    {
+        IRelationalConnection connection = db.GetService<IRelationalConnection>();
+        await connection.OpenAsync(cancellation, errorsExpected: true);
+        try
+        {
+            return await step(db);
+        }
+        finally
+        {
+            await connection.CloseAsync();
+        }
+    });
 
     /// <summary>Checks the registration and the model. It does not connect, so a host starts while its database is
     /// down, or before its migrations have run.</summary>

@@ -27,11 +27,6 @@ internal static partial class DatabaseLogMessages
     public static partial void NeverSaved(ILogger logger, string context, string topic);
 
     [LoggerMessage(
-        907, LogLevel.Warning, "The change tracker of {Context} was cleared or accepted with an unsaved event for "
-        + "topic {Topic}, so that event is not sent. If it belongs to saved changes, call SaveChanges first")]
-    public static partial void Cleared(ILogger logger, string context, string topic);
-
-    [LoggerMessage(
         908, LogLevel.Warning, "A {Context} does not use the options of its registration, or replaces the services "
         + "with which EF Core saves. The outbox cannot save its events at a commit, or write them last. Pass the "
         + "DbContextOptions of AddDbContext to its constructor")]
@@ -42,7 +37,7 @@ internal static partial class DatabaseLogMessages
 
     [LoggerMessage(
         910, LogLevel.Warning, "A {Context} has saved events to a database that no relay of this process reads. "
-        + "That database cannot be reached, so it is unknown whether another process has sent them")]
+        + "Its table KafkaOutboxLease cannot be read, so it is unknown whether another process sends them")]
     public static partial void NotWatched(ILogger logger, string context, Exception error);
 
     [LoggerMessage(
@@ -51,11 +46,18 @@ internal static partial class DatabaseLogMessages
     public static partial void PartitionPaused(ILogger logger, string name, string partition, string cause);
 
     [LoggerMessage(
-        912, LogLevel.Warning, "A {Context} had {Count} unsaved events, the first for topic {Topic}. {Fate}")]
-    public static partial void Settled(ILogger logger, string context, int count, string topic, string fate);
+        912, LogLevel.Warning, "A {Context} has stored an event for topic {Topic}, although a change was undone "
+        + "before that save. If the event must go with its change, tie it to the entity with Add(key, value, tiedTo: "
+        + "db.Entry(entity)), or take it back with IOutbox.Remove")]
+    public static partial void Doubted(ILogger logger, string context, string topic);
 
     [LoggerMessage(
         913, LogLevel.Warning, "A rollback of {Context} has undone the save of an event for topic {Topic} that was "
-        + "added before the transaction or the savepoint, so it is not sent. If it still holds, add it again")]
+        + "added before the execution strategy began, so it is not sent. Add the event inside the strategy")]
     public static partial void Undone(ILogger logger, string context, string topic);
+
+    [LoggerMessage(
+        914, LogLevel.Information, "A {Context} has added {Count} events of a failed save again, the first for topic "
+        + "{Topic}. Only the new ones are sent")]
+    public static partial void Replaced(ILogger logger, string context, int count, string topic);
 }

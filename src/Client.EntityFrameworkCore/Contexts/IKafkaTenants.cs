@@ -1,4 +1,5 @@
 using KRaftSharp.Client.Consumer;
+using Microsoft.EntityFrameworkCore;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
@@ -16,6 +17,10 @@ public interface IKafkaTenants
     void Enter(string tenant);
 
     /// <summary>Returns the tenant in whose database an inbox handles a record. The default is the header
-    /// <c>outbox-tenant</c>, which the relay sets, or the empty name without it.</summary>
+    /// <c>outbox-tenant</c>, which the outbox sets, or the empty name without it.</summary>
     string TenantOf(ConsumerRecord record) => DeadLetterHeaders.Read(record, OutboxRecords.TenantHeader) ?? "";
+
+    /// <summary>Returns the tenant for which a context saves its events, which then name it in that header. The default
+    /// is null, which stands for the listed tenant that alone has the context's connection string.</summary>
+    string? TenantOf(DbContext context) => null;
 }

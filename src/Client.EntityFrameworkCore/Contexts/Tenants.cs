@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Client.Consumer;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -6,11 +7,17 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <summary>Calls the application's <see cref="IKafkaTenants"/> for one type of context.</summary>
 internal sealed class Tenants(Type context, Type source, IServiceProvider provider)
 {
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = [];
     private volatile HashSet<string> _known = [];
 
     public Type Context => context;
 
     public void Enter(IServiceProvider scope, string tenant) => SourceOf(scope).Enter(tenant);
+
+    /// <summary>Returns the lock that lets the background work of a tenant use one connection at a time.</summary>
+    /// <remarks>Each database has its own pool, which keeps each connection that it has once needed. With the lease,
+    /// the rounds and the backlog side by side, 40 tenants would exceed PostgreSQL's 100 connections.</remarks>
+    public SemaphoreSlim TurnOf(string tenant) => _turns.GetOrAdd(tenant, _ => new(1));
 
     public async Task<IReadOnlySet<string>> ListAsync(CancellationToken cancellation)
     {
@@ -35,5 +42,5 @@ internal sealed class Tenants(Type context, Type source, IServiceProvider provid
                 ? $"The record has no header '{OutboxRecords.TenantHeader}'. Implement {source.Name}.TenantOf"
                 : $"The record is for the tenant '{tenant}', which {source.Name} does not list");
 
-    private IKafkaTenants SourceOf(IServiceProvider scope) => (IKafkaTenants)scope.GetRequiredService(source);
+    public IKafkaTenants SourceOf(IServiceProvider scope) => (IKafkaTenants)scope.GetRequiredService(source);
 }

@@ -1,391 +1,174 @@
 using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Follows the outbox events of one <c>DbContext</c> through its saves and transactions, so that an event is
-/// stored together with the changes that it describes (announces). Each failure ends an <see cref="Attempt"/>, which
-/// holds the rule for the events that the failure leaves behind.</summary>
+/// <summary>Follows the saves and the transactions of one <c>DbContext</c>. It prepares the context's
+/// <see cref="TrackedEvents"/> for each save, saves those that a commit would leave behind, and wakes the relay.
+/// </summary>
 /// <param name="hasHooks">False for a context that did not get the outbox's extension of its options. Such a context
-/// reports its saves through its .NET events, and does not report its transactions.</param>
+/// reports its saves through its .NET events, and does not report its commits.</param>
 internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableService, IDisposable
 {
     private static readonly ConditionalWeakTable<DbContext, ContextEvents> WithoutHooks = [];
 
-    private readonly EventList _events = new(db, hasHooks);
-    private readonly Attempts _attempts = new();
-    private readonly HashSet<object> _trackedAfterRollback = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<object> _trackedByInterceptors = new(ReferenceEqualityComparer.Instance);
-    private (UnsavedEvent Event, string Type)? _detachedAfter;
+    private readonly TrackedEvents _events = new(db);
     private List<UnsavedEvent> _writing = [];
-    private HashSet<IEntityType> _savingTypes = [];
-    private HashSet<IEntityType> _announcedTypes = [];
-    private Work? _saving;
-    private TransactionPart? _part;
     private ContextOutbox? _outbox;
-    private Action? _announce;
-    private EarlierWrites _lastWrite;
-    private EarlierWrites _lastCommitted;
-    private EarlierWrites _nextFollows;
-    private int _statements;
+    private IKafkaTenants? _tenants;
+    private AppTransaction? _transaction;
+    private Guid? _foreignId;
+    private UnsavedEvent? _doubted;
+    private (UnsavedEvent Event, StrategyAttempt SavedBy)? _fromBeforeStrategy;
     private bool _isSavingAlone;
 
     public bool HasHooks => hasHooks;
 
     /// <summary>True while EF Core runs the statements of a save, with a transaction or a savepoint of its own.
     /// </summary>
-    public bool IsWriting { get; private set; }
+    public bool IsWriting { get; set; }
 
-    public bool HasUnsaved => !_events.IsCleared && _events.All.Exists(one => !one.IsWritten);
-
-    private ContextListener Listener => field ??= new(db, this);
+    public bool HasUnsaved => _events.Remaining().Any();
 
     private ILogger Logger => _outbox!.Contexts.Logger;
-
-    private static InvalidOperationException UnsavedAtCommit => new("The transaction would commit without an event "
-        + "that was added to the outbox and never saved. Call SaveChanges before the commit");
 
     public static ContextEvents Of(DbContext db) => db.GetInfrastructure().GetService<ContextEvents>()
         ?? WithoutHooks.GetValue(db, static context => new(context, hasHooks: false));
 
+    /// <param name="tenants">The application's service in the scope of the caller, or null.</param>
     /// <returns>The id of the event.</returns>
-    public Guid Add(UnsavedEvent added, ContextOutbox outbox)
+    public Guid Add(UnsavedEvent added, ContextOutbox outbox, IKafkaTenants? tenants)
     {
-        added.Part = Observe();
-
-        // The serializer is awaited here in two cases. Without hooks, the save cannot wait for it. And while an
-        // execution strategy repeats its code, the bytes are needed now, to recognize an event that is added again.
-        List<Attempt> repeated = _attempts.Failed.FindAll(attempt => attempt.IsRunAgain);
-        if (added.Serializing.IsCompleted || !hasHooks || repeated is [_, ..])
+        // Without hooks, an interceptor can add the event after the last moment at which the save could wait for it.
+        if (added.Serializing.IsCompleted || !hasHooks)
         {
             added.Serializing.GetAwaiter().GetResult();
         }
 
-        if (repeated.Select(attempt => attempt.TakeRepeated(added)).FirstOrDefault(one => one is not null) is { } old)
-        {
-            old.Part = added.Part;
-            return old.Row.EventId;
-        }
-
+        (_outbox, _tenants, added.Transaction) = (outbox, tenants, CurrentTransaction());
         if (_events.All is [])
         {
-            _outbox = outbox;
-            Listener.Listen();
-            Listener.ListenToTracker();
-            (hasHooks ? null : outbox)?.WarnOfMissingHooks();
-            _nextFollows = Work.HasDetectedChanges(db) ? EarlierWrites.None : added.Part?.Writes ?? _lastWrite;
-            if (_nextFollows == EarlierWrites.Announced)
-            {
-                added.Part?.Writes = EarlierWrites.PerhapsAnnounced;
-            }
+            Listen();
         }
 
-        added.Follows = _nextFollows;
-        _events.Add(added);
-        return added.Row.EventId;
+        return _events.Add(added);
     }
 
-    public bool Remove(Guid id)
-    {
-        Observe();
-        List<UnsavedEvent> others = _events.All.FindAll(one => one.Row.EventId != id || one.IsWritten);
-        bool isFound = others.Count < _events.All.Count;
-        _events.Replace(others);
-        _attempts.All.ToList().ForEach(attempt => attempt.TakeBack(id));
-        _detachedAfter = null;
-        return isFound;
-    }
+    public bool Remove(Guid id) => _events.Remove(id);
+
+    public void OnSaveStarting() => _events.OnSaveStarting();
 
     /// <summary>Chooses the events of a save. It runs after the application's interceptors, which can add some.
     /// </summary>
     public async Task OnSavingAsync(CancellationToken cancellation)
     {
-        TransactionPart? part = Observe();
-        try
+        _writing = [];
+        _events.Refresh();
+        foreach (UnsavedEvent one in _events.All)
         {
-            await _events.SerializeAsync(cancellation).NoContext();
-        }
-        catch
-        {
-            OnSaveFailed();
-            throw;
+            await one.SerializeAsync().WaitAsync(cancellation).NoContext();
         }
 
-        bool needsWork = _attempts.All.Any() || (part is not null && _events.All is [_, ..]);
-        _saving = needsWork ? new(db, part, _statements, _trackedByInterceptors.Contains) : null;
-        if (_saving is not null)
+        if (_events.ReplaceRepeated() is [var first, ..] replaced)
         {
-            List<UnsavedEvent> events = [.. _events.All];
-            var notices = _attempts.Settle(events, _saving).ToLookup(one => one.Notice, one => one.Event);
-            _events.Replace(events);
-            notices.ToList().ForEach(same => Log(same.Key, [.. same]));
+            DatabaseLogMessages.Replaced(Logger, db.GetType().Name, replaced.Count, first.Row.Topic);
         }
-
-        _savingTypes = [];
-        if (_events.All is [_, ..])
-        {
-            _savingTypes = _saving is null ? Work.ChangedTypesOf(db) : [.. _saving.Changes.Select(it => it.Type)];
-        }
-
-        CheckDetached(part);
     }
 
-    /// <summary>Returns the inserts that a save must write beside those of the change tracker.</summary>
-    public IEnumerable<IUpdateEntry> OnWriting()
+    /// <summary>Completes the rows just before EF Core reads them.</summary>
+    public void OnWriting()
     {
-        // A handler of the change tracker's events can have added an event since OnSavingAsync.
-        _events.SerializeAsync(CancellationToken.None).GetAwaiter().GetResult();
-        (_writing, IsWriting) = ([.. _events.All], true);
-        Listener.Listen();
-        return _events.CreateInserts();
-    }
-
-    /// <param name="count">The number of rows that the save has written.</param>
-    public void OnSaved(int count)
-    {
-        (List<UnsavedEvent> written, Work? work) = (_writing, _saving);
-        (_writing, _saving, IsWriting) = ([], null, false);
-        _trackedByInterceptors.Clear();
-        TransactionPart? part = JoinTransaction();
-        if (count > 0)
-        {
-            // If all events of this save describe the previous save, the changes of this one still count as having no
-            // event.
-            OnWritten(part, count == written.Count || written.Exists(one => one.Follows != EarlierWrites.Unannounced));
-        }
-
-        if (written is [])
+        _writing = [.. _events.All];
+        if (_writing is [])
         {
             return;
         }
 
-        _announcedTypes = _savingTypes;
-        written.ForEach(one => one.IsWritten = true);
-        if (!_events.IsUnsaved(written[0].Row))
+        string? tenant = _outbox!.TenantOf(db, _tenants);
+        foreach (UnsavedEvent one in _writing)
         {
-            _events.Replace(_events.All.FindAll(one => !one.IsWritten));
+            // A handler of the change tracker's events can have added an event since OnSavingAsync.
+            one.SerializeAsync().GetAwaiter().GetResult();
+            OutboxRecords.NameTenant(one.Row, tenant);
         }
 
-        Action announce = _outbox!.AnnouncementOf(db);
-        if (part is null)
-        {
-            _attempts.Past.Clear();
-        }
-        else if (work is not null)
-        {
-            _attempts.Remember(new(written, [], work, isSave: true));
-        }
-
-        // The relay is woken when the events are committed. A transaction from UseTransaction can be committed by its
-        // owner without EF Core reporting it, so in that case the relay is woken now as well.
-        _announce = part is { Ambient: null } ? announce : null;
-        part?.Ambient?.Committed = announce;
-        (part is null or { IsForeign: true } ? announce : null)?.Invoke();
+        CurrentTransaction();
+        _doubted = _writing.Find(
+            one => one.Transaction is { IsRolledBack: true, HasWritten: true } || _events.IsInDoubt(one));
     }
 
-    public void OnSavedWithoutHooks(int count, bool isAccepted)
+    public void OnSaveFailed() => _events.OnSaveFailed();
+
+    /// <param name="count">The number of rows that the save has written.</param>
+    public async Task OnSavedAsync(int count, bool isAsync, CancellationToken cancellation)
     {
-        _writing = _events.All.FindAll(one => !isAccepted || !_events.IsUnsaved(one.Row));
-        OnSaved(count);
-    }
-
-    /// <summary>Saves events whose changes are saved already, such as those that an interceptor adds after a save.
-    /// Returns false if that save would also write changes that the application has not asked to save.</summary>
-    public async Task<bool> TrySaveAloneAsync(bool isAsync, CancellationToken cancellation)
-    {
-        if (_events.All is [] || _isSavingAlone || _events.All.Exists(one => one.IsWritten) || Work.HasChanges(db))
+        AppTransaction? transaction = CurrentTransaction();
+        transaction?.HasWritten |= count > 0;
+        if (_writing is not [var first, ..])
         {
-            return false;
+            return;
         }
 
-        _isSavingAlone = true;
-        try
+        _writing.ForEach(one => (one.IsStored, one.Failure) = (true, null));
+        _writing = [];
+        _events.Refresh();
+        if (_doubted is not null)
         {
-            _ = isAsync ? await db.SaveChangesAsync(cancellation).NoContext() : db.SaveChanges();
-            return _events.All is [];
+            DatabaseLogMessages.Doubted(Logger, db.GetType().Name, _doubted.Row.Topic);
         }
-        finally
+
+        if (transaction is not null && first.Attempt.Strategy is null && !_events.All.Contains(first))
         {
-            _isSavingAlone = false;
+            _fromBeforeStrategy = (first, StrategyAttempt.Current);
         }
+
+        // The relay is woken when the events are committed. If EF Core may not see that commit, it is woken now too.
+        Action announce = await _outbox!.AnnouncementOfAsync(db, isAsync, cancellation).NoContext();
+        transaction?.Announce = announce;
+        (transaction is null or { IsForeign: true } ? announce : null)?.Invoke();
     }
+
+    /// <summary>Saves the events that the application's interceptors have added after a save.</summary>
+    public Task SaveLateEventsAsync(bool isAsync, CancellationToken cancellation) =>
+        SaveAloneAsync(_ => true, isAsync, cancellation);
 
     /// <summary>Notes a write without a save, such as that of <c>ExecuteUpdate</c>.</summary>
-    public void OnStatement()
-    {
-        OnWritten(Observe(), hasEvents: false);
-        _statements++;
-    }
+    public void OnStatement() => CurrentTransaction()?.HasWritten = true;
 
-    public void ForgetWrites()
-    {
-        _part?.ForgetWrites();
-        _lastWrite = EarlierWrites.None;
-    }
+    public void OnUsing(Guid transactionId) => _foreignId = transactionId;
 
-    public void OnSaveFailed()
-    {
-        (_writing, _saving, IsWriting) = ([], null, false);
-        EndAttempt(Observe(), _ => true, isSave: true);
-    }
-
-    public void OnQueryFailed() => EndAttempt(Observe(), one => !one.IsWritten, isSave: false);
-
-    public void OnStrategyRetrying()
-    {
-        EndAttempt(Observe(), one => one.Strategy is not null, isSave: false);
-        _attempts.All.ToList().ForEach(attempt => attempt.OnRetrying());
-    }
-
-    public void OnTracked(EntityEntry entry)
-    {
-        if (entry is { State: EntityState.Added, Entity: not KafkaOutboxRow })
-        {
-            _nextFollows = EarlierWrites.None;
-        }
-
-        // The rollback of a TransactionScope is noticed only at the next use of the outbox. By then a catch block may
-        // have added an entity, such as a row in an error log, and that is no part of the failed work.
-        if (_part is { IsUndone: true })
-        {
-            _trackedAfterRollback.Add(entry.Entity);
-        }
-    }
-
-    /// <summary>Notes an entity that the application's interceptor adds to each save, such as an audit row, so that it
-    /// does not count as work of the application.</summary>
-    /// <remarks>An entity with a relationship may be one that the application has put into a navigation, and that
-    /// EF Core finds only when the interceptor looks for changes.</remarks>
-    public void OnTrackedByInterceptor(object? sender, EntityTrackedEventArgs tracked)
-    {
-        if (tracked.Entry is { State: EntityState.Added, Metadata: var type }
-            && !type.GetForeignKeys().Concat(type.GetReferencingForeignKeys()).Any())
-        {
-            _trackedByInterceptors.Add(tracked.Entry.Entity);
-        }
-    }
-
-    public void OnReloaded(object entity) => _attempts.Failed.ForEach(attempt => attempt.OnReloaded(entity));
-
-    public void OnInsertDetached(EntityEntry entry)
-    {
-        if (_events.All is [var first, var second, ..] && hasHooks && entry.Entity == first.Row
-            && _attempts.Failed is [])
-        {
-            DatabaseLogMessages.Cleared(Logger, db.GetType().Name, second.Row.Topic);
-        }
-        else if (_events.All is [.., var last] && entry.Entity is not KafkaOutboxRow && !IsIgnored(entry.Entity)
-            && _attempts.Failed.TrueForAll(attempt => attempt.Precedes(last)))
-        {
-            _detachedAfter = (last, entry.Metadata.DisplayName());
-        }
-    }
-
-    public void OnBegun(Guid transactionId, bool isForeign)
-    {
-        Observe();
-        _part = new(transactionId, isForeign);
-    }
-
-    public void OnDisposed(Guid transactionId)
-    {
-        if (_part?.Id == transactionId)
-        {
-            OnRolledBack(isWhole: true);
-        }
-    }
-
-    /// <summary>Saves the events that were added in the transaction, or fails.</summary>
-    /// <remarks>An event that was added before the transaction waits for the next save. The transaction may have
-    /// another purpose, such as drawing a number for the order that the event describes.</remarks>
-    public async Task OnCommittingAsync(bool isAsync, CancellationToken cancellation)
-    {
-        Observe();
-        if (_events.All.Exists(IsDueAtCommit) && !await TrySaveAloneAsync(isAsync, cancellation).NoContext()
-            && HasEventThatCannotWait(IsDueAtCommit))
-        {
-            throw UnsavedAtCommit;
-        }
-
-        foreach (UnsavedEvent missed in _attempts.Past.Select(attempt => attempt.CheckCommit()).OfType<UnsavedEvent>())
-        {
-            DatabaseLogMessages.Undone(Logger, db.GetType().Name, missed.Row.Topic);
-        }
-    }
+    /// <summary>Before a commit or a savepoint, saves the events that describe the transaction's writes.</summary>
+    /// <remarks>An event from before the transaction waits for the next save, because the transaction may only draw a
+    /// number for its order. A transaction without writes may be that of a handler which has given up.</remarks>
+    public Task SaveDueEventsAsync(bool isAsync, CancellationToken cancellation) =>
+        CurrentTransaction() is { HasWritten: true } transaction
+            ? SaveAloneAsync(one => one.Transaction == transaction, isAsync, cancellation)
+            : Task.CompletedTask;
 
     public void OnCommitted()
     {
-        _part?.End(TransactionStatus.Committed, isWhole: true);
-        Action? announce = _announce;
-        (_part, _announce, _lastCommitted) = (null, null, _lastWrite);
-        _attempts.Past.Clear();
-        announce?.Invoke();
-    }
-
-    /// <summary>Before a savepoint, saves the events that describe earlier writes of the transaction, so that a
-    /// rollback to the savepoint keeps them together with those writes.</summary>
-    public async Task OnCreatingSavepointAsync(bool isAsync, CancellationToken cancellation)
-    {
-        if (Observe() is { MayLackAnEvent: true } && _events.All.Exists(IsDueAtCommit))
-        {
-            await TrySaveAloneAsync(isAsync, cancellation).NoContext();
-        }
-
-        _part = _part?.Next();
-    }
-
-    /// <param name="isWhole">False for a rollback to a savepoint.</param>
-    public void OnRolledBack(bool isWhole)
-    {
-        if (_part is not { } part)
-        {
-            return;
-        }
-
-        ForgetCleared();
-        part.End(TransactionStatus.Aborted, isWhole);
-        _part = isWhole ? null : part.Previous?.Next();
-        _announce = isWhole ? null : _announce;
-        _lastWrite = _part is { Writes: not EarlierWrites.None } ? _part.Writes : _lastCommitted;
-        EndAttempt(part, one => one.IsUndone || one.IsWritten, isSave: false);
-        _trackedAfterRollback.Clear();
-
-        // An event that was added before the transaction stays in the context. If no unsaved change is left, it may
-        // describe a write that was just undone, so the log warns of it.
-        if (isWhole && part.HasLostWrites && Unbound().ToList() is [_, ..] earlier && !Work.HasChanges(db))
-        {
-            Log(EventNotice.Kept, earlier);
-        }
+        _fromBeforeStrategy = null;
+        _transaction?.End(TransactionStatus.Committed);
     }
 
     /// <summary>Runs when the context is disposed, or returns to its pool.</summary>
     public void ResetState()
     {
-        // Only events that no failure has left behind get a warning. The application knows of a failure, but may not
-        // know that it has added an event after its last save.
-        UnsavedEvent? lost = Unbound().LastOrDefault(one => one is { IsWritten: false, IsUndone: false });
-        lost = lost is null || _events.WasCleared ? null : lost;
-        if (lost is not null)
+        // The application knows of a failed save or a rollback, but may not know that it has added an event after its
+        // last save, or that it has committed without one.
+        _transaction?.Leave();
+        if (_events.Remaining().FirstOrDefault(one => one.Transaction is { IsCommitted: true, HasWritten: true }
+            || (!one.IsTried && one.Transaction is not { IsRolledBack: true })) is { } lost)
         {
             DatabaseLogMessages.NeverSaved(Logger, db.GetType().Name, lost.Row.Topic);
         }
 
-        _part?.Ambient?.Objection = () => lost?.Part?.Ambient is null ? null : UnsavedAtCommit;
-        (_part, _announce, _detachedAfter, _saving, _writing, IsWriting) = (null, null, null, null, [], false);
-        _lastWrite = _lastCommitted = EarlierWrites.None;
         _events.Forget();
-        _attempts.Failed.Clear();
-        _attempts.Past.Clear();
-        _trackedByInterceptors.Clear();
-        _trackedAfterRollback.Clear();
+        (_writing, _tenants, _transaction, _doubted, _fromBeforeStrategy) = ([], null, null, null, null);
     }
 
     public Task ResetStateAsync(CancellationToken cancellationToken = default)
@@ -396,114 +179,80 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
 
     public void Dispose() => ResetState();
 
-    private static bool IsDueAtCommit(UnsavedEvent one) => one is { IsWritten: false, Part.IsOpen: true };
-
-    private void OnWritten(TransactionPart? part, bool hasEvents)
+    /// <summary>Saves the events if all are due, no save has tried them, and the save would write nothing else.
+    /// </summary>
+    private async Task SaveAloneAsync(Predicate<UnsavedEvent> isDue, bool isAsync, CancellationToken cancellation)
     {
-        _lastWrite = hasEvents ? EarlierWrites.Announced : EarlierWrites.Unannounced;
-        _lastCommitted = part is null ? _lastWrite : _lastCommitted;
-        part?.OnWritten(_lastWrite);
-    }
-
-    private bool IsIgnored(object entity) =>
-        _trackedByInterceptors.Contains(entity) || _trackedAfterRollback.Contains(entity);
-
-    private bool HasEventThatCannotWait(Func<UnsavedEvent, bool> isDue) => _events.All
-        .Except(_attempts.Failed.Where(attempt => attempt.CanWait).SelectMany(attempt => attempt.Events)).Any(isDue);
-
-    private IEnumerable<UnsavedEvent> Unbound() =>
-        _events.All.Except(_attempts.Failed.SelectMany(attempt => attempt.Events));
-
-    private void EndAttempt(TransactionPart? part, Func<UnsavedEvent, bool> isAffected, bool isSave)
-    {
-        if (Unbound().Where(isAffected).ToList() is [_, ..] events)
-        {
-            events.ForEach(one => one.IsWritten = false);
-
-            // When an execution strategy reports a retry, ExecutionStrategy.Current no longer names it. The last event
-            // has remembered it.
-            Work work = new(db, part, _statements, IsIgnored)
-            {
-                Strategy = ExecutionStrategy.Current ?? events[^1].Strategy,
-                LastWrite = _lastWrite,
-                AnnouncedTypes = _announcedTypes,
-            };
-            _attempts.Failed.Add(new(events, _events.All, work, isSave));
-        }
-    }
-
-    /// <summary>Handles an insert that the application has detached after adding an event, without a failure, and
-    /// without taking the event back. The insert may be the order that the event describes, or only one line of it. So
-    /// the save fails if nothing else is left that the event could describe, and otherwise it warns.</summary>
-    private void CheckDetached(TransactionPart? part)
-    {
-        if (_detachedAfter is var (last, type) && _events.All.Contains(last))
-        {
-            if (_events.All[^1] == last && part is not { MayLackAnEvent: true } && !Work.HasChanges(db))
-            {
-                throw new InvalidOperationException($"The {type} that was added with an event for '{last.Row.Topic}' "
-                    + $"is detached, but the event would be sent. {Attempt.Remedy}");
-            }
-
-            Log(EventNotice.Kept, [last]);
-        }
-
-        _detachedAfter = null;
-    }
-
-    private void Log(EventNotice notice, List<UnsavedEvent> events) =>
-        DatabaseLogMessages.Settled(Logger, db.GetType().Name, events.Count, events[0].Row.Topic, notice.Text);
-
-    /// <summary>Catches up with what EF Core does not report: a cleared change tracker, and the end of a
-    /// <c>TransactionScope</c> or of a transaction from <c>UseTransaction</c>. Returns the part of a transaction in
-    /// which the context works now, or null.</summary>
-    private TransactionPart? Observe()
-    {
-        ForgetCleared();
-        switch (_part?.StatusIn(db))
-        {
-            case TransactionStatus.Aborted:
-                OnRolledBack(isWhole: true);
-                break;
-            case TransactionStatus.Committed or TransactionStatus.InDoubt:
-                OnCommitted();
-                break;
-        }
-
-        return JoinTransaction();
-    }
-
-    private TransactionPart? JoinTransaction()
-    {
-        Transaction? current = db.Database.CurrentTransaction is null
-            ? db.Database.GetEnlistedTransaction() ?? Transaction.Current
-            : null;
-        if (current is not null && _part?.Ambient?.Is(current) != true)
-        {
-            AmbientTransaction ambient = new(current);
-            ambient.Objection = () =>
-                HasEventThatCannotWait(one => !one.IsWritten && one.Part?.Ambient == ambient) && !_events.IsCleared
-                    ? UnsavedAtCommit
-                    : null;
-            _part = new(id: null, ambient: ambient);
-        }
-
-        return _part is { Ambient: not null } && current is null ? null : _part;
-    }
-
-    private void ForgetCleared()
-    {
-        if (IsWriting || !_events.IsCleared)
+        _events.Refresh();
+        if (_events.All is [] || _isSavingAlone || !_events.All.TrueForAll(one => !one.IsTried && isDue(one))
+            || _events.Changes().Any())
         {
             return;
         }
 
-        if (_events.IsBypassed || (_part is { MayLackAnEvent: true } && _events.All.Exists(IsDueAtCommit)))
+        _isSavingAlone = true;
+        try
         {
-            DatabaseLogMessages.Cleared(Logger, db.GetType().Name, _events.All[^1].Row.Topic);
+            _ = isAsync ? await db.SaveChangesAsync(cancellation).NoContext() : db.SaveChanges();
+        }
+        finally
+        {
+            _isSavingAlone = false;
+        }
+    }
+
+    /// <summary>Returns the transaction in which the context works now, and leaves the previous one.</summary>
+    private AppTransaction? CurrentTransaction()
+    {
+        object? identity = db.Database.CurrentTransaction?.TransactionId
+            ?? (object?)(db.Database.GetEnlistedTransaction() ?? Transaction.Current);
+        if (_transaction?.Is(identity) == true)
+        {
+            return _transaction;
         }
 
-        _events.Forget();
-        _attempts.OnCleared();
+        // A strategy repeats only the code inside it, and EF Core regards the row as saved. Saving the event again
+        // could send it without its order, which EF Core also regards as saved.
+        _transaction?.Leave();
+        if (_fromBeforeStrategy is var (lost, attempt) && _transaction is { IsRolledBack: true }
+            && StrategyAttempt.Current.Repeats(attempt))
+        {
+            DatabaseLogMessages.Undone(Logger, db.GetType().Name, lost.Row.Topic);
+        }
+
+        _fromBeforeStrategy = null;
+        return _transaction =
+            identity is null ? null : new(identity) { IsForeign = !hasHooks || identity.Equals(_foreignId) };
+    }
+
+    // EF Core reports a concurrency conflict only through this event. A pool removes the handlers of a context, so each
+    // use of the context must subscribe again.
+    private void Listen()
+    {
+        db.SaveChangesFailed -= OnSaveFailed;
+        db.SaveChangesFailed += OnSaveFailed;
+        if (!hasHooks)
+        {
+            _outbox!.WarnOfMissingHooks();
+            db.SavingChanges -= OnSavingWithoutHooks;
+            db.SavingChanges += OnSavingWithoutHooks;
+            db.SavedChanges -= OnSavedWithoutHooks;
+            db.SavedChanges += OnSavedWithoutHooks;
+        }
+    }
+
+    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs failed) => OnSaveFailed();
+
+    private void OnSavingWithoutHooks(object? sender, SavingChangesEventArgs saving)
+    {
+        OnSaveStarting();
+        OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
+        OnWriting();
+    }
+
+    private void OnSavedWithoutHooks(object? sender, SavedChangesEventArgs saved)
+    {
+        _writing = _events.All.FindAll(one => !saved.AcceptAllChangesOnSuccess || !_events.IsUnsaved(one.Row));
+        OnSavedAsync(saved.EntitiesSavedCount, isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
     }
 }

@@ -1,21 +1,44 @@
+using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.EntityFrameworkCore.Update;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Adds the events of a context to a save, as its last statements.</summary>
+/// <summary>Makes the events of a context the last statements of a save.</summary>
 /// <remarks>EF Core sorts statements by the name of their table. If two requests set the price of one product, each
 /// event would get its number before its update waits for the product's lock. The last event could then have another
 /// price than the database. An event that is inserted after the update follows the order of that lock.</remarks>
 internal sealed class EventsLastPreparer(ICommandBatchPreparer inner, ContextEvents events) : ICommandBatchPreparer
 {
+    // EF Core begins its own transaction after the first batch, and disposes the enumerator after the commit.
     public IEnumerable<ModificationCommandBatch> BatchCommands(
         IList<IUpdateEntry> entries, IUpdateAdapter updateAdapter)
     {
-        List<IUpdateEntry> rows = [.. entries.Where(IsEvent), .. events.OnWriting()];
-        return rows is []
-            ? inner.BatchCommands(entries, updateAdapter)
-            : InTurn([.. entries.Where(entry => !IsEvent(entry))], rows, updateAdapter);
+        events.OnWriting();
+        events.IsWriting = true;
+        try
+        {
+            List<IList<IUpdateEntry>> parts = PartsOf(entries);
+            foreach (IList<IUpdateEntry> part in parts)
+            {
+                int known = part.Count;
+                foreach (ModificationCommandBatch batch in inner.BatchCommands(part, updateAdapter))
+                {
+                    // EF Core appends the entries that share a row with a changed one, such as its owned values. They
+                    // stay modified after the save unless they are in the list of the save too.
+                    for (; part != entries && known < part.Count; known++)
+                    {
+                        entries.Add(part[known]);
+                    }
+
+                    yield return part == parts[^1] ? batch : new FollowedBatch(batch);
+                }
+            }
+        }
+        finally
+        {
+            events.IsWriting = false;
+        }
     }
 
     public IEnumerable<ModificationCommandBatch> CreateCommandBatches(
@@ -29,18 +52,23 @@ internal sealed class EventsLastPreparer(ICommandBatchPreparer inner, ContextEve
 
     private static bool IsEvent(IUpdateEntry entry) => entry.EntityType.ClrType == typeof(KafkaOutboxRow);
 
-    private IEnumerable<ModificationCommandBatch> InTurn(
-        List<IUpdateEntry> changes, List<IUpdateEntry> rows, IUpdateAdapter updateAdapter)
+    private static List<IList<IUpdateEntry>> PartsOf(IList<IUpdateEntry> entries)
     {
-        foreach (ModificationCommandBatch batch in inner.BatchCommands(changes, updateAdapter))
+        if (entries.Where(IsEvent).ToList() is not [var first, ..] rows)
         {
-            yield return new FollowedBatch(batch);
+            return [entries];
         }
 
-        foreach (ModificationCommandBatch batch in inner.BatchCommands(rows, updateAdapter))
+        List<IUpdateEntry> changes = [.. entries.Where(entry => !IsEvent(entry))];
+        if (SqlTable.DialectOf(first.Context) != SqlDialect.Other)
         {
-            yield return batch;
+            return [changes, rows];
         }
+
+        // SQL Server's provider would insert the rows with one MERGE, which promises no order of their new ids. So each
+        // gets a statement of its own. Their temporary ids grow in the order in which they were added.
+        IProperty id = first.EntityType.GetProperty(nameof(KafkaOutboxRow.Id));
+        return [changes, .. rows.OrderBy(row => row.GetCurrentValue<long>(id)).Chunk(1)];
     }
 
     /// <summary>Tells EF Core that more statements follow this batch. If the application's changes are a single

@@ -13,10 +13,12 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
 
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
-        eventData.Context!.ChangeTracker.Tracked += events.OnTrackedByInterceptor;
+        events.OnSaveStarting();
         try
         {
             result = _inner.SavingChanges(eventData, result);
+            events.OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
+            return result;
         }
         catch
         {
@@ -24,51 +26,39 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
             events.OnSaveFailed();
             throw;
         }
-        finally
-        {
-            eventData.Context.ChangeTracker.Tracked -= events.OnTrackedByInterceptor;
-        }
-
-        events.OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
-        return result;
     }
 
     public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken)
     {
-        eventData.Context!.ChangeTracker.Tracked += events.OnTrackedByInterceptor;
+        events.OnSaveStarting();
         try
         {
             result = await _inner.SavingChangesAsync(eventData, result, cancellationToken).NoContext();
+            await events.OnSavingAsync(cancellationToken).NoContext();
+            return result;
         }
         catch
         {
             events.OnSaveFailed();
             throw;
         }
-        finally
-        {
-            eventData.Context.ChangeTracker.Tracked -= events.OnTrackedByInterceptor;
-        }
-
-        await events.OnSavingAsync(cancellationToken).NoContext();
-        return result;
     }
 
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
-        events.OnSaved(result);
+        events.OnSavedAsync(result, isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
         result = _inner.SavedChanges(eventData, result);
-        events.TrySaveAloneAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
+        events.SaveLateEventsAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
         return result;
     }
 
     public async ValueTask<int> SavedChangesAsync(
         SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken)
     {
-        events.OnSaved(result);
+        await events.OnSavedAsync(result, isAsync: true, cancellationToken).NoContext();
         result = await _inner.SavedChangesAsync(eventData, result, cancellationToken).NoContext();
-        await events.TrySaveAloneAsync(isAsync: true, cancellationToken).NoContext();
+        await events.SaveLateEventsAsync(isAsync: true, cancellationToken).NoContext();
         return result;
     }
 
@@ -97,7 +87,7 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
     }
 
     // A concurrency conflict is not reported as a failure here, because the application's interceptor can suppress it.
-    // If the conflict does fail the save, ContextListener reports it from the event SaveChangesFailed.
+    // If the conflict does fail the save, ContextEvents hears of it through the event SaveChangesFailed.
     public InterceptionResult ThrowingConcurrencyException(
         ConcurrencyExceptionEventData eventData, InterceptionResult result) =>
         _inner.ThrowingConcurrencyException(eventData, result);

@@ -3,28 +3,13 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Reports the application's transactions and savepoints to the <see cref="ContextEvents"/> of their context.
+/// <summary>Reports the application's commits and savepoints to the <see cref="ContextEvents"/> of their context.
 /// </summary>
 internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInterceptor
 {
-    // Null during a save. The transaction or the savepoint that EF Core creates for a single save is part of that save,
-    // and is not reported as one of the application's.
-    private ContextEvents? Listener => events is { HasHooks: true, IsWriting: false } ? events : null;
-
-    public DbTransaction TransactionStarted(
-        DbConnection connection, TransactionEndEventData eventData, DbTransaction result)
-    {
-        Listener?.OnBegun(eventData.TransactionId, isForeign: false);
-        return result;
-    }
-
-    public ValueTask<DbTransaction> TransactionStartedAsync(
-        DbConnection connection, TransactionEndEventData eventData, DbTransaction result,
-        CancellationToken cancellationToken) => new(TransactionStarted(connection, eventData, result));
-
     public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
-        Listener?.OnBegun(eventData.TransactionId, isForeign: true);
+        events.OnUsing(eventData.TransactionId);
         return result;
     }
 
@@ -33,22 +18,26 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
         CancellationToken cancellationToken) => new(TransactionUsed(connection, eventData, result));
 
     public InterceptionResult TransactionCommitting(
-        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
-    {
-        Listener?.OnCommittingAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
-        return result;
-    }
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
+        SaveAsync(result, isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
 
-    public async ValueTask<InterceptionResult> TransactionCommittingAsync(
+    public ValueTask<InterceptionResult> TransactionCommittingAsync(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
-        CancellationToken cancellationToken)
-    {
-        await (Listener?.OnCommittingAsync(isAsync: true, cancellationToken) ?? Task.CompletedTask).NoContext();
-        return result;
-    }
+        CancellationToken cancellationToken) => new(SaveAsync(result, isAsync: true, cancellationToken));
+
+    // Otherwise a later save would store the event after the savepoint, and a rollback to the savepoint would undo the
+    // event, but keep the write that it describes.
+    public InterceptionResult CreatingSavepoint(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
+        TransactionCommitting(transaction, eventData, result);
+
+    public ValueTask<InterceptionResult> CreatingSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
+        CancellationToken cancellationToken) =>
+        TransactionCommittingAsync(transaction, eventData, result, cancellationToken);
 
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
-        Listener?.OnCommitted();
+        (events.IsWriting ? null : events)?.OnCommitted();
 
     public Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken)
@@ -57,38 +46,11 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
         return Task.CompletedTask;
     }
 
-    public void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData) =>
-        Listener?.OnRolledBack(isWhole: true);
-
-    public Task TransactionRolledBackAsync(
-        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken)
+    // The transaction or the savepoint that EF Core creates for a single save is part of that save.
+    private async Task<InterceptionResult> SaveAsync(
+        InterceptionResult result, bool isAsync, CancellationToken cancellation)
     {
-        TransactionRolledBack(transaction, eventData);
-        return Task.CompletedTask;
-    }
-
-    public InterceptionResult CreatingSavepoint(
-        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
-    {
-        Listener?.OnCreatingSavepointAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
+        await (events.IsWriting ? Task.CompletedTask : events.SaveDueEventsAsync(isAsync, cancellation)).NoContext();
         return result;
-    }
-
-    public async ValueTask<InterceptionResult> CreatingSavepointAsync(
-        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
-        CancellationToken cancellationToken)
-    {
-        await (Listener?.OnCreatingSavepointAsync(isAsync: true, cancellationToken) ?? Task.CompletedTask).NoContext();
-        return result;
-    }
-
-    public void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
-        Listener?.OnRolledBack(isWhole: false);
-
-    public Task RolledBackToSavepointAsync(
-        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken)
-    {
-        RolledBackToSavepoint(transaction, eventData);
-        return Task.CompletedTask;
     }
 }

@@ -1,49 +1,55 @@
-using Microsoft.EntityFrameworkCore.Storage;
-
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>An event from its <c>Add</c> until a save has written its row.</summary>
+/// <summary>An event from its <c>Add</c> until a save has stored its row.</summary>
 /// <remarks>An event is normally serialized when it is added. The first events of a topic can have to wait for the
 /// schema registry. The save then waits for them, and fails if they fail.</remarks>
+/// <param name="type">The class of the event's value.</param>
 /// <param name="serialize">Fills the row.</param>
-internal sealed class UnsavedEvent(KafkaOutboxRow row, object? value, Func<Task> serialize)
+internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> serialize)
 {
-    private Task _serializing = serialize();
+    public KafkaOutboxRow Row { get; set; } = row;
 
-    public KafkaOutboxRow Row => row;
+    public Type? Type => type;
 
-    public object? Value => value;
+    /// <summary>The latest attempt to fill the row.</summary>
+    public Task Serializing { get; private set; } = serialize();
 
-    /// <summary>Completes when the first attempt to fill the row has ended.</summary>
-    public Task Serializing => _serializing;
+    /// <summary>The entity to which the application has tied the event, or null.</summary>
+    public object? Entity { get; set; }
 
-    /// <summary>The part of a transaction in which the event was added, or null.</summary>
-    public TransactionPart? Part { get; set; }
+    /// <summary>The transaction in which the event was added, or null.</summary>
+    public AppTransaction? Transaction { get; set; }
 
-    /// <summary>The execution strategy whose code has added the event, or null.</summary>
-    public ExecutionStrategy? Strategy { get; } = ExecutionStrategy.Current;
+    public StrategyAttempt Attempt { get; set; } = StrategyAttempt.Current;
 
-    /// <summary>The write that came directly before the event, or <c>None</c> if a further change lay in between.
-    /// </summary>
-    public EarlierWrites Follows { get; set; }
+    /// <summary>True if the context had unsaved changes when the event was added.</summary>
+    public bool FollowsAChange { get; set; }
 
-    /// <summary>True once a save has written the row. After <c>SaveChanges(false)</c>, the event stays in its list, as
-    /// the changes stay in the tracker.</summary>
-    public bool IsWritten { get; set; }
+    /// <summary>The number of changes that the application had undone when it added the event.</summary>
+    public int UndoneBefore { get; set; }
 
-    /// <summary>True if a rollback has undone the part in which the event was added.</summary>
-    public bool IsUndone => Part is { IsUndone: true };
+    /// <summary>The first save that has failed to store the event, or null.</summary>
+    public FailedSave? Failure { get; set; }
 
-    public bool IsLike(UnsavedEvent other) => HasKeyOf(other) && value?.GetType() == other.Value?.GetType();
+    /// <summary>True once a save has compared the event with those of earlier saves that failed.</summary>
+    public bool IsCompared { get; set; }
 
-    public bool IsEqualTo(UnsavedEvent other) => HasKeyOf(other) && AreEqual(row.Value, other.Row.Value);
+    /// <summary>True if the entity of a tied event was detached or reloaded.</summary>
+    public bool IsDropped { get; set; }
+
+    /// <summary>True once a save has stored the row. After <c>SaveChanges(false)</c>, the row stays in the change
+    /// tracker, as the application's changes do.</summary>
+    public bool IsStored { get; set; }
+
+    public bool IsTried => IsStored || Failure is not null;
+
+    /// <summary>The topic and the key, as text that can be compared.</summary>
+    public (string Topic, string? Key) Address => (Row.Topic, Row.Key is null ? null : Convert.ToBase64String(Row.Key));
+
+    public bool HasValueOf(UnsavedEvent other) =>
+        (Row.Value is null) == (other.Row.Value is null) && Row.Value.AsSpan().SequenceEqual(other.Row.Value);
 
     /// <summary>Waits until the row is filled. After a failure, it tries again.</summary>
     public Task SerializeAsync() =>
-        _serializing.IsFaulted || _serializing.IsCanceled ? _serializing = serialize() : _serializing;
-
-    private bool HasKeyOf(UnsavedEvent other) => row.Topic == other.Row.Topic && AreEqual(row.Key, other.Row.Key);
-
-    private static bool AreEqual(byte[]? one, byte[]? other) =>
-        (one is null) == (other is null) && one.AsSpan().SequenceEqual(other);
+        Serializing.IsFaulted || Serializing.IsCanceled ? Serializing = serialize() : Serializing;
 }

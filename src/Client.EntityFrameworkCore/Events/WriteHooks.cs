@@ -9,15 +9,25 @@ internal sealed class WriteHooks(ContextEvents events) : IDbCommandInterceptor
 {
     public int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result)
     {
-        if (events is { HasHooks: true, IsWriting: false })
-        {
-            events.OnStatement();
-        }
-
+        Report();
         return result;
     }
 
     public ValueTask<int> NonQueryExecutedAsync(
         DbCommand command, CommandExecutedEventData eventData, int result, CancellationToken cancellationToken) =>
         new(NonQueryExecuted(command, eventData, result));
+
+    // A query can write too, such as an UPDATE with RETURNING.
+    public InterceptionResult DataReaderDisposing(
+        DbCommand command, DataReaderDisposingEventData eventData, InterceptionResult result)
+    {
+        if (eventData.RecordsAffected > 0)
+        {
+            Report();
+        }
+
+        return result;
+    }
+
+    private void Report() => (events is { HasHooks: true, IsWriting: false } ? events : null)?.OnStatement();
 }

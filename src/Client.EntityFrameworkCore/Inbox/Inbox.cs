@@ -69,7 +69,6 @@ internal sealed class Inbox(ContextSource contexts, TimeSpan retention) : IInbox
         IDbContextTransaction? transaction = db.Database.CurrentTransaction;
         db.SavingChanges += RequireTransaction;
         guard?.Mark = mark;
-        ContextEvents.Of(db).ForgetWrites();
         try
         {
             await handle();

@@ -19,7 +19,8 @@ internal sealed class InboxCleaner(ContextSource contexts, TimeSpan retention) :
         {
             try
             {
-                while (await source.UseAsync(db => DeleteSomeAsync(db, cancellation)) == SqlTable.MaxKeys)
+                while (await source.PollAsync(db => DeleteSomeAsync(db, cancellation), cancellation)
+                    == SqlTable.MaxKeys)
                 {
                     cancellation.ThrowIfCancellationRequested();
                 }

@@ -41,7 +41,10 @@ internal sealed class BacklogWatch(ContextSource contexts)
         return meter;
     }
 
-    public async Task MeasureAsync(CancellationToken cancellation) => _sample = await contexts.UseAsync(async db =>
+    public async Task MeasureAsync(CancellationToken cancellation) =>
+        _sample = await contexts.PollAsync(db => SampleAsync(db, cancellation), cancellation);
+
+    private async Task<Sample> SampleAsync(DbContext db, CancellationToken cancellation)
     {
         IQueryable<KafkaOutboxRow> rows = OutboxTable.RowsOf(db);
         if (await FirstAsync(rows.OrderBy(row => row.Id), cancellation) is not { } oldest)
@@ -54,7 +57,7 @@ internal sealed class BacklogWatch(ContextSource contexts)
         Row? refused = await FirstAsync(
             rows.Where(row => row.BlockedKeyHash != null).OrderBy(row => row.BlockedKeyHash), cancellation);
         return new Sample(_size is { Enabled: true } ? await rows.LongCountAsync(cancellation) : 0, oldest, refused);
-    });
+    }
 
     private static Task<Row?> FirstAsync(IQueryable<KafkaOutboxRow> rows, CancellationToken cancellation) =>
         rows.Select(row => new Row(row.Id, row.Topic, row.TimestampMs, row.Error)).FirstOrDefaultAsync(cancellation);

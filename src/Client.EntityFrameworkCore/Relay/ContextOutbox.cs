@@ -22,7 +22,7 @@ internal sealed class ContextOutbox
     public ContextOutbox(ContextSource contexts, OutboxOptions options)
     {
         options.Validate();
-        (Contexts, _options, _others) = (contexts, options, new(contexts));
+        (Contexts, _options, _others) = (contexts, options, new(contexts, options.LeaseDuration));
         _producer = contexts.Services.GetService<KafkaProducer>()?.Options
             ?? throw new KafkaConfigException("The outbox has no cluster. Call AddKafka or AddKafkaProducer");
         _listing = new($"the outbox of {contexts.Name}", "list its tenants", contexts.Logger);
@@ -38,19 +38,21 @@ internal sealed class ContextOutbox
 
     public bool IsWoken => _relays.Any(relay => relay.IsWoken);
 
+    /// <summary>Returns the tenant for which a context saves, or null if that is unknown.</summary>
+    /// <param name="tenants">The application's service in the scope that has added the events, or null.</param>
+    public string? TenantOf(DbContext db, IKafkaTenants? tenants) => tenants is null ? null
+        : tenants.TenantOf(db) ?? (RelaysOf(OutboxPlace.Of(db)) is [var only] ? only.Contexts.Tenant : null);
+
     /// <summary>Returns the action to run once the events that a context has saved are committed. It wakes the relay of
-    /// that database. If no relay here reads it, the action also lets <c>OtherOutboxes</c> watch it.</summary>
-    public Action AnnouncementOf(DbContext db)
+    /// that database. If no relay here reads it, the action also tells <see cref="OtherOutboxes"/>.</summary>
+    public async Task<Action> AnnouncementOfAsync(DbContext db, bool isAsync, CancellationToken cancellation)
     {
         OutboxPlace place = OutboxPlace.Of(db);
-        Action? watch = IsRelayed(place) ? null : _others.Prepare(db, place);
+        Action? watch = IsRelayed(place) ? null : await _others.LookAsync(db, place, isAsync, cancellation).NoContext();
         return () =>
         {
             watch?.Invoke();
-            foreach (OutboxRelay relay in _relays.Where(relay => watch is not null || relay.Place == place))
-            {
-                relay.OnCommitted();
-            }
+            Array.ForEach(watch is null ? RelaysOf(place) : _relays, relay => relay.OnCommitted());
         };
     }
 
@@ -66,7 +68,7 @@ internal sealed class ContextOutbox
     /// <param name="ended">Ends them at once.</param>
     public async Task RunAsync(CancellationToken stopping, CancellationToken ended)
     {
-        Task watching = _watching.RunAsync(it => _others.CheckAsync(IsRelayed, it), BacklogWatch.Interval, stopping);
+        Task watching = _watching.RunAsync(_ => _others.CheckAsync(IsRelayed), BacklogWatch.Interval, stopping);
         if (Contexts.Tenants is null)
         {
             await Task.WhenAll(watching, _relays[0].RunAsync(stopping, ended));
@@ -82,10 +84,17 @@ internal sealed class ContextOutbox
         _running.Values.ToList().ForEach(one => one.Removed.Dispose());
     }
 
-    private bool IsRelayed(OutboxPlace place) => Array.Exists(_relays, relay => relay.Place == place);
+    private OutboxRelay[] RelaysOf(OutboxPlace place)
+    {
+        // A save can come before the relay of a service without tenants has started.
+        (Contexts.Tenants is null ? _relays[0].Table : null)?.TryLocate();
+        return Array.FindAll(_relays, relay => relay.Table.Place == place);
+    }
 
-    private OutboxRelay CreateRelay(ContextSource source) => new(
-        source, _options, _producer, place => _relays.Count(relay => relay.Place == place) > 1);
+    private bool IsRelayed(OutboxPlace place) => RelaysOf(place) is not [];
+
+    private OutboxRelay CreateRelay(ContextSource source) =>
+        new(source, _options, _producer, () => _relays.Select(relay => relay.Table));
 
     private async Task FollowTenantsAsync(CancellationToken stopping, CancellationToken ended)
     {
@@ -98,11 +107,11 @@ internal sealed class ContextOutbox
         ];
 
         // Each relay must know before its start whether another tenant has the same database.
-        Array.ForEach(added, relay => relay.TryLocate());
+        Array.ForEach(added, relay => relay.Table.TryLocate());
         _relays = [.. _relays.Except(gone), .. added];
         foreach (OutboxRelay relay in added)
         {
-            if (relay.Place is { } place && _others.Places.Contains(place))
+            if (relay.Table.Place is { } place && _others.Places.Contains(place))
             {
                 relay.OnCommitted();
             }

@@ -1,137 +1,120 @@
 using System.Collections.Concurrent;
+using System.Transactions;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Watches the outboxes to which this process has saved events, but which none of its relays reads.</summary>
+/// <summary>Watches the outboxes to which this process saves events, but which none of its relays reads.</summary>
 /// <remarks>If a request chooses its tenant's database, and the relay reads only the default one, the events would wait
-/// for ever, unseen. Another process may relay them, however. So the watch looks at such an outbox until it is empty,
-/// and reports only rows that stay.</remarks>
-internal sealed class OtherOutboxes(ContextSource contexts)
+/// for ever, unseen. Another process may relay them, however, and it then keeps renewing the lease. So the context that
+/// has saved also reads the lease. Only such a context can log in there, so the next save corrects a finding.</remarks>
+internal sealed class OtherOutboxes(ContextSource contexts, TimeSpan leaseDuration)
 {
-    // A row is reported sooner if its outbox has no lease. A relay creates the lease when it starts, so no relay has
-    // ever read such an outbox.
-    private const double LateSecondsWithoutLease = 20;
-    private const int MaxFailuresInARow = 30;
+    private const string Savepoint = "kraftsharp_watch";
+    private const long ReadIntervalMs = 10_000;
 
-    private readonly ConcurrentDictionary<OutboxPlace, Watched> _watched = [];
+    // A relay creates the lease when it starts. That of a new tenant has this long to do so.
+    private const long StartMs = 20_000;
 
-    public IEnumerable<string> Problems => _watched.Values.Select(one => one.Problem).OfType<string>();
+    // Without a further save, nothing can tell whether a finding still holds. It ends after this time.
+    private const long MemoryMs = 3_600_000;
 
-    public ICollection<OutboxPlace> Places => _watched.Keys;
+    private readonly long _silenceMs = (long)Math.Max(BacklogWatch.LateSeconds * 1e3, leaseDuration.TotalMilliseconds);
+    private readonly ConcurrentDictionary<OutboxPlace, Finding> _findings = [];
+    private volatile string[] _problems = [];
 
-    /// <summary>Returns the action that begins to watch the outbox of a context, also after its disposal.</summary>
-    public Action Prepare(DbContext db, OutboxPlace place)
+    public IEnumerable<string> Problems => _problems;
+
+    public ICollection<OutboxPlace> Places => _findings.Keys;
+
+    /// <summary>Reads the lease after a save, and never throws.</summary>
+    /// <returns>The action that notes the result, once the save has committed.</returns>
+    public async Task<Action> LookAsync(DbContext db, OutboxPlace place, bool isAsync, CancellationToken cancellation)
     {
-        (IDbContextOptions options, IModel model) = (db.GetService<IDbContextOptions>(), db.Model);
-        string? connection = db.Database.GetConnectionString();
-        return () => _watched.GetOrAdd(place, _ => new(options, model, connection)).HasNewRows = true;
-    }
-
-    /// <param name="isRelayed">Returns true if a relay of this process reads the outbox by now.</param>
-    public async Task CheckAsync(Func<OutboxPlace, bool> isRelayed, CancellationToken cancellation)
-    {
-        foreach ((OutboxPlace place, Watched watched) in _watched)
+        Finding? last = _findings.GetValueOrDefault(place);
+        long nowMs = contexts.NowMs;
+        if (last is { IsMissing: false } && nowMs - last.ReadAtMs < ReadIntervalMs)
         {
-            watched.HasNewRows = false;
-            if (isRelayed(place) || !await HasRowsAsync(place, watched, cancellation))
-            {
-                // The outbox is no longer watched, unless this process has committed new rows to it during the query.
-                _watched.TryRemove(place, out _);
-                watched.Problem = null;
-                _ = watched.HasNewRows && _watched.TryAdd(place, watched);
-            }
-        }
-    }
-
-    /// <summary>Creates a context with the provider, the model and the connection string of the application's. It lacks
-    /// the services and most interceptors, because their scope has ended.</summary>
-    private static DbContext Connect(Watched watched)
-    {
-        Dictionary<Type, IDbContextOptionsExtension> extensions = watched.Options.Extensions
-            .Where(extension => extension is not CoreOptionsExtension)
-            .Select(extension => extension switch
-            {
-                RelationalOptionsExtension { Connection: not null } own => own.WithConnection(null),
-
-                // The options may only name the string ("Name=shop"), and only the application can look that up.
-                RelationalOptionsExtension { ConnectionString: not null } own =>
-                    own.WithConnectionString(watched.ConnectionString),
-                _ => extension,
-            })
-            .ToDictionary(extension => extension.GetType());
-
-        // EF Core throws once a process has more than twenty kinds of options. An application with that many has turned
-        // this error off in its core options, which this context does not get.
-        DbContext db = new(new DbContextOptionsBuilder(new DbContextOptions<DbContext>(extensions))
-            .ConfigureWarnings(warnings => warnings.Ignore(CoreEventId.ManyServiceProvidersCreatedWarning))
-            .UseModel(watched.Model)
-            .AddInterceptors(watched.Options.FindExtension<CoreOptionsExtension>()?.Interceptors
-                ?.OfType<IDbConnectionInterceptor>() ?? [])
-            .Options);
-        if (db.Database.GetConnectionString() != watched.ConnectionString)
-        {
-            db.Database.SetConnectionString(watched.ConnectionString);
+            return () => { };
         }
 
-        return db;
-    }
-
-    private async Task<bool> HasRowsAsync(OutboxPlace place, Watched watched, CancellationToken cancellation)
-    {
+        Finding found;
         try
         {
-            await using DbContext db = Connect(watched);
-            var oldest = await OutboxTable.RowsOf(db).OrderBy(row => row.Id)
-                .Select(row => new { row.Id, row.Topic, row.TimestampMs }).FirstOrDefaultAsync(cancellation);
-            double seconds = (contexts.NowMs - oldest?.TimestampMs) / 1e3 ?? 0;
-            bool isLate = seconds > BacklogWatch.LateSeconds
-                || (seconds > LateSecondsWithoutLease && !await RelayLease.RowOf(db).AnyAsync(cancellation));
-            string? problem = !isLate ? null
-                : $"row {oldest!.Id} for topic {oldest.Topic} is unsent after {seconds:F0} s, in {place.Table} of the "
-                + $"database {NameOf(db)}, which no relay of this process reads. If each tenant has a database or a "
-                + $"schema, name them with AddKafkaTenants<{contexts.Type.Name}, YourTenants>()";
-            if (problem is not null && watched.Problem is null)
-            {
-                DatabaseLogMessages.NotRelayed(contexts.Logger, problem);
-            }
-
-            (watched.Problem, watched.Failures) = (problem, 0);
-            return oldest is not null;
+            long? version = await ReadVersionAsync(db, isAsync, cancellation).NoContext();
+            long sinceMs = last is { Name: not null } && last.Version == version ? last.SinceMs : nowMs;
+            found = new($"{place.Table} of the database {NameOf(db)}", version, sinceMs, nowMs);
         }
-        catch (Exception error) when (!cancellation.IsCancellationRequested)
+        catch (Exception error)
         {
-            // The database may have been deleted with its tenant. The next save to it begins a new watch.
-            if (++watched.Failures == MaxFailuresInARow)
+            if (last is not { Name: null } && !cancellation.IsCancellationRequested)
             {
                 DatabaseLogMessages.NotWatched(contexts.Logger, contexts.Type.Name, error);
             }
 
-            return watched.Failures < MaxFailuresInARow;
+            found = new(Name: null, Version: null, nowMs, nowMs);
         }
 
-        static string NameOf(DbContext db) => SqlTable.DialectOf(db) == SqlDialect.Sqlite
-            ? db.Database.GetDbConnection().DataSource
-            : db.Database.GetDbConnection().Database;
+        return () => _findings[place] = found;
     }
 
-    private sealed class Watched(IDbContextOptions options, IModel model, string? connectionString)
+    /// <param name="isRelayed">Returns true if a relay of this process reads the outbox by now.</param>
+    public Task CheckAsync(Func<OutboxPlace, bool> isRelayed)
     {
-        private volatile bool _hasNewRows;
+        long nowMs = contexts.NowMs;
+        foreach (var over in _findings.Where(one => nowMs - one.Value.ReadAtMs > MemoryMs || isRelayed(one.Key)))
+        {
+            _findings.TryRemove(over);
+        }
 
-        public IDbContextOptions Options => options;
+        string[] problems =
+        [
+            .. from one in _findings.Values
+               where one.IsMissing ? nowMs - one.SinceMs > StartMs : one.ReadAtMs - one.SinceMs > _silenceMs
+               select $"at the last save to {one.Name}, no relay of any process was reading it. If each tenant has a "
+                   + $"database or a schema, name them with AddKafkaTenants<{contexts.Type.Name}, YourTenants>()",
+        ];
+        foreach (string problem in problems.Except(_problems))
+        {
+            DatabaseLogMessages.NotRelayed(contexts.Logger, problem);
+        }
 
-        public IModel Model => model;
+        _problems = problems;
+        return Task.CompletedTask;
+    }
 
-        public string? ConnectionString => connectionString;
+    // On PostgreSQL, a statement that fails would abort the application's transaction, for example if its user may not
+    // read the lease. A savepoint prevents that.
+    private static async Task<long?> ReadVersionAsync(DbContext db, bool isAsync, CancellationToken cancellation)
+    {
+        bool isGuarded = SqlTable.DialectOf(db) == SqlDialect.PostgreSql
+            && (db.Database.CurrentTransaction is not null
+                || (db.Database.GetEnlistedTransaction() ?? Transaction.Current) is not null);
+        IQueryable<long?> version = RelayLease.RowOf(db).Select(row => (long?)row.Version);
+        await GuardAsync($"SAVEPOINT {Savepoint}").NoContext();
+        try
+        {
+            return isAsync ? await version.SingleOrDefaultAsync(cancellation).NoContext() : version.SingleOrDefault();
+        }
+        finally
+        {
+            await GuardAsync($"ROLLBACK TO SAVEPOINT {Savepoint}; RELEASE SAVEPOINT {Savepoint}").NoContext();
+        }
 
-        public bool HasNewRows { get => _hasNewRows; set => _hasNewRows = value; }
+        Task GuardAsync(string sql) => !isGuarded ? Task.CompletedTask
+            : isAsync ? db.Database.ExecuteSqlRawAsync(sql, CancellationToken.None)
+            : Task.FromResult(db.Database.ExecuteSqlRaw(sql));
+    }
 
-        public string? Problem { get; set; }
+    private static string NameOf(DbContext db) => SqlTable.DialectOf(db) == SqlDialect.Sqlite
+        ? db.Database.GetDbConnection().DataSource
+        : db.Database.GetDbConnection().Database;
 
-        public int Failures { get; set; }
+    /// <param name="Name">The table and the database, or null if the lease could not be read.</param>
+    /// <param name="Version">The version of the lease, or null if there is none.</param>
+    /// <param name="SinceMs">The time of the first read that has found this version.</param>
+    private sealed record Finding(string? Name, long? Version, long SinceMs, long ReadAtMs)
+    {
+        public bool IsMissing => Name is not null && Version is null;
     }
 }

@@ -9,6 +9,8 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// backlog.</summary>
 internal sealed class OutboxRelay
 {
+    private const double MaxSetUpSeconds = 30;
+
     private static readonly TimeSpan ErrorPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BusyPoll = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
@@ -21,9 +23,9 @@ internal sealed class OutboxRelay
     private static readonly TimeSpan ForeignEndTimeout = TimeSpan.FromSeconds(10);
 
     private readonly SemaphoreSlim _wakes = new(0);
+    private readonly SemaphoreSlim _commits = new(0);
     private readonly OutboxOptions _options;
     private readonly ProducerOptions _producer;
-    private readonly Func<OutboxPlace?, bool> _isShared;
     private readonly string _name;
     private readonly RelayLease _lease;
     private readonly BacklogWatch _backlog;
@@ -33,16 +35,17 @@ internal sealed class OutboxRelay
     private readonly RepeatedWork _sending;
     private readonly RepeatedWork _watching;
     private volatile RelaySession? _session;
-    private volatile object? _place;
     private volatile bool _hasOwnRows;
+    private TimeSpan _setUpPause;
 
-    /// <param name="isShared">Returns true if several tenants have their events in that table.</param>
+    /// <param name="tables">Returns the tables of all relays that this instance runs for the context.</param>
     public OutboxRelay(
-        ContextSource contexts, OutboxOptions options, ProducerOptions producer, Func<OutboxPlace?, bool> isShared)
+        ContextSource contexts, OutboxOptions options, ProducerOptions producer, Func<IEnumerable<TenantTable>> tables)
     {
-        (Contexts, _options, _producer, _isShared) = (contexts, options, producer, isShared);
+        (Contexts, _options, _producer) = (contexts, options, producer);
         _name = $"the outbox of {contexts.Name}";
         _lease = new(contexts, options.LeaseDuration);
+        Table = new(contexts, _lease, tables);
         _backlog = new(contexts);
         _table = new(contexts, options);
         _partitions = new(options.RetryInterval, _name, contexts.Logger);
@@ -53,8 +56,7 @@ internal sealed class OutboxRelay
 
     public ContextSource Contexts { get; }
 
-    /// <summary>The table that this relay reads, once it is known.</summary>
-    public OutboxPlace? Place => (OutboxPlace?)_place;
+    public TenantTable Table { get; }
 
     public IEnumerable<string> Problems => new[] { _backlog.Problem, _session?.WaitReason }.OfType<string>()
         .Select(reason => $"{_name} waits: {reason}")
@@ -62,27 +64,12 @@ internal sealed class OutboxRelay
 
     public bool IsWoken => _wakes.CurrentCount > 0;
 
-    /// <summary>The tenant to which all rows belong, or null.</summary>
-    private string? OnlyTenant => Contexts.Tenant is not (null or "") && !_isShared(Place) ? Contexts.Tenant : null;
-
     /// <summary>Starts the next round at once, because this instance has committed events. Any thread.</summary>
     public void OnCommitted()
     {
         _hasOwnRows = true;
-        Wake();
-    }
-
-    /// <summary>Finds the <see cref="Place"/>, if a context can be created. The lease reports it if none can.</summary>
-    public void TryLocate()
-    {
-        try
-        {
-            _place ??= Contexts.Locate();
-        }
-        catch (Exception)
-        {
-            _place = null;
-        }
+        Signal(_commits);
+        Signal(_wakes);
     }
 
     /// <param name="stopping">Lets the relay send what is saved, for a few seconds, and then end.</param>
@@ -94,7 +81,7 @@ internal sealed class OutboxRelay
         await using CancellationTokenRegistration onStop = stopping.Register(() => over.CancelAfter(StopTimeout));
         Task upkeep = Task.WhenAll(
             _leasing.RunAsync(KeepLeaseAsync, _lease.RenewalInterval, over.Token),
-            _watching.RunAsync(_backlog.MeasureAsync, BacklogWatch.Interval, stopping));
+            _watching.RunAsync(MeasureBacklogAsync, BacklogWatch.Interval, stopping));
         await _sending.RunAsync(_ => SendWhileHolderAsync(stopping, over.Token), ErrorPause, stopping, runsOnce: true);
         await over.CancelAsync();
         await upkeep;
@@ -104,29 +91,48 @@ internal sealed class OutboxRelay
         }
     }
 
-    private void Wake()
+    private static void Signal(SemaphoreSlim signal)
     {
-        if (!IsWoken)
+        if (signal.CurrentCount == 0)
         {
-            _wakes.Release();
+            signal.Release();
         }
     }
 
+    private Task MeasureBacklogAsync(CancellationToken cancellation) =>
+        _leasing.Problem is null ? _backlog.MeasureAsync(cancellation) : Task.CompletedTask;
+
     private async Task KeepLeaseAsync(CancellationToken cancellation)
     {
-        TryLocate();
-        if (_lease.IsHeld)
+        // A tenant can be listed long before its tables exist, and EF Core logs each statement that fails. So the
+        // attempts become rarer until one succeeds, or until this instance has saved an event there.
+        if (_lease.LastRead is null && _leasing.Problem is not null)
         {
-            await _lease.TryRenewAsync(cancellation);
+            _setUpPause = TimeSpan.FromSeconds(Math.Min(MaxSetUpSeconds, (2 * _setUpPause.TotalSeconds) + 0.1));
+            await ((Task)_commits.WaitAsync(_setUpPause, cancellation))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        else if (await _lease.TryAcquireAsync(cancellation))
+
+        Table.TryLocate();
+        try
         {
-            Wake();
+            if (_lease.IsHeld)
+            {
+                await _lease.TryRenewAsync(cancellation);
+            }
+            else if (await _lease.TryAcquireAsync(cancellation))
+            {
+                Signal(_wakes);
+            }
+            else if (_lease.IsHeldByAnother)
+            {
+                _sending.Succeed();
+                Signal(_wakes);
+            }
         }
-        else if (_lease.IsHeldByAnother)
+        finally
         {
-            _sending.Succeed();
-            Wake();
+            Table.OnLeaseChecked();
         }
     }
 
@@ -183,6 +189,7 @@ internal sealed class OutboxRelay
             return false;
         }
 
+        await Table.FindSharersAsync(over);
         KafkaProducer producer = CreateProducer(outboxId);
         try
         {
@@ -198,7 +205,7 @@ internal sealed class OutboxRelay
                 DatabaseLogMessages.Relaying(Contexts.Logger, _name, producer.Options.TransactionalId!);
             }
 
-            _session = new(producer, _table, _partitions, _options.RetryInterval, () => OnlyTenant);
+            _session = new(producer, _table, _partitions, _options.RetryInterval, () => Table.OnlyTenant);
             await RunRoundsAsync(_session, stopping, over);
             return false;
         }
@@ -298,5 +305,5 @@ internal sealed class OutboxRelay
     // other, so their ids include the tenant.
     private string TransactionalId(Guid outboxId) => Contexts.Tenant is null
         ? _options.TransactionalId ?? $"outbox-{outboxId}"
-        : $"{_options.TransactionalId ?? "outbox"}-{outboxId}{(OnlyTenant is { } name ? $"-{name}" : "")}";
+        : $"{_options.TransactionalId ?? "outbox"}-{outboxId}{(Table.OnlyTenant is { } name ? $"-{name}" : "")}";
 }

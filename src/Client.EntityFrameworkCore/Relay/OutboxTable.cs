@@ -75,14 +75,14 @@ internal sealed class OutboxTable(ContextSource contexts, OutboxOptions options)
         }
 
         (long firstId, long endId, int count) = (current[0].Id, current[^1].Id, current.Count);
+        List<KafkaOutboxRow>? rows =
+            await contexts.UseAsync(db => TryReadRangeAsync(RowsOf(db), endId + 1, lastId, cancellation));
+        await deleting;
         return await contexts.UseAsync(async db =>
         {
-            IQueryable<KafkaOutboxRow> all = RowsOf(db);
-            List<KafkaOutboxRow>? rows = await TryReadRangeAsync(all, endId + 1, lastId, cancellation);
-            await deleting;
-
             // The rows that were read ahead may go next only if no earlier row has appeared. A transaction that commits
             // late can have added one below the current round, or in a gap between its ids.
+            IQueryable<KafkaOutboxRow> all = RowsOf(db);
             bool hasGaps = endId - firstId >= count;
             return rows is not null && await IsLowestAsync(all, firstId, cancellation)
                 && (!hasGaps || await all.CountAsync(it => it.Id >= firstId && it.Id <= endId, cancellation) == count)

@@ -12,6 +12,7 @@ internal sealed class RelayLease(ContextSource contexts, TimeSpan duration)
     private const int RowId = 1;
 
     private readonly Guid _self = Guid.NewGuid();
+    private volatile KafkaOutboxLease? _read;
     private (long Version, long Since) _seen = (-1, 0);
     private volatile Task _backOff = Task.CompletedTask;
     private volatile bool _isHeld;
@@ -23,19 +24,20 @@ internal sealed class RelayLease(ContextSource contexts, TimeSpan duration)
 
     public bool IsHeldByAnother => _isHeldByAnother;
 
+    /// <summary>The row as the last attempt to take the lease has found it, or null before the first read.</summary>
+    public KafkaOutboxLease? LastRead => _read;
+
     public static IQueryable<KafkaOutboxLease> RowOf(DbContext db) =>
         db.Set<KafkaOutboxLease>().AsNoTracking().IgnoreQueryFilters().Where(row => row.Id == RowId);
 
+    public bool IsOwnerOf(KafkaOutboxLease? row) => row?.Owner == _self;
+
     /// <summary>Takes the lease if it is free, or if its holder is silent. Returns true if it is held.</summary>
-    public Task<bool> TryAcquireAsync(CancellationToken cancellation) => contexts.UseAsync(async db =>
-    {
-        KafkaOutboxLease lease = await ReadOrCreateAsync(db, cancellation);
-        _seen = lease.Version == _seen.Version ? _seen : (lease.Version, Stopwatch.GetTimestamp());
-        _isHeldByAnother = lease.Owner is not null && lease.Owner != _self;
-        bool isFree = !_isHeldByAnother || Stopwatch.GetElapsedTime(_seen.Since) >= duration;
-        return _isHeld = isFree && _backOff.IsCompleted
-            && await SetOwnerAsync(RowOf(db).Where(row => row.Version == lease.Version), _self, cancellation);
-    });
+    public Task<bool> TryAcquireAsync(CancellationToken cancellation) =>
+        contexts.PollAsync(db => TryAcquireAsync(db, cancellation), cancellation);
+
+    public Task<KafkaOutboxLease?> ReadAsync(CancellationToken cancellation) =>
+        contexts.PollAsync(db => RowOf(db).SingleOrDefaultAsync(cancellation), cancellation);
 
     /// <summary>Returns false if another instance has taken the lease.</summary>
     public async Task<bool> TryRenewAsync(CancellationToken cancellation) =>
@@ -118,6 +120,16 @@ internal sealed class RelayLease(ContextSource contexts, TimeSpan duration)
             set => set.SetProperty(it => it.Owner, owner).SetProperty(it => it.Version, it => it.Version + 1),
             cancellation) > 0;
 
-    private Task<bool> ReplaceSelfAsync(Guid? owner, CancellationToken cancellation) =>
-        contexts.UseAsync(db => SetOwnerAsync(RowOf(db).Where(row => row.Owner == _self), owner, cancellation));
+    private async Task<bool> TryAcquireAsync(DbContext db, CancellationToken cancellation)
+    {
+        KafkaOutboxLease lease = _read = await ReadOrCreateAsync(db, cancellation);
+        _seen = lease.Version == _seen.Version ? _seen : (lease.Version, Stopwatch.GetTimestamp());
+        _isHeldByAnother = lease.Owner is not null && lease.Owner != _self;
+        bool isFree = !_isHeldByAnother || Stopwatch.GetElapsedTime(_seen.Since) >= duration;
+        return _isHeld = isFree && _backOff.IsCompleted
+            && await SetOwnerAsync(RowOf(db).Where(row => row.Version == lease.Version), _self, cancellation);
+    }
+
+    private Task<bool> ReplaceSelfAsync(Guid? owner, CancellationToken cancellation) => contexts.PollAsync(
+        db => SetOwnerAsync(RowOf(db).Where(row => row.Owner == _self), owner, cancellation), cancellation);
 }

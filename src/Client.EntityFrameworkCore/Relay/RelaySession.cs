@@ -15,7 +15,7 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// <para>In a backlog, the database deletes the previous round and reads the next one while Kafka takes the current
 /// one. The deletes keep their order, so a successor never repeats an event without the later ones of its key.</para>
 /// </remarks>
-/// <param name="tenant">Returns the tenant that the records name, or null.</param>
+/// <param name="tenant">Returns the tenant of the rows that name none, or null.</param>
 internal sealed class RelaySession(
     KafkaProducer producer, OutboxTable table, PausedPartitions partitions, TimeSpan retryInterval,
     Func<string?> tenant)

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using KRaftSharp.Client.Diagnostics;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol.Records;
@@ -38,7 +39,16 @@ internal static class OutboxRecords
         row.Headers = headers is [] ? null : JsonSerializer.Serialize(headers);
     }
 
-    /// <param name="tenant">The tenant that the record names, or null to leave its headers as they are.</param>
+    /// <summary>Stores in a row the tenant that saves it, unless that is unknown or has the empty name.</summary>
+    public static void NameTenant(KafkaOutboxRow row, string? tenant)
+    {
+        if (tenant is not (null or ""))
+        {
+            row.Headers = JsonSerializer.Serialize(WithTenant(StoredHeadersOf(row), tenant));
+        }
+    }
+
+    /// <param name="tenant">The tenant of a row that was saved without one, or null to leave it so.</param>
     public static ProducerRecord ToRecord(KafkaOutboxRow row, string? tenant)
     {
         byte[] id = new byte[GuidLength];
@@ -65,19 +75,25 @@ internal static class OutboxRecords
 
     private static IEnumerable<RecordHeader> HeadersOf(KafkaOutboxRow row, string? tenant)
     {
-        IEnumerable<StoredHeader> all = row.Headers is null
-            ? []
-            : JsonSerializer.Deserialize<StoredHeader[]>(row.Headers)!;
-        all = tenant is null
-            ? all
-            : all.Where(one => one.Name != TenantHeader).Append(new(TenantHeader, Encoding.UTF8.GetBytes(tenant)));
-        return all.Select(header => new RecordHeader(header.Name, header.Value));
+        StoredHeader[] all = StoredHeadersOf(row);
+        return (tenant is null || all is [.., { IsOwn: true }] ? all : WithTenant(all, tenant))
+            .Select(header => new RecordHeader(header.Name, header.Value));
     }
+
+    private static StoredHeader[] StoredHeadersOf(KafkaOutboxRow row) =>
+        row.Headers is null ? [] : JsonSerializer.Deserialize<StoredHeader[]>(row.Headers)!;
+
+    private static StoredHeader[] WithTenant(StoredHeader[] headers, string tenant) =>
+        [.. headers.Where(one => one.Name != TenantHeader), new(TenantHeader, Encoding.UTF8.GetBytes(tenant), true)];
 
     private static string? HeaderOf(ProducerRecord record, string name) =>
         record.Headers!.LastOrDefault(header => Ascii.Equals(header.Key.Span, name)).Value is { } value
             ? Encoding.UTF8.GetString(value.Span)
             : null;
 
-    private sealed record StoredHeader(string Name, byte[]? Value);
+    /// <param name="IsOwn">True for the tenant that the outbox has named. A header of that name that the application
+    /// has passed on from another record says nothing about this event.</param>
+    private sealed record StoredHeader(
+        string Name, byte[]? Value,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsOwn = false);
 }

@@ -8,9 +8,9 @@ namespace KRaftSharp.Tests.Integration.Databases;
 
 /// <summary>Does random things with one context, as applications do. Each piece of work inserts an item or sells a
 /// product under a new name, and has one event with that name.</summary>
-/// <remarks>Half of the programs take back the event of each piece of work that they give up. The others give up only
-/// work whose save has failed, and leave its events to the outbox. None clears the tracker between the save of an item
-/// and that of its event, because that drops the event.</remarks>
+/// <remarks>Half of the programs take back the event of each piece of work that they give up. The others tie each event
+/// to its entity. None clears the tracker between the save of an item and that of its event, because that drops the
+/// event. Each saves before a commit that would leave an event behind.</remarks>
 internal sealed class ContextProgram(int seed, IServiceProvider scope)
 {
     private readonly Random _random = new(seed);
@@ -22,32 +22,24 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
     private readonly bool _takesEventsBack = seed % 2 == 0;
     private IDbContextTransaction? _transaction;
     private bool _hasSavepoint;
-    private bool _hasLateEvent;
+    private Work? _late;
+    private bool _hasLateFailed;
     private int _names;
 
     public List<string> Steps { get; } = [];
 
     private int LastId => (seed % 1_000_000 * 100) + _names;
 
-    /// <summary>Ends early if the outbox refuses a call. Returns false then.</summary>
-    public async Task<bool> RunAsync()
+    public async Task RunAsync()
     {
-        try
+        _raised.Ties = !_takesEventsBack;
+        for (int steps = _random.Next(4, 16); steps > 0; steps--)
         {
-            for (int steps = _random.Next(4, 16); steps > 0; steps--)
-            {
-                await StepAsync();
-            }
+            await StepAsync();
+        }
 
-            await (_transaction is not null && _random.Next(2) == 0 ? Task.CompletedTask : SaveAsync());
-            await (_transaction is null ? Task.CompletedTask : EndAsync("commit"));
-            return true;
-        }
-        catch (InvalidOperationException refusal) when (refusal.Message.Contains(" event"))
-        {
-            Steps.Add($"refused: {refusal.Message}");
-            return false;
-        }
+        await (_transaction is not null && _random.Next(2) == 0 ? Task.CompletedTask : SaveAsync());
+        await (_transaction is null ? Task.CompletedTask : EndAsync("commit"));
     }
 
     private Task StepAsync() => (_random.Next(16), _transaction) switch
@@ -56,9 +48,8 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         (4, _) => SellAsync(),
         (5 or 6, _) => SaveAsync(),
         (7 or 8, _) when _pending.Count > 0 => FailAsync(),
-        (9, _) when !_hasLateEvent => Run(Clear),
-        (10, _) when _pending.FindAll(work => _takesEventsBack || work.HasFailed) is [_, ..] some =>
-            Run(() => GiveUp(Pick(some))),
+        (9, _) when _late is null => Run(Clear),
+        (10, _) when _pending.Count > 0 => Run(() => GiveUp(Pick(_pending))),
         ( > 12, null) => BeginAsync(),
         (11, not null) => AddLateEventAsync(),
         (12 or 13, not null) => SavepointAsync(),
@@ -72,6 +63,14 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         return Task.CompletedTask;
     }
 
+    private static void Raise(Work work, string style, Func<ShopDb.Item, Queue<string>> eventsOf)
+    {
+        if (work.Style == style && eventsOf((ShopDb.Item)work.Entity) is { Count: 0 } events)
+        {
+            events.Enqueue(work.Name);
+        }
+    }
+
     private T Pick<T>(List<T> choices) => choices[_random.Next(choices.Count)];
 
     private string NewName() => $"{seed}-{++_names}";
@@ -80,8 +79,8 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
     {
         ShopDb.Item item = new(NewName()) { Id = LastId };
         Work work = new(item.Name, item, Pick(["by hand", "event first", "before the save", "after the save"]));
-        (work.Style == "before the save" ? item.EventsBeforeSave : null)?.Enqueue(item.Name);
-        (work.Style == "after the save" ? item.EventsAfterSave : null)?.Enqueue(item.Name);
+        Raise(work, "before the save", it => it.EventsBeforeSave);
+        Raise(work, "after the save", it => it.EventsAfterSave);
         Steps.Add($"add {work.Name}, {work.Style}");
         _pending.Add(work);
         Apply(work);
@@ -111,8 +110,6 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
     private void Apply(Work work, bool withEvent = true, string detail = "")
     {
-        // An event that is added again is a new one, for which no save has failed.
-        work.HasFailed &= !withEvent || work.EventId is null;
         AddEventIf("event first");
         if (work.Entity is ShopDb.Product product)
         {
@@ -125,8 +122,22 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
         AddEventIf("by hand");
 
-        void AddEventIf(string style) =>
-            work.EventId = withEvent && work.Style == style ? _outbox.Add(work.Name, work.Name + detail) : work.EventId;
+        void AddEventIf(string style)
+        {
+            if (withEvent && work.Style == style)
+            {
+                work.EventId = AddEvent(work, detail);
+            }
+        }
+    }
+
+    private Guid AddEvent(Work work, string detail = "")
+    {
+        // Rule 3 replaces a changed event only if all changes of the failed save are undone.
+        _ = detail != "" && _takesEventsBack && _outbox.Remove(work.EventId!.Value);
+        return _takesEventsBack
+            ? _outbox.Add(work.Name, work.Name + detail)
+            : _outbox.Add(work.Name, work.Name + detail, tiedTo: _db.Entry(work.Entity));
     }
 
     private async Task SaveAsync()
@@ -134,7 +145,7 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         Steps.Add("save");
         _ = _random.Next(2) == 0 ? await _db.SaveChangesAsync() : _db.SaveChanges();
         _pending.Clear();
-        _hasLateEvent = false;
+        _late = null;
     }
 
     private async Task FailAsync()
@@ -152,12 +163,10 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
         Exception? error = await Record.ExceptionAsync(() => _db.SaveChangesAsync(new(cause == "cancellation")));
         _hooks.Before = _ => { };
-        if (error is null or InvalidOperationException { InnerException: null })
-        {
-            throw error ?? new NotSupportedException("the save has not failed");
-        }
-
-        _pending.ForEach(work => work.HasFailed = true);
+        Assert.True(
+            error?.GetBaseException() is DbUpdateException or TimeoutException or OperationCanceledException,
+            $"{error}");
+        _hasLateFailed = _late is not null;
         await (cause == "conflict" ? ResolveConflictAsync(sale!) : ReactAsync());
     }
 
@@ -172,7 +181,8 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         }
         else
         {
-            Apply(sale, withEvent: reaction != "sell again", detail: $"#{Steps.Count}");
+            // The reload has dropped a tied event.
+            Apply(sale, withEvent: reaction != "sell again" || !_takesEventsBack, detail: $"#{Steps.Count}");
         }
     }
 
@@ -180,10 +190,13 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
     {
         string reaction = Pick(["go on", "repeat the work", "clear and repeat the work", "give all up"]);
         Steps.Add(reaction);
-        if (reaction == "clear and repeat the work" && !_hasLateEvent)
+        if (reaction == "clear and repeat the work" && _late is null)
         {
             _db.ChangeTracker.Clear();
             _pending.RemoveAll(work => work.Entity is ShopDb.Product);
+
+            // An item hands out its domain event once, so the repetition must raise it again.
+            _pending.ForEach(work => Raise(work, "before the save", item => item.EventsBeforeSave));
         }
 
         foreach (Work work in reaction == "go on" ? [] : _pending.ToList())
@@ -222,11 +235,15 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
     {
         string name = NewName();
         Steps.Add($"add {name}, and its event after the save");
-        _db.Add(new ShopDb.Item(name) { Id = LastId });
+        Work work = new(name, _db.Add(new ShopDb.Item(name) { Id = LastId }).Entity, "by hand");
         await SaveAsync();
-        _outbox.Add(name, name);
-        _hasLateEvent = true;
+        work.EventId = AddEvent(work);
+        (_late, _hasLateFailed) = (work, false);
     }
+
+    // A commit or a savepoint saves the event of a saved item only if nothing else is unsaved or has failed.
+    private Task SaveLateEventAsync() =>
+        _late is not null && (_pending.Count > 0 || _hasLateFailed) ? SaveAsync() : Task.CompletedTask;
 
     private async Task BeginAsync()
     {
@@ -237,14 +254,16 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
     private async Task SavepointAsync()
     {
         bool rollsBack = _hasSavepoint && _random.Next(3) > 0;
+        await (rollsBack ? Task.CompletedTask : SaveLateEventAsync());
         Steps.Add(rollsBack ? "roll back to the savepoint" : "savepoint");
         await (rollsBack ? _transaction!.RollbackToSavepointAsync("s") : _transaction!.CreateSavepointAsync("s"));
         _hasSavepoint = true;
-        GiveUpSales(rollsBack);
+        GiveUpUndone(rollsBack);
     }
 
     private async Task EndAsync(string how)
     {
+        await (how == "commit" ? SaveLateEventAsync() : Task.CompletedTask);
         Steps.Add(how);
         await using (IDbContextTransaction transaction = _transaction!)
         {
@@ -257,27 +276,22 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         }
 
         _transaction = null;
-        GiveUpSales(how != "commit");
+        GiveUpUndone(how != "commit");
     }
 
-    // A rollback can have removed the products.
-    private void GiveUpSales(bool isRolledBack)
+    // A rollback can have removed the products, and has removed the item of a late event.
+    private void GiveUpUndone(bool isRolledBack)
     {
-        List<Work> sales = _pending.FindAll(work => isRolledBack && work.Entity is ShopDb.Product);
-        if (_takesEventsBack)
+        if (isRolledBack)
         {
-            sales.ForEach(GiveUp);
+            _pending.Where(work => work.Entity is ShopDb.Product).Append(_late).OfType<Work>().ToList().ForEach(GiveUp);
         }
-        else if (sales.Count > 0)
-        {
-            Clear();
-        }
+
+        _late = null;
     }
 
     private sealed record Work(string Name, object Entity, string Style)
     {
         public Guid? EventId { get; set; }
-
-        public bool HasFailed { get; set; }
     }
 }

@@ -9,6 +9,8 @@ internal sealed class DomainEvents(IOutbox<string, string> outbox) : SaveChanges
     /// <summary>True if the next save is refused after it has raised its events, as by a validation.</summary>
     public bool RefusesNextSave { get; set; }
 
+    public bool Ties { get; set; }
+
     public Dictionary<string, Guid> Ids { get; } = [];
 
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
@@ -38,7 +40,7 @@ internal sealed class DomainEvents(IOutbox<string, string> outbox) : SaveChanges
         {
             while (eventsOf(entry.Entity).TryDequeue(out string? text))
             {
-                Ids[text] = outbox.Add(text, text);
+                Ids[text] = Ties ? outbox.Add(text, text, tiedTo: entry) : outbox.Add(text, text);
             }
         }
     }

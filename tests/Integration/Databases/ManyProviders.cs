@@ -1,6 +1,5 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.Extensions.Caching.Memory;
 
 namespace KRaftSharp.Tests.Integration.Databases;
 
@@ -10,14 +9,4 @@ internal static class ManyProviders
 {
     public static DbContextOptionsBuilder AllowManyProviders(this DbContextOptionsBuilder options) =>
         options.ConfigureWarnings(warnings => warnings.Ignore(CoreEventId.ManyServiceProvidersCreatedWarning));
-
-    /// <summary>Takes this process past the limit.</summary>
-    public static void Create()
-    {
-        for (int count = 0; count <= 20; count++)
-        {
-            using MemoryCache cache = new(new MemoryCacheOptions());
-            using DbContext db = new(new DbContextOptionsBuilder().AllowManyProviders().UseMemoryCache(cache).Options);
-        }
-    }
 }

@@ -5,9 +5,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace KRaftSharp.Tests.Integration.Databases;
 
-/// <summary>Whatever an application does with its context, the events that are sent are exactly those of its committed
-/// work. Where the outbox cannot tell, it refuses a call, and that must hold for what has committed until then.
-/// </summary>
+/// <summary>If an application ties its events to their entities, or takes them back, the events that are sent are
+/// exactly those of its committed work.</summary>
 public abstract class OutboxPropertyTests(DatabaseFixture? server, int programs) : Shop(server)
 {
     [Fact]
@@ -16,12 +15,11 @@ public abstract class OutboxPropertyTests(DatabaseFixture? server, int programs)
         HasDomainEvents = true;
         IHost host = Build();
         Dictionary<string, ContextProgram> bySeed = [];
-        int completed = 0;
         foreach (int seed in Enumerable.Range(GeneratedValues.First(1), programs))
         {
             await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
             bySeed[$"{seed}"] = new(seed, scope.ServiceProvider);
-            completed += await bySeed[$"{seed}"].RunAsync() ? 1 : 0;
+            await bySeed[$"{seed}"].RunAsync();
         }
 
         int rows = await QueryAsync(db => db.Set<KafkaOutboxRow>().CountAsync());
@@ -39,8 +37,6 @@ public abstract class OutboxPropertyTests(DatabaseFixture? server, int programs)
                    + $"{string.Join(' ', committed[one.Key])}, but sent {string.Join(' ', sent[one.Key])}",
         ];
         Assert.True(wrong is [], $"{wrong.Length} programs are wrong:\n{string.Join('\n', wrong.Take(8))}");
-        Assert.True(completed > programs / 2, $"only {completed} of {programs} programs had no refusal");
-        TestContext.Current.TestOutputHelper!.WriteLine($"{completed} of {programs} programs had no refusal");
     }
 
     private static ILookup<string, string> BySeed(IEnumerable<string> names) =>

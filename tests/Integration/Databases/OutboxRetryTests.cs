@@ -32,7 +32,9 @@ public sealed class OutboxRetryTests() : Shop(null)
         ShopDb.Product product = await db.Products.SingleAsync();
         await QueryAsync(other => other.Products.ExecuteUpdateAsync(set => set.SetProperty(it => it.Version, 1)));
         product.Buyer = "alice";
-        outbox.AddTo(db, "a", "first");
+        _ = reaction == "gives up"
+            ? outbox.Add("a", "first", tiedTo: db.Entry(product))
+            : outbox.AddTo(db, "a", "first");
         await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync());
 
         if (reaction == "overwrites")
@@ -66,7 +68,7 @@ public sealed class OutboxRetryTests() : Shop(null)
         foreach (string name in "a1 bad a2 bad".Split(' '))
         {
             ShopDb.Item item = db.Add(new ShopDb.Item(name == "bad" ? null! : name)).Entity;
-            outbox.Add("a", name);
+            outbox.Add("a", name, tiedTo: db.Entry(item));
             if (await Record.ExceptionAsync(() => db.SaveChangesAsync()) is { } error)
             {
                 Assert.IsType<DbUpdateException>(error);
@@ -80,7 +82,7 @@ public sealed class OutboxRetryTests() : Shop(null)
     }
 
     [Fact]
-    public async Task Batch_OneItemIsDetached_IsRefusedUntilItsEventIsTakenBack()
+    public async Task Batch_OneItemIsDetachedAndItsEventTakenBack_StoresTheOther()
     {
         var (db, outbox) = Open(Build());
         ShopDb.Item bad = new(null!);
@@ -89,8 +91,6 @@ public sealed class OutboxRetryTests() : Shop(null)
         await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
         db.Entry(bad).State = EntityState.Detached;
 
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => db.SaveChangesAsync());
-        Assert.Contains("IOutbox.Remove", error.Message);
         Assert.True(outbox.Remove(ids[1]));
         await db.SaveChangesAsync();
 
@@ -98,35 +98,45 @@ public sealed class OutboxRetryTests() : Shop(null)
     }
 
     [Fact]
-    public async Task Item_IsDetachedBeforeAnySave_ItsEventIsRefused()
+    public async Task Item_IsDetachedWithoutItsEvent_TheWarningNamesBothRemedies()
     {
         var (db, outbox) = Open(Build());
         ShopDb.Item item = db.Add(new ShopDb.Item("tea")).Entity;
         outbox.Add("a", "tea");
         db.Remove(item);
 
-        Assert.Contains("is detached", Assert.Throws<InvalidOperationException>(() => db.SaveChanges()).Message);
-        Assert.Equal("", await StoredAsync());
+        db.SaveChanges();
+
+        Assert.Matches("tiedTo.*IOutbox.Remove", Assert.Single(Warnings));
+        Assert.Equal("tea", await StoredAsync());
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Commit_WithAnUnsavedEvent_SavesItUnlessOtherChangesAreUnsavedToo(bool hasOtherChanges)
+    [Fact]
+    public void Add_BesideAnUndetectedChange_TracksEachRowAndDetectsNothing()
     {
         var (db, outbox) = Open(Build());
-        await using (IDbContextTransaction transaction = await db.Database.BeginTransactionAsync())
-        {
-            db.Add(new ShopDb.Item("tea"));
-            await db.SaveChangesAsync();
-            outbox.Add("a", "tea");
-            db.AddRange(hasOtherChanges ? [new ShopDb.Item("unsaved")] : []);
+        db.Attach(new ShopDb.Product { Id = 1 }).Entity.Buyer = "alice";
+        db.ChangeTracker.DetectingAllChanges += (_, _) => Assert.Fail("EF Core would delete an orphan");
 
-            Exception? error = Record.Exception(transaction.Commit);
-            Assert.Equal(hasOtherChanges, error?.Message.Contains("never saved") ?? false);
-        }
+        outbox.Add("a", "a1");
+        outbox.Add("a", "a2");
 
-        Assert.Equal(hasOtherChanges ? ("", "") : ("tea", "tea"), (await ItemsAsync(), await StoredAsync()));
+        db.ChangeTracker.AutoDetectChangesEnabled = false;
+        Assert.Equal(2, db.ChangeTracker.Entries<KafkaOutboxRow>().Count());
+    }
+
+    [Fact]
+    public async Task Commit_IsSynchronous_SavesItsEvent()
+    {
+        var (db, outbox) = Open(Build());
+        using IDbContextTransaction transaction = db.Database.BeginTransaction();
+        db.Add(new ShopDb.Item("tea"));
+        db.SaveChanges();
+        outbox.Add("a", "tea");
+
+        transaction.Commit();
+
+        Assert.Equal(("tea", "tea"), (await ItemsAsync(), await StoredAsync()));
     }
 
     [Fact]
@@ -172,49 +182,28 @@ public sealed class OutboxRetryTests() : Shop(null)
         Assert.Equal(clears ? 0 : 1, Warnings.Count(text => text.Contains("topic orders that was never saved")));
     }
 
-    [Theory]
-    [InlineData("a failed query")]
-    [InlineData("a strategy")]
-    public async Task Work_IsRepeatedBeforeAnySave_StoresItsEventOnce(string cause)
+    [Fact]
+    public async Task PooledContext_ReturnedAfterAFailedSave_StillFollowsATie()
     {
-        Retries = cause == "a strategy";
-        var (db, outbox) = Open(Build());
-        (ShopDb.Item item, int attempts) = (new("tea"), 0);
-
-        _ = Retries ? null : Assert.ThrowsAny<DbException>(Work);
-        db.Database.CreateExecutionStrategy().Execute(Work);
-
-        Assert.Equal(("tea", "tea"), (await ItemsAsync(), await StoredAsync()));
-
-        void Work()
+        IsPooled = true;
+        IHost host = Build();
+        foreach (string name in "first second".Split(' '))
         {
-            db.Add(item);
-            outbox.Add("a", "tea");
-            _ = ++attempts > 1 ? db.SaveChanges()
-                : Retries ? throw new TimeoutException()
-                : db.Database.ExecuteSql($"SELECT nothing");
-        }
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Transaction_IsRolledBackWithAnUnsavedEvent_ALaterSaveOmitsIt(bool isForeign)
-    {
-        var (db, outbox) = Open(Build());
-        await db.Database.OpenConnectionAsync();
-        await using (DbTransaction? own = isForeign ? db.Database.GetDbConnection().BeginTransaction() : null)
-        await using (var transaction = db.Database.UseTransaction(own) ?? await db.Database.BeginTransactionAsync())
-        {
-            await db.InsertProductAsync(1);
-            outbox.Add("a", "undone");
-            await (isForeign ? transaction.RollbackAsync() : Task.CompletedTask);
+            using IServiceScope scope = host.Services.CreateScope();
+            ShopDb db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+            var outbox = scope.ServiceProvider.GetRequiredService<IOutbox<string, string>>();
+            var refused = db.Add(new ShopDb.Item(null!));
+            outbox.Add("a", name, tiedTo: refused);
+            await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
+            if (name == "second")
+            {
+                refused.State = EntityState.Detached;
+                outbox.Add("b", "refused");
+                await db.SaveChangesAsync();
+            }
         }
 
-        db.Add(new ShopDb.Item("error"));
-        await db.SaveChangesAsync();
-
-        Assert.Equal(("error", ""), (await ItemsAsync(), await StoredAsync()));
+        Assert.Equal("refused", await StoredAsync());
     }
 
     [Theory]
@@ -244,6 +233,7 @@ public sealed class OutboxRetryTests() : Shop(null)
         AtCommit interceptor = new();
         var (db, outbox) = Open(Build(it => it.ConfigureDbContext<ShopDb>(db => db.AddInterceptors(interceptor))));
         await using IDbContextTransaction transaction = await db.Database.BeginTransactionAsync();
+        await db.InsertProductAsync(1);
         interceptor.Run = () => outbox.Add("a", "last");
 
         transaction.Commit();

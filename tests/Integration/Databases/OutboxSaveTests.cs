@@ -13,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace KRaftSharp.Tests.Integration.Databases;
 
-/// <summary>An event is sent if and only if its transaction commits, however the application uses EF Core.</summary>
+/// <summary>A saved event is sent if and only if its transaction commits.</summary>
 public abstract class OutboxSaveTests(DatabaseFixture? server) : Shop(server)
 {
     [Fact]
@@ -116,58 +116,6 @@ public abstract class OutboxSaveTests(DatabaseFixture? server) : Shop(server)
         await failed;
         await AssertSentAsync("same same");
         Assert.Equal(("tea", $"{id}"), (await ItemsAsync(), (await Orders.WaitForAsync(2))[1].Header("outbox-id")));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Strategy_RepeatsATransaction_SendsOnlyTheLastAttemptOrCommitsNothing(bool addsBefore)
-    {
-        Retries = true;
-        IHost host = await StartAsync();
-        var (db, outbox) = Open(host);
-        int attempts = 0;
-        _ = addsBefore ? outbox.Add("a", "before") : default;
-
-        Exception? error = await Record.ExceptionAsync(
-            () => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
-            {
-                await using IDbContextTransaction transaction = await db.Database.BeginTransactionAsync();
-                db.Items.Add(new("tea") { Id = ++attempts });
-                await db.SaveChangesAsync();
-                outbox.Add("a", $"item{attempts}");
-                await (attempts == 1 ? throw new TimeoutException() : db.SaveChangesAsync());
-                await transaction.CommitAsync();
-            }));
-
-        Assert.Equal(addsBefore, error?.Message.Contains("would commit without it") ?? false);
-        await SaveAsync(host, "later");
-        await AssertSentAsync(addsBefore ? "later" : "item2 later");
-        Assert.Equal(addsBefore ? "" : "tea", await ItemsAsync());
-    }
-
-    [Fact]
-    public async Task Strategy_EntityHandsOutItsEventOnlyOnce_DoesNotSaveItWithout()
-    {
-        Retries = true;
-        IHost host = Build();
-        var (db, outbox) = Open(host);
-        ShopDb.Item item = new("tea");
-        List<string> domainEvents = ["ordered"];
-        _ = HooksOf(host).FailNextAsync("KafkaOutbox\" (");
-
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => db.Database.CreateExecutionStrategy().ExecuteAsync(() =>
-            {
-                db.ChangeTracker.Clear();
-                db.Add(item);
-                domainEvents.ForEach(name => outbox.Add("a", name));
-                domainEvents.Clear();
-                return db.SaveChangesAsync();
-            }));
-
-        Assert.Contains("would commit without it", error.Message);
-        Assert.Equal("", await ItemsAsync());
     }
 
     [Fact]
@@ -328,7 +276,7 @@ public abstract class OutboxSaveTests(DatabaseFixture? server) : Shop(server)
         [Theory]
         [InlineData(false)]
         [InlineData(true)]
-        public async Task AmbientTransaction_CompletesWithAnUnsavedEvent_CommitsNothing(bool endsAfterItsContext)
+        public async Task AmbientTransaction_CompletesWithAnUnsavedEvent_CommitsAndWarns(bool endsAfterItsContext)
         {
             using IServiceScope scope = Build().Services.CreateScope();
             ShopDb db = scope.ServiceProvider.GetRequiredService<ShopDb>();
@@ -339,10 +287,11 @@ public abstract class OutboxSaveTests(DatabaseFixture? server) : Shop(server)
             (endsAfterItsContext ? scope : null)?.Dispose();
             transaction.Complete();
 
-            var error = Assert.Throws<TransactionAbortedException>(transaction.Dispose);
+            transaction.Dispose();
+            scope.Dispose();
 
-            Assert.Contains("Call SaveChanges before the commit", error.InnerException!.Message);
-            Assert.Equal("", await ItemsAsync());
+            Assert.Contains("never saved", Assert.Single(Warnings));
+            Assert.Equal(("tea", ""), (await ItemsAsync(), await StoredAsync()));
         }
 
         [Fact]

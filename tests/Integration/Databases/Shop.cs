@@ -11,6 +11,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Npgsql;
 
 namespace KRaftSharp.Tests.Integration.Databases;
 
@@ -32,8 +33,8 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
 
     protected bool IsPooled { get; set; }
 
-    /// <summary>True if the application's options only name a connection string of its configuration.</summary>
-    protected bool NamesConnections { get; set; }
+    /// <summary>True if the application gives each context a connection that is already open.</summary>
+    protected bool OpensConnections { get; set; }
 
     /// <summary>True if each scope has a <see cref="DomainEvents"/>.</summary>
     protected bool HasDomainEvents { get; set; }
@@ -99,16 +100,15 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
         builder.ConfigureContainer(
             new DefaultServiceProviderFactory(new() { ValidateScopes = true, ValidateOnBuild = true }));
         builder.Configuration.AddCommandLine([$"ConnectionStrings:kafka={Cluster.BootstrapServers}", .. Settings]);
-        builder.Configuration.AddCommandLine([.. _connections.Select(it => $"Databases:db{it.Key}={it.Value}")]);
         StatementHooks hooks = new();
         IServiceCollection services = builder.Services.AddSingleton(hooks).AddScoped<DomainEvents>()
             .AddScoped<Request>().AddLogging(logging => logging.AddProvider(new WarningsOf(_log)))
             .AddKafka("kafka").AddTopicProducer<string?, string?>("orders").AddKafkaOutbox<ShopDb>(Options);
         _ = IsPooled
             ? services.AddDbContextPool<ShopDb>(options => UseDatabase(options.AddInterceptors(hooks), tenant: ""))
-            : services.AddDbContext<ShopDb>((scope, options) => Use(
+            : services.AddDbContext<ShopDb>((scope, options) => UseInScope(
                 options.AddInterceptors(HasDomainEvents ? [hooks, scope.GetRequiredService<DomainEvents>()] : [hooks]),
-                ConnectionOf(scope.GetRequiredService<Request>().Tenant)));
+                scope.GetRequiredService<Request>()));
         services.AddHealthChecks().AddKafka(timeout: Wait.Timeout);
         register?.Invoke(services);
         _hosts.Add(builder.Build());
@@ -160,14 +160,15 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
     }
 
     /// <param name="sharesWith">The tenant whose database it uses, or null for one of its own.</param>
-    protected async Task AddTenantAsync(string name, string? sharesWith = null)
+    /// <param name="suffix">An addition to the connection string.</param>
+    protected async Task AddTenantAsync(string name, string? sharesWith = null, string suffix = "", bool creates = true)
     {
         string connection = sharesWith is null ? await NewConnectionStringAsync(name) : _connections[sharesWith];
         DbContextOptionsBuilder<ShopDb> builder = new();
         Use(builder, connection);
         await using ShopDb db = new(builder.Options);
-        await db.Database.EnsureCreatedAsync();
-        _connections[name] = connection;
+        _ = creates && await db.Database.EnsureCreatedAsync();
+        _connections[name] = connection + suffix;
     }
 
     protected async Task<string> ItemsAsync(string tenant = "") => string.Join(' ', await QueryAsync(
@@ -191,8 +192,18 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
 
     protected void UseDatabase(DbContextOptionsBuilder options, string tenant) => Use(options, _connections[tenant]);
 
-    private string ConnectionOf(string tenant) =>
-        NamesConnections ? $"Name=Databases:db{tenant}" : _connections[tenant];
+    private void UseInScope(DbContextOptionsBuilder options, Request request)
+    {
+        if (!OpensConnections)
+        {
+            UseDatabase(options, request.Tenant);
+            return;
+        }
+
+        request.Connection = new NpgsqlConnection(_connections[request.Tenant]);
+        request.Connection.Open();
+        options.AllowManyProviders().UseNpgsql(request.Connection);
+    }
 
     private void Use(DbContextOptionsBuilder options, string connection)
     {
@@ -205,9 +216,13 @@ public abstract class Shop(DatabaseFixture? server) : IAsyncLifetime
         server?.NewConnectionStringAsync() ?? Task.FromResult($"Data Source={_folder}/{name}.db");
 
     /// <summary>What a scope knows of its caller.</summary>
-    internal sealed class Request
+    internal sealed class Request : IDisposable
     {
         public string Tenant { get; set; } = "";
+
+        public NpgsqlConnection? Connection { get; set; }
+
+        public void Dispose() => Connection?.Dispose();
     }
 
     // SQLite's provider warns that it ignores the schema of our tables.

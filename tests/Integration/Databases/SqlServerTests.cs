@@ -64,6 +64,29 @@ public sealed class SqlServerTests : IDisposable
     }
 
     [Fact]
+    public async Task Save_WithSeveralEvents_InsertsEachAloneAndInOrder()
+    {
+        ServiceCollection services = [];
+        services.AddDbContext<ShopDb>(
+            options => options.UseSqlServer(new NoConnection()).AddInterceptors(_server).AllowManyProviders());
+        ContextHooks.AddTo<ShopDb>(services);
+        await using ServiceProvider provider = services.BuildServiceProvider();
+        ShopDb db = provider.GetRequiredService<ShopDb>();
+        KafkaOutboxRow[] rows = [new(), new(), new()];
+
+        // The change tracker gives the place of a detached row to a later one.
+        var detached = db.Add(new KafkaOutboxRow());
+        db.AddRange(rows[..2]);
+        detached.State = EntityState.Detached;
+        db.Add(rows[2]);
+        _server.Rows = new([[1L], [2L], [3L]]);
+        await db.SaveChangesAsync();
+
+        AssertStatements("INSERT INTO", "INSERT INTO", "INSERT INTO");
+        Assert.Equal([1L, 2L, 3L], rows.Select(row => row.Id));
+    }
+
+    [Fact]
     public async Task Outbox_RangeOfABacklog_IsTranslated()
     {
         OutboxTable table = new(_contexts, new() { MaxBatchSize = 1 });

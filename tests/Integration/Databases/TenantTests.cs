@@ -13,6 +13,8 @@ namespace KRaftSharp.Tests.Integration.Databases;
 /// <summary>The events of a service with a database for each tenant are sent and handled, or raise an alarm.</summary>
 public abstract class TenantTests(DatabaseFixture? server) : Shop(server)
 {
+    private bool NamesTheTenant { get; set; }
+
     [Fact]
     public async Task Tenants_AreNamed_EachEventIsHandledInItsOwnDatabase()
     {
@@ -37,19 +39,42 @@ public abstract class TenantTests(DatabaseFixture? server) : Shop(server)
         Assert.DoesNotContain(Warnings, text => text.Contains("outbox"));
     }
 
-    [Fact]
-    public async Task Tenants_ShareADatabase_NoRecordNamesTheWrongOne()
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Tenants_ShareATable_EachRecordNamesItsOwnOrNone(bool stringsDiffer, bool namesTheTenant)
     {
+        NamesTheTenant = namesTheTenant;
         await AddTenantAsync("acme");
-        await AddTenantAsync("bolt", sharesWith: "acme");
-        IHost host = await StartAsync(services => AddTenants(services));
+        await AddTenantAsync("bolt", sharesWith: "acme", suffix: stringsDiffer ? ";Pooling=true" : "");
+        IHost host = Build(services => AddTenants(services));
 
+        // Before its start, the host has not listed the tenants, so their connection strings tell it nothing.
         await SaveAsync(host, "a1", tenant: "acme");
         await SaveAsync(host, "a2", tenant: "bolt");
+        await host.StartAsync();
+        await Orders.WaitForAsync(2);
+        await SaveAsync(host, "a3", tenant: "acme");
+        await SaveAsync(host, "a4", tenant: "bolt");
 
         Assert.Equal(
-            [("a1", null), ("a2", null)],
-            (await Orders.WaitForAsync(2)).Select(record => (record.Value, record.Header("outbox-tenant"))));
+            namesTheTenant ? "acme bolt acme bolt" : stringsDiffer ? "- - acme bolt" : "- - - -",
+            string.Join(' ', (await Orders.WaitForAsync(4)).Select(record => record.Header("outbox-tenant") ?? "-")));
+    }
+
+    [Fact]
+    public async Task Row_SavedWithoutATenantAndWithAForeignHeader_NamesTheTenantOfItsTable()
+    {
+        await AddTenantAsync("acme");
+        var (db, outbox) = Open<string>(Build(), tenant: "acme");
+        outbox.Add("a", "a1", [new("outbox-tenant", "bolt"u8.ToArray())]);
+        await db.SaveChangesAsync();
+
+        await StartAsync(services => AddTenants(services));
+
+        Assert.Equal("acme", (await Orders.WaitForAsync(1))[0].Header("outbox-tenant"));
     }
 
     [Fact]
@@ -85,14 +110,9 @@ public abstract class TenantTests(DatabaseFixture? server) : Shop(server)
     /// <summary>The cases that wait for the intervals of the background work.</summary>
     public abstract class OnServer(DatabaseFixture server) : TenantTests(server)
     {
-        [Theory]
-        [InlineData(false)]
-        [InlineData(true)]
-        public async Task Tenant_IsNotNamed_IsAnAlarmUntilAnotherProcessRelaysIt(bool namesConnections)
+        [Fact]
+        public async Task Tenant_IsNotNamed_IsAnAlarmUntilASaveFindsAnotherRelay()
         {
-            // A service with a data source for each tenant can have that many, and the watch must still work.
-            ManyProviders.Create();
-            NamesConnections = namesConnections;
             ShiftedClock clock = new();
             await AddTenantAsync("acme");
             IHost host = await StartAsync(services => services.AddSingleton<TimeProvider>(clock));
@@ -101,11 +121,33 @@ public abstract class TenantTests(DatabaseFixture? server) : Shop(server)
 
             clock.Shift = TimeSpan.FromSeconds(21);
             await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "AddKafkaTenants<ShopDb,");
-            await StartAsync(services => AddTenants(services));
-
+            IHost relay = await StartAsync(services => AddTenants(services));
             await AssertSentAsync("a1");
+            await relay.StopAsync();
+            await SaveAsync(host, "a2", tenant: "acme");
             await WorkerHost.UntilHealthAsync(host, HealthStatus.Healthy);
             Assert.Single(Warnings, text => text.StartsWith("Saved events are not sent", StringComparison.Ordinal));
+
+            // The lease exists now, but nobody renews it.
+            clock.Shift = TimeSpan.FromSeconds(90);
+            await SaveAsync(host, "a3", tenant: "acme");
+            await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "no relay of any process");
+        }
+
+        [Fact]
+        public async Task Tenant_HasNoDatabase_IsLoggedOnce()
+        {
+            await AddTenantAsync("acme", creates: false);
+            Options = Options with { LeaseDuration = TimeSpan.FromMilliseconds(500) };
+            IHost host = await StartAsync(services => AddTenants(services));
+
+            await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "tenant 'acme' cannot use its lease");
+            await SaveAsync(host, "a1");
+            await AssertSentAsync("a1");
+
+            string[] own = [.. Warnings.Where(text => !text.StartsWith("Health check", StringComparison.Ordinal))];
+            Assert.All(own, text => Assert.StartsWith("For now, the outbox of ShopDb for tenant 'acme'", text));
+            Assert.InRange(own.Length, 1, 2);
         }
 
         [Fact]
@@ -124,7 +166,56 @@ public abstract class TenantTests(DatabaseFixture? server) : Shop(server)
 
     [Trait("Category", "Slow")]
     public sealed class OnPostgres(DatabaseFixture.Postgres server)
-        : OnServer(server), IClassFixture<DatabaseFixture.Postgres>;
+        : OnServer(server), IClassFixture<DatabaseFixture.Postgres>
+    {
+        [Fact]
+        public async Task Tenant_IsNotNamedAndItsConnectionIsOpen_IsAnAlarm()
+        {
+            ShiftedClock clock = new();
+            await AddTenantAsync("acme");
+            OpensConnections = true;
+            IHost host = await StartAsync(services => services.AddSingleton<TimeProvider>(clock));
+
+            await SaveAsync(host, "a1", tenant: "acme");
+            clock.Shift = TimeSpan.FromSeconds(21);
+
+            await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "AddKafkaTenants<ShopDb,");
+        }
+
+        [Fact]
+        public async Task Watch_CannotReadTheLease_LetsTheTransactionCommit()
+        {
+            await AddTenantAsync("acme");
+            await QueryAsync(db => db.Database.ExecuteSqlAsync($"DROP TABLE messaging.\"KafkaOutboxLease\""), "acme");
+            var (db, outbox) = Open<string>(Build(), tenant: "acme");
+
+            await using (var transaction = await db.Database.BeginTransactionAsync())
+            {
+                db.Items.Add(new("tea"));
+                outbox.Add("a", "a1");
+                await db.SaveChangesAsync();
+                await transaction.CommitAsync();
+            }
+
+            Assert.Equal("tea", await ItemsAsync("acme"));
+            Assert.Single(Warnings, text => text.Contains("KafkaOutboxLease cannot be read"));
+        }
+
+        [Fact]
+        public async Task Tenant_WithABacklog_UsesOneConnection()
+        {
+            await AddTenantAsync("acme", suffix: ";Application Name=counted");
+            Options = Options with { MaxBatchSize = 5, LeaseDuration = TimeSpan.FromMilliseconds(500) };
+            await SaveAsync(Build(), string.Join(' ', Enumerable.Range(0, 100).Select(i => $"a{i}")), tenant: "acme");
+
+            await StartAsync(services => AddTenants(services));
+            await Orders.WaitForAsync(100);
+
+            Assert.Equal(1, await QueryAsync(db => db.Database.SqlQuery<int>(
+                $"SELECT count(*)::int AS \"Value\" FROM pg_stat_activity WHERE application_name = 'counted'")
+                .SingleAsync()));
+        }
+    }
 
     [Trait("Category", "Slow")]
     public sealed class OnMariaDb(DatabaseFixture.MariaDb server)
@@ -135,6 +226,8 @@ public abstract class TenantTests(DatabaseFixture? server) : Shop(server)
         public ValueTask<IEnumerable<string>> ListAsync(CancellationToken cancellation) => new(test.TenantNames);
 
         public void Enter(string tenant) => request.Tenant = tenant;
+
+        public string? TenantOf(DbContext context) => test.NamesTheTenant ? request.Tenant : null;
     }
 
     private sealed class Shipping(ShopDb db) : IKafkaHandler<string, string>

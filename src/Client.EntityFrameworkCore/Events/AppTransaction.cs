@@ -1,0 +1,51 @@
+using System.Transactions;
+
+namespace KRaftSharp.Client.EntityFrameworkCore;
+
+/// <summary>A transaction of the application in which a context works: one of EF Core, or a <c>TransactionScope</c>.
+/// </summary>
+internal sealed class AppTransaction
+{
+    private readonly object _identity;
+
+    // A scope can end after its context, and its timeout ends it on another thread.
+    private volatile TransactionStatus _status = TransactionStatus.Active;
+
+    /// <param name="identity">EF Core's id of the transaction, or the <see cref="Transaction"/> of a scope.</param>
+    public AppTransaction(object identity)
+    {
+        _identity = identity;
+        (identity as Transaction)?.TransactionCompleted +=
+            (_, ended) => End(ended.Transaction!.TransactionInformation.Status);
+    }
+
+    /// <summary>True for a transaction of <c>UseTransaction</c>, whose owner can commit it without EF Core.</summary>
+    public bool IsForeign { get; init; }
+
+    public bool HasWritten { get; set; }
+
+    public bool IsCommitted => _status == TransactionStatus.Committed;
+
+    public bool IsRolledBack => _status == TransactionStatus.Aborted;
+
+    /// <summary>Runs at the commit, if the transaction has saved events.</summary>
+    public Action? Announce { get; set; }
+
+    public bool Is(object? identity) => _identity.Equals(identity);
+
+    public void End(TransactionStatus status)
+    {
+        _status = status;
+        (IsRolledBack ? null : Announce)?.Invoke();
+    }
+
+    /// <summary>Notes that the context has left the transaction. If EF Core owns it and has reported no commit, it
+    /// was rolled back or disposed.</summary>
+    public void Leave()
+    {
+        if (_identity is Guid && !IsForeign && !IsCommitted)
+        {
+            End(TransactionStatus.Aborted);
+        }
+    }
+}

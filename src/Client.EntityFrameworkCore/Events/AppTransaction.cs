@@ -19,6 +19,10 @@ internal sealed class AppTransaction
             (_, ended) => End(ended.Transaction!.TransactionInformation.Status);
     }
 
+    /// <summary>Stands for each part of a transaction that a rollback to a savepoint has undone.</summary>
+    public static AppTransaction UndonePart { get; } =
+        new(new object()) { _status = TransactionStatus.Aborted, HasWritten = true };
+
     /// <summary>True for a transaction of <c>UseTransaction</c>, whose owner can commit it without EF Core.</summary>
     public bool IsForeign { get; init; }
 

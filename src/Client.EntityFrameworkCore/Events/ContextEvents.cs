@@ -149,6 +149,12 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             ? SaveAloneAsync(one => one.Transaction == transaction, isAsync, cancellation)
             : Task.CompletedTask;
 
+    public void OnSavepoint() => _events.All.ForEach(one => one.PrecedesASavepoint = true);
+
+    // EF Core does not name the savepoint. Whichever it is, the rollback covers all that came after the latest one.
+    public void OnRolledBackToSavepoint() =>
+        _events.All.FindAll(one => !one.PrecedesASavepoint).ForEach(one => one.Transaction = AppTransaction.UndonePart);
+
     public void OnCommitted()
     {
         _fromBeforeStrategy = null;
@@ -179,13 +185,13 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
 
     public void Dispose() => ResetState();
 
-    /// <summary>Saves the events if all are due, no save has tried them, and the save would write nothing else.
-    /// </summary>
+    /// <summary>Saves if an event is due that no save has tried, unless that would also write a change that the
+    /// application has not asked to save, or a row that it has saved without accepting it.</summary>
     private async Task SaveAloneAsync(Predicate<UnsavedEvent> isDue, bool isAsync, CancellationToken cancellation)
     {
         _events.Refresh();
-        if (_events.All is [] || _isSavingAlone || !_events.All.TrueForAll(one => !one.IsTried && isDue(one))
-            || _events.Changes().Any())
+        if (_isSavingAlone || !_events.All.Exists(one => !one.IsTried && isDue(one))
+            || _events.All.Exists(one => one.IsStored) || _events.Changes().Any())
         {
             return;
         }

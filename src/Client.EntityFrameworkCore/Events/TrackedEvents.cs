@@ -15,11 +15,12 @@ internal sealed class TrackedEvents(DbContext db)
 {
     private readonly Dictionary<object, List<UnsavedEvent>> _tied = new(ReferenceEqualityComparer.Instance);
 
-    // The entities of the failed saves that the application has not detached or reloaded since.
-    private readonly HashSet<object> _failed = new(ReferenceEqualityComparer.Instance);
+    // The entities of the failed saves that the application has not detached or reloaded since, with their states.
+    private readonly Dictionary<object, EntityState> _failed = new(ReferenceEqualityComparer.Instance);
 
     // Reads the tracked entries without detecting changes, and also while the context is being disposed.
     private IUpdateAdapter? _tracker;
+    private (StrategyAttempt Attempt, Dictionary<Content, Queue<UnsavedEvent>>? Events) _leftovers;
     private int? _changesOfRetry;
     private int _undone;
     private bool _hasTakenBack;
@@ -33,8 +34,12 @@ internal sealed class TrackedEvents(DbContext db)
     public bool IsUnsaved(KafkaOutboxRow row) => db.Entry(row).State == EntityState.Added;
 
     /// <summary>Returns the application's entities that the next save changes.</summary>
-    public IEnumerable<EntityEntry> Changes() => db.ChangeTracker.Entries()
-        .Where(entry => entry is { State: not EntityState.Unchanged, Entity: not KafkaOutboxRow });
+    /// <remarks>A save marks all owned values of a changed entity as modified, without any property. If it fails, a
+    /// reload of that entity leaves them so.</remarks>
+    public IEnumerable<EntityEntry> Changes() => db.ChangeTracker.Entries().Where(entry =>
+        entry is { State: not EntityState.Unchanged, Entity: not KafkaOutboxRow }
+        && (entry.State != EntityState.Modified || !entry.Metadata.IsOwned()
+            || entry.Properties.Any(property => property.IsModified)));
 
     /// <returns>The id of the event.</returns>
     public Guid Add(UnsavedEvent added)
@@ -56,12 +61,10 @@ internal sealed class TrackedEvents(DbContext db)
         // The search for a change reads all entities, so it runs once for each save.
         added.FollowsAChange = All is [.., { IsTried: false } previous] ? previous.FollowsAChange : HasAnyChange();
         added.UndoneBefore = _undone;
-        if (FindRepeated(added) is { } old)
+        if (TakeLeftover(added) is { } old)
         {
-            // The old row keeps its id, so that an inbox skips the repetition if the failed attempt has committed.
-            added.Row = old.Row;
-            added.IsCompared = true;
-            All[All.IndexOf(old)] = added;
+            // The old event keeps its id, so that an inbox skips the repetition if the failed attempt has committed.
+            added = old.RepeatAs(added);
         }
         else
         {
@@ -124,13 +127,13 @@ internal sealed class TrackedEvents(DbContext db)
         All.Clear();
         _tied.Clear();
         _failed.Clear();
-        (_changesOfRetry, _undone, _hasTakenBack) = (null, 0, false);
+        (_leftovers, _changesOfRetry, _undone, _hasTakenBack) = (default, null, 0, false);
     }
 
     /// <summary>Counts the changes of a save that follows a failed one. It runs before the application's interceptors,
     /// so that the audit rows which they add to each save do not make a retry look larger.</summary>
     public void OnSaveStarting() =>
-        _changesOfRetry = All.Exists(one => one.Failure is not null) ? Roots().Count() : null;
+        _changesOfRetry = All.Exists(one => one.Failure is not null) ? Changes().Count() : null;
 
     public void OnSaveFailed()
     {
@@ -139,9 +142,9 @@ internal sealed class TrackedEvents(DbContext db)
             return;
         }
 
-        List<object> entities = [.. Roots()];
-        FailedSave failure = new(entities.Count);
-        _failed.UnionWith(entities);
+        List<EntityEntry> changes = [.. Changes()];
+        FailedSave failure = new(changes.Count);
+        changes.ForEach(entry => _failed[entry.Entity] = entry.State);
         All.ForEach(one => one.Failure ??= failure);
     }
 
@@ -206,21 +209,24 @@ internal sealed class TrackedEvents(DbContext db)
 
     /// <summary>Returns the equal event that an earlier attempt of the execution strategy has left, or null. That
     /// attempt may have failed before its save.</summary>
-    private UnsavedEvent? FindRepeated(UnsavedEvent added)
+    private UnsavedEvent? TakeLeftover(UnsavedEvent added)
     {
-        return added.Attempt.Cause is null ? null : All.Find(old => added.Attempt.Repeats(old.Attempt)
-            && Filled(old).HasValueOf(Filled(added)) && old.Address == added.Address && IsUnsaved(old.Row));
+        if (added.Attempt.Cause is not null && _leftovers.Attempt != added.Attempt)
+        {
+            _leftovers = (added.Attempt, All.Where(old => added.Attempt.Repeats(old.Attempt)).GroupBy(ContentOf)
+                .ToDictionary(equal => equal.Key, equal => new Queue<UnsavedEvent>(equal)));
+        }
 
-        static UnsavedEvent Filled(UnsavedEvent one)
+        return _leftovers.Attempt == added.Attempt && _leftovers.Events is { Count: > 0 } events
+            && events.TryGetValue(ContentOf(added), out Queue<UnsavedEvent>? equal)
+            && equal.TryDequeue(out UnsavedEvent? old) && IsUnsaved(old.Row) ? old : null;
+
+        static Content ContentOf(UnsavedEvent one)
         {
             one.SerializeAsync().GetAwaiter().GetResult();
-            return one;
+            return new(one.Address, one.Row.Value is { } value ? Convert.ToBase64String(value) : null);
         }
     }
-
-    // A save marks the owned values of a changed entity as modified, and a reload of that entity leaves them so.
-    private IEnumerable<object> Roots() =>
-        Changes().Where(entry => !entry.Metadata.IsOwned()).Select(entry => entry.Entity);
 
     // DetectChanges must not run here. It could delete a child that the application has just taken from one parent, and
     // is about to give to another.
@@ -246,11 +252,15 @@ internal sealed class TrackedEvents(DbContext db)
 
         // A soft delete resets a deleted entity before it sets a flag, and must keep the event. So that step counts as
         // a reload only after a save has failed to delete the entity.
-        if (_failed.Remove(entity) || change is not { OldState: EntityState.Deleted, NewState: EntityState.Unchanged })
+        if (change is not { OldState: EntityState.Deleted, NewState: EntityState.Unchanged }
+            || _failed.GetValueOrDefault(entity) == EntityState.Deleted)
         {
+            _failed.Remove(entity);
             _undone += change.OldState == EntityState.Unchanged ? 0 : 1;
             _hasTakenBack |= _tied.Remove(entity, out List<UnsavedEvent>? events);
-            events?.ForEach(one => one.IsDropped = true);
+            events?.ForEach(one => one.IsDropped |= one.Entity == entity);
         }
     }
+
+    private sealed record Content((string Topic, string? Key) Address, string? Value);
 }

@@ -7,6 +7,9 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// </summary>
 internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInterceptor
 {
+    // The transaction or the savepoint that EF Core creates for a single save is part of that save.
+    private ContextEvents? Listener => events.IsWriting ? null : events;
+
     public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
         events.OnUsing(eventData.TransactionId);
@@ -36,8 +39,27 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
         CancellationToken cancellationToken) =>
         TransactionCommittingAsync(transaction, eventData, result, cancellationToken);
 
+    public void CreatedSavepoint(DbTransaction transaction, TransactionEventData eventData) => Listener?.OnSavepoint();
+
+    public Task CreatedSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken)
+    {
+        CreatedSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
+        Listener?.OnRolledBackToSavepoint();
+
+    public Task RolledBackToSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken)
+    {
+        RolledBackToSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
-        (events.IsWriting ? null : events)?.OnCommitted();
+        Listener?.OnCommitted();
 
     public Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken)
@@ -46,11 +68,10 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
         return Task.CompletedTask;
     }
 
-    // The transaction or the savepoint that EF Core creates for a single save is part of that save.
     private async Task<InterceptionResult> SaveAsync(
         InterceptionResult result, bool isAsync, CancellationToken cancellation)
     {
-        await (events.IsWriting ? Task.CompletedTask : events.SaveDueEventsAsync(isAsync, cancellation)).NoContext();
+        await (Listener?.SaveDueEventsAsync(isAsync, cancellation) ?? Task.CompletedTask).NoContext();
         return result;
     }
 }

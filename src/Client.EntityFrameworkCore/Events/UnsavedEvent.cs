@@ -20,13 +20,16 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
     /// <summary>The transaction in which the event was added, or null.</summary>
     public AppTransaction? Transaction { get; set; }
 
-    public StrategyAttempt Attempt { get; set; } = StrategyAttempt.Current;
+    public StrategyAttempt Attempt { get; private set; } = StrategyAttempt.Current;
 
     /// <summary>True if the context had unsaved changes when the event was added.</summary>
     public bool FollowsAChange { get; set; }
 
     /// <summary>The number of changes that the application had undone when it added the event.</summary>
     public int UndoneBefore { get; set; }
+
+    /// <summary>True if a savepoint was created after the event was added.</summary>
+    public bool PrecedesASavepoint { get; set; }
 
     /// <summary>The first save that has failed to store the event, or null.</summary>
     public FailedSave? Failure { get; set; }
@@ -48,6 +51,15 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
 
     public bool HasValueOf(UnsavedEvent other) =>
         (Row.Value is null) == (other.Row.Value is null) && Row.Value.AsSpan().SequenceEqual(other.Row.Value);
+
+    /// <summary>Makes this event stand for an equal one that was just added, and returns it.</summary>
+    public UnsavedEvent RepeatAs(UnsavedEvent added)
+    {
+        (Entity, Transaction, Attempt) = (added.Entity, added.Transaction, added.Attempt);
+        (FollowsAChange, UndoneBefore, Failure) = (added.FollowsAChange, added.UndoneBefore, null);
+        (IsCompared, IsDropped, IsStored, PrecedesASavepoint) = (true, false, false, false);
+        return this;
+    }
 
     /// <summary>Waits until the row is filled. After a failure, it tries again.</summary>
     public Task SerializeAsync() =>

@@ -153,7 +153,7 @@ internal sealed class OutboxModel(int seed)
     {
         _steps.Add("commit");
         if (_transaction!.HasWritten && _changes is []
-            && _unsaved.TrueForAll(one => one.Transaction == _transaction && one.FailedWith is null))
+            && _unsaved.Exists(one => one.Transaction == _transaction && one.FailedWith is null))
         {
             Store();
         }

@@ -27,6 +27,10 @@ internal static class OutboxPrograms
         Dry run: begin; item a; event x1; save; roll back; item b; event y1; save => y1
         Business check: begin; item a; event x1; save; savepoint; sell; event y1; save; undo; event z1; commit => x1 z1
         Optional step: begin; item a; save; event x1; savepoint; item b; save; undo; commit => x1
+        Step is undone: begin; update; savepoint; update; event x1; undo; commit =>
+        Step is undone, and a save follows: begin; savepoint; update; event x1; undo; save; commit => x1 warned
+        Event waits behind a change: begin; update; event x1; item a; savepoint; undo; delete a; commit => x1 warned
+        One turn rolls back: begin; update; event x1; roll back; begin; update; event x2; commit => x1 x2 warned
         Change of mind: item a; event x1; delete a; save => x1 warned
         Change of mind, tied: item a; event x1 for a; delete a; save =>
         Change of mind, taken back: item a; item b; event x1; event x2; remove x1; detach a; save => x2
@@ -96,6 +100,8 @@ internal static class OutboxPrograms
         The same, refused twice:
             item a; event x1; interceptor refuses; fail; event x1; interceptor refuses; fail; event x1; save => x1
         Repetition keeps the order: item a; event x1; raise y1; slow; fail; event x1; save => x1 y1
+        Soft delete is repeated: retry: delete p; event x1 for p; keep p; sell; slow; save => x1
+        Owned value changes twice: move; event x1; slow; fail; move; event x1b; save => x1 x1b
         Second deposit: item a; event x1; slow; fail; item b; event x1; save => x1 x1
         Collector: item a; event x1; slow; fail; item b; event x2; save => x1 x2
         Cancelled request saves anyway: sell; event x1; cancel; save => x1

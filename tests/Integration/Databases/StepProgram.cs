@@ -116,6 +116,7 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
         ["bad", var name] => Do(() => Db.Add(_items[name] = NewItem(null!))),
         ["mend", var name] => Do(() => EntryOf(name).Property("Name").CurrentValue = name),
         ["sell"] => Do(() => Product.Buyer = $"{Guid.NewGuid():N}"[..20]),
+        ["move"] => Do(() => Db.Entry(Product.Origin).Property(it => it.Country).CurrentValue += "a"),
         ["delete", var name] => Do(() => Db.Remove(EntryOf(name).Entity)),
         ["detach", "inserts"] => Do(() => Db.ChangeTracker.Entries().Where(it => it.State == EntityState.Added)
             .ToList().ForEach(it => it.State = EntityState.Detached)),

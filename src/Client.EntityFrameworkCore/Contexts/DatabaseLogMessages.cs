@@ -46,9 +46,9 @@ internal static partial class DatabaseLogMessages
     public static partial void PartitionPaused(ILogger logger, string name, string partition, string cause);
 
     [LoggerMessage(
-        912, LogLevel.Warning, "A {Context} has stored an event for topic {Topic}, although a change was undone "
-        + "before that save. If the event must go with its change, tie it to the entity with Add(key, value, tiedTo: "
-        + "db.Entry(entity)), or take it back with IOutbox.Remove")]
+        912, LogLevel.Warning, "A {Context} has stored an event for topic {Topic}, although a change was undone or "
+        + "repeated before that save. If the event must go with its change, tie it to the entity with Add(key, value, "
+        + "tiedTo: db.Entry(entity)), or take it back with IOutbox.Remove")]
     public static partial void Doubted(ILogger logger, string context, string topic);
 
     [LoggerMessage(

@@ -97,8 +97,8 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         }
 
         CurrentTransaction();
-        _doubted = _writing.Find(
-            one => one.Transaction is { IsRolledBack: true, HasWritten: true } || _events.IsInDoubt(one));
+        _doubted = _events.FindRival(StrategyAttempt.Current) ?? _writing.Find(one => _events.IsInDoubt(one)
+            || one is { IsStored: false, Transaction: { IsRolledBack: true, HasWritten: true } });
     }
 
     public void OnSaveFailed() => _events.OnSaveFailed();

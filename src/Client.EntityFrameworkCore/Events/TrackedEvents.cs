@@ -15,8 +15,8 @@ internal sealed class TrackedEvents(DbContext db)
 {
     private readonly Dictionary<object, List<UnsavedEvent>> _tied = new(ReferenceEqualityComparer.Instance);
 
-    // The entities of the failed saves that the application has not detached or reloaded since, with their states.
-    private readonly Dictionary<object, EntityState> _failed = new(ReferenceEqualityComparer.Instance);
+    // The entities of the failed saves that the application has not detached or reloaded since.
+    private readonly HashSet<object> _failed = new(ReferenceEqualityComparer.Instance);
 
     // Reads the tracked entries without detecting changes, and also while the context is being disposed.
     private IUpdateAdapter? _tracker;
@@ -30,6 +30,14 @@ internal sealed class TrackedEvents(DbContext db)
     /// <summary>Returns true if the application has undone a change since it added an untied event. An application
     /// that has taken back another event is trusted to have chosen the rest.</summary>
     public bool IsInDoubt(UnsavedEvent one) => one.Entity is null && one.UndoneBefore < _undone && !_hasTakenBack;
+
+    /// <summary>Returns an event that an earlier attempt of the execution strategy has left, if this attempt has added
+    /// a different one for the same topic. That may be the same event with a new time or id in its content.</summary>
+    public UnsavedEvent? FindRival(StrategyAttempt now)
+    {
+        HashSet<string> topics = [.. All.Where(one => one.Attempt == now).Select(one => one.Row.Topic)];
+        return All.Find(old => now.Repeats(old.Attempt) && topics.Contains(old.Row.Topic));
+    }
 
     public bool IsUnsaved(KafkaOutboxRow row) => db.Entry(row).State == EntityState.Added;
 
@@ -98,7 +106,11 @@ internal sealed class TrackedEvents(DbContext db)
     /// track two rows with one id.</remarks>
     public void Refresh()
     {
-        HashSet<UnsavedEvent> gone = [.. All.Where(one => one.IsDropped || !IsUnsaved(one.Row))];
+        HashSet<UnsavedEvent> gone =
+        [
+            .. All.Where(one => one.IsDropped || !IsUnsaved(one.Row)
+                || (one.IsReset && db.Entry(one.Entity!).State == EntityState.Unchanged)),
+        ];
         All.RemoveAll(gone.Contains);
         foreach (UnsavedEvent one in gone)
         {
@@ -119,7 +131,8 @@ internal sealed class TrackedEvents(DbContext db)
             .. _tracker!.Entries.Where(entry => entry.EntityState == EntityState.Added)
                 .Select(entry => entry.ToEntityEntry().Entity).OfType<KafkaOutboxRow>(),
         ];
-        return All.Where(one => one is { IsDropped: false, IsStored: false } && rows.Contains(one.Row));
+        return All.Where(
+            one => one is { IsDropped: false, IsReset: false, IsStored: false } && rows.Contains(one.Row));
     }
 
     public void Forget()
@@ -142,9 +155,9 @@ internal sealed class TrackedEvents(DbContext db)
             return;
         }
 
-        List<EntityEntry> changes = [.. Changes()];
-        FailedSave failure = new(changes.Count);
-        changes.ForEach(entry => _failed[entry.Entity] = entry.State);
+        List<object> entities = [.. Changes().Select(entry => entry.Entity)];
+        FailedSave failure = new(entities.Count);
+        _failed.UnionWith(entities);
         All.ForEach(one => one.Failure ??= failure);
     }
 
@@ -250,15 +263,17 @@ internal sealed class TrackedEvents(DbContext db)
             return;
         }
 
-        // A soft delete resets a deleted entity before it sets a flag, and must keep the event. So that step counts as
-        // a reload only after a save has failed to delete the entity.
-        if (change is not { OldState: EntityState.Deleted, NewState: EntityState.Unchanged }
-            || _failed.GetValueOrDefault(entity) == EntityState.Deleted)
+        bool isDetached = change.NewState == EntityState.Detached;
+        bool givesUp = isDetached && change.OldState != EntityState.Unchanged && !change.Entry.Metadata.IsOwned();
+        _undone += _failed.Remove(entity) || givesUp ? 1 : 0;
+
+        // A reload makes an entity unchanged. But so do a soft delete and a repository's Attach, just before they mark
+        // it as modified. So unless the event's save has failed, the entity's state at the next save decides.
+        foreach (UnsavedEvent one in _tied.GetValueOrDefault(entity)?.Where(one => one.Entity == entity) ?? [])
         {
-            _failed.Remove(entity);
-            _undone += change.OldState == EntityState.Unchanged ? 0 : 1;
-            _hasTakenBack |= _tied.Remove(entity, out List<UnsavedEvent>? events);
-            events?.ForEach(one => one.IsDropped |= one.Entity == entity);
+            one.IsReset = true;
+            one.IsDropped |= isDetached || one.Failure is not null;
+            _hasTakenBack |= one.IsDropped;
         }
     }
 

@@ -37,7 +37,10 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
     /// <summary>True once a save has compared the event with those of earlier saves that failed.</summary>
     public bool IsCompared { get; set; }
 
-    /// <summary>True if the entity of a tied event was detached or reloaded.</summary>
+    /// <summary>True if the entity of a tied event has become unchanged or detached.</summary>
+    public bool IsReset { get; set; }
+
+    /// <summary>True if a tied event is dropped, whatever becomes of its entity.</summary>
     public bool IsDropped { get; set; }
 
     /// <summary>True once a save has stored the row. After <c>SaveChanges(false)</c>, the row stays in the change
@@ -57,7 +60,7 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
     {
         (Entity, Transaction, Attempt) = (added.Entity, added.Transaction, added.Attempt);
         (FollowsAChange, UndoneBefore, Failure) = (added.FollowsAChange, added.UndoneBefore, null);
-        (IsCompared, IsDropped, IsStored, PrecedesASavepoint) = (true, false, false, false);
+        (IsCompared, IsReset, IsDropped, IsStored, PrecedesASavepoint) = (true, false, false, false, false);
         return this;
     }
 

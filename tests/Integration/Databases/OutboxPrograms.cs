@@ -31,6 +31,9 @@ internal static class OutboxPrograms
         Step is undone, and a save follows: begin; savepoint; update; event x1; undo; save; commit => x1 warned
         Event waits behind a change: begin; update; event x1; item a; savepoint; undo; delete a; commit => x1 warned
         One turn rolls back: begin; update; event x1; roll back; begin; update; event x2; commit => x1 x2 warned
+        Repository attaches and updates: sell; event x1 for p; keep p; sell; save => x1
+        Graph has an existing entity: item a; item b; event x1; keep b; save => x1
+        Reload without a failure, tied: sell; event x1 for p; reload; item a; save =>
         Change of mind: item a; event x1; delete a; save => x1 warned
         Change of mind, tied: item a; event x1 for a; delete a; save =>
         Change of mind, taken back: item a; item b; event x1; event x2; remove x1; detach a; save => x2
@@ -102,6 +105,9 @@ internal static class OutboxPrograms
         Repetition keeps the order: item a; event x1; raise y1; slow; fail; event x1; save => x1 y1
         Soft delete is repeated: retry: delete p; event x1 for p; keep p; sell; slow; save => x1
         Owned value changes twice: move; event x1; slow; fail; move; event x1b; save => x1 x1b
+        Policy repeats a soft delete:
+            delete p; event x1 for p; keep p; sell; slow; fail; delete p; event x1 for p; keep p; sell; save => x1
+        Strategy adds another event: retry: sell; event x1#; slow; save => x11 x12 warned
         Second deposit: item a; event x1; slow; fail; item b; event x1; save => x1 x1
         Collector: item a; event x1; slow; fail; item b; event x2; save => x1 x2
         Cancelled request saves anyway: sell; event x1; cancel; save => x1

@@ -67,7 +67,18 @@ internal sealed class LogState
 
     public LogOptions Options { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    public long StartOffset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public long StartOffset
+    {
+        get => Volatile.Read(ref field);
+        set
+        {
+            Volatile.Write(ref field, value);
+            OnRemoved?.Invoke();
+        }
+    }
+
+    /// <inheritdoc cref="PartitionLog.WatchRemovals"/>
+    public Action? OnRemoved { get; set; }
 
     /// <summary>The offset below which records are only in the store, unless they are below the log start.</summary>
     public long FirstLocalOffset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

@@ -248,6 +248,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
     private void EndAt(long end)
     {
         log.EndOffset = end;
+        log.OnRemoved?.Invoke();
         log.UnconfirmedEnd = Math.Min(log.UnconfirmedEnd, end);
         if (log.HighWatermark > end)
         {

@@ -353,6 +353,10 @@ public sealed class PartitionLog : IDisposable
     /// <param name="post">Posts to the owner's strand.</param>
     public void DeferRetention(Action<Action> post) => _retention.Claim = new RetentionClaim(_state, _flusher, post);
 
+    /// <summary>Sets the callback for each change of the log start and each truncation. It runs on the owner's strand,
+    /// before that change is complete.</summary>
+    public void WatchRemovals(Action onRemoved) => _state.OnRemoved = onRemoved;
+
     /// <summary>Cancels a pending deletion by retention and finishes a swap of the cleaner, before the files pass to
     /// another owner. It may block on a flush.</summary>
     public void Release()

@@ -11,6 +11,9 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
 
     internal const string UnknownSoftware = "unknown";
 
+    private IDisposable? _lastFetch;
+    private volatile bool _isClosed;
+
     public long Id => id;
 
     public string ListenerName => listenerName;
@@ -65,4 +68,28 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
 
     /// <summary>The limit for the objects that are made for one request.</summary>
     internal long MaxRequestBytes => Memory?.Total.MaxRequestBytes ?? long.MaxValue;
+
+    /// <summary>The state that the last fetch has left for the next one, or null.</summary>
+    internal IDisposable? LastFetch => Volatile.Read(ref _lastFetch);
+
+    /// <summary>Keeps the state of a fetch, and disposes it when another replaces it or the connection closes.
+    /// Thread-safe.</summary>
+    internal void KeepFetch(IDisposable? state)
+    {
+        if (Interlocked.Exchange(ref _lastFetch, state) is { } before && before != state)
+        {
+            before.Dispose();
+        }
+
+        if (_isClosed && state is not null)
+        {
+            KeepFetch(null);
+        }
+    }
+
+    internal void OnClosed()
+    {
+        _isClosed = true;
+        KeepFetch(null);
+    }
 }

@@ -102,6 +102,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         Deadlines = new DeadlineWheel(settings.Time);
         Sessions = new FetchSessionCache(
             options.FetchSessionCacheSlots, ReplicationOptions.FetchSessionEvictionMs, settings.Random.NextBits());
+        KeptSessions = new KeptSessions(Sessions.MaxBytes);
         _maintenance = new LogMaintenance(settings, () => _partitions.InOrder, RetryRefused, ExpireCuts);
     }
 
@@ -121,6 +122,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     internal DeadlineWheel Deadlines { get; }
 
     internal FetchSessionCache Sessions { get; }
+
+    internal KeptSessions KeptSessions { get; }
 
     internal TimeProvider Time => _managerServices.Time;
 
@@ -179,19 +182,20 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 
     internal FetchOperation Fetch(FetchPlan plan, FetchParameters parameters, long receivedAtMs)
     {
-        List<FetchEntry> active = plan.ActiveEntries(parameters.ReplicaId, _services);
+        plan.Session.Apply(parameters.Terms);
+        List<FetchEntry> active = plan.Session.ActiveEntries(_services.NowMs, Options.ReplicaLagTimeMaxMs);
         foreach (FetchEntry entry in active)
         {
             // A replica without a role may have been removed or replaced.
             if (entry.Partition is null || entry.Partition.View.Role == PartitionRole.None)
             {
-                Resolve(entry);
+                Resolve(entry, plan.IsIncremental);
             }
         }
 
         if (parameters.MayRead is { } mayRead)
         {
-            FetchFilter.Apply(plan.Entries, mayRead, _image.Topics);
+            FetchFilter.Apply(active, mayRead, _image.Topics);
         }
 
         var operation = new FetchOperation(plan, parameters, Sessions, _services, Deadlines, receivedAtMs);
@@ -249,7 +253,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             _ => ErrorCode.NotLeaderOrFollower,
         };
 
-    private void Resolve(FetchEntry entry)
+    private void Resolve(FetchEntry entry, bool isIncremental)
     {
         FetchKey key = entry.Key;
         entry.Partition = key.Name is { } name
@@ -270,7 +274,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             entry.KnownName = topic!.Name;
             entry.LookupError = MissingPartitionError(topic.Name, key.Partition);
         }
-        else if (key.Name is null && entry.KnownName is { } known)
+        else if (isIncremental && key.Name is null && entry.KnownName is { } known)
         {
             // The session has known this topic id, but the topic has been deleted. If a new topic with the same name
             // has a replica here, the client gets INCONSISTENT_TOPIC_ID (KIP-516).
@@ -334,8 +338,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             _fetchers.BrokersChanged();
             foreach (int id in delta.ChangedBrokers.Where(image.Cluster.IsActive))
             {
-                _services.FollowerGate(id)
-                    .ShortenPolls(_services.NowMs); // a restarted broker can rejoin ISRs with its next fetch
+                // A restarted broker can rejoin ISRs with its next fetch.
+                _services.PollsOf(id).Shorten(_services.NowMs);
             }
 
             foreach (Partition partition in Partitions)

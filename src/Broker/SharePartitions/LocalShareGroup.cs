@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions.Core;
 using KRaftSharp.Broker.Topics;
@@ -12,7 +13,7 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// the fetches that wait for records.</summary>
 /// <remarks>All of it runs on one strand, so a fetch reads and acquires records in one step, and two members cannot get
 /// the same ones. The group's members and their assignment are not here, but in its coordinator.</remarks>
-internal sealed class LocalShareGroup
+internal sealed class LocalShareGroup : IWaiter
 {
     private const string VersionFeature = "share.version";
     private const short DeadLetterFeatureLevel = 2;
@@ -21,6 +22,7 @@ internal sealed class LocalShareGroup
     private readonly Dictionary<string, ShareSession> _sessions = new(StringComparer.Ordinal);
     private readonly Dictionary<TopicIdPartition, SharePartition> _partitions = [];
     private readonly List<ShareFetchOperation> _waiting = [];
+    private readonly HashSet<SharePartition> _changed = [];
     private (ConfigsImage Configs, FeaturesImage Features, ShareGroupOptions Settings)? _options;
 
     public LocalShareGroup(string groupId, ShareServices services)
@@ -28,11 +30,17 @@ internal sealed class LocalShareGroup
         GroupId = groupId;
         Services = services;
         _strand = new Strand { OnFatalError = services.OnFatalError, Offload = services.OffloadRead };
+        Changes = new ChangedPartitions(wakes => wakes.Add(this));
     }
 
     public string GroupId { get; }
 
     public ShareServices Services { get; }
+
+    /// <summary>The share partitions whose logs have changed. Each such change wakes the group.</summary>
+    public ChangedPartitions Changes { get; }
+
+    bool IWaiter.IsDone => false;
 
     /// <summary>True once this instance is closed. Requests must then use a new one.</summary>
     public bool IsRetired { get; private set; }
@@ -60,6 +68,10 @@ internal sealed class LocalShareGroup
     public void Post(Action action) => _strand.Post(action);
 
     public void PostSlow(Action action) => _strand.PostSlow(action);
+
+    void IWaiter.Wake() => _strand.Post(static (group, _) => ((LocalShareGroup)group!).OnLogsChanged(), this, null);
+
+    void IWaiter.Expire() => throw new NotSupportedException("A share group has no deadline.");
 
     public ShareSession? Session(string memberId) => _sessions.GetValueOrDefault(memberId);
 
@@ -224,6 +236,19 @@ internal sealed class LocalShareGroup
         }
 
         Changed(partition);
+    }
+
+    private void OnLogsChanged()
+    {
+        _changed.Clear();
+        Changes.Take(_changed, static (all, watch) => all.Add((SharePartition)watch));
+        foreach (ShareFetchOperation operation in _changed.Count == 0 ? [] : _waiting.ToArray())
+        {
+            if (!operation.IsDone && operation.IsForAny(_changed))
+            {
+                operation.CompleteOrPark();
+            }
+        }
     }
 
     /// <summary>Removes a session without releasing its records.</summary>

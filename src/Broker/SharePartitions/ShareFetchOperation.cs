@@ -14,7 +14,6 @@ internal sealed class ShareFetchOperation : IWaiter
     private readonly ShareFetchOptions _fetch;
     private readonly List<SharePartition> _partitions = [];
     private readonly List<SharePartResult> _failed = [];
-    private readonly long[] _parked;
     private readonly Action<IReadOnlyList<SharePartResult>> _done;
     private RemoteParts? _remote;
     private bool _isMoving;
@@ -41,9 +40,6 @@ internal sealed class ShareFetchOperation : IWaiter
                 _failed.Add(SharePartResult.Failed(name, error));
             }
         }
-
-        _parked = new long[_partitions.Count];
-        Array.Fill(_parked, -1);
     }
 
     public bool IsDone => _isDone;
@@ -52,6 +48,8 @@ internal sealed class ShareFetchOperation : IWaiter
     public int MaxWaitMs => Math.Max(_fetch.MaxWaitMs, _remote?.MaxWaitMs ?? 0);
 
     public bool IsFor(SharePartition partition) => _partitions.Contains(partition);
+
+    public bool IsForAny(HashSet<SharePartition> partitions) => _partitions.Exists(partitions.Contains);
 
     /// <summary>Tries to complete the fetch. Returns true if it is parked.</summary>
     public bool Start()
@@ -110,24 +108,18 @@ internal sealed class ShareFetchOperation : IWaiter
     {
         _isMoving = false;
 
-        // Read the versions first, so that a change between the check and parking wakes the fetch.
-        long[] seen = [.. _partitions.Select(static partition => partition.Partition.HighWatermarkGate.Version)];
+        // Watch the logs first, so that a change after the check reaches the group, which then runs this fetch again.
+        foreach (SharePartition partition in _partitions)
+        {
+            partition.Watch(partition.Error == ErrorCode.None ? partition.Partition.Consumers : null);
+        }
+
         if (TryTake())
         {
             return;
         }
 
         _group.Wait(this);
-        for (int i = 0; i < _partitions.Count; i++)
-        {
-            // An unchanged version means that the fetch is still parked at that gate.
-            if (_parked[i] != seen[i])
-            {
-                _parked[i] = seen[i];
-                _partitions[i].Partition.HighWatermarkGate.Park(this, seen[i]);
-            }
-        }
-
         _remote?.Gates.ForEach(gate => gate.Park(this, RemoteFetch.PendingVersion));
     }
 
@@ -210,7 +202,7 @@ internal sealed class ShareFetchOperation : IWaiter
                 (int)Math.Max(0, _fetch.MaxRecords - taken));
             open[i].Partition.Traffic.Fetched(result.Records.Length, isFollower: false);
             isFirst &= result.Records.Length == 0;
-            taken += result.Acquired.Sum(static range => range.Count);
+            taken += result.Acquired.Count == 0 ? 0 : result.Acquired.Sum(static range => range.Count);
             results.Add(result);
             if (result.Error == ErrorCode.NotLeaderOrFollower)
             {

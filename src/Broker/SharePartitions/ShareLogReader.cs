@@ -65,6 +65,11 @@ internal static class ShareLogReader
         TopicIdPartition name = new(from.Key.TopicId, from.Key.Partition);
         PartitionReader reader = PartitionReader.ForConsumer(from.Partition, options.IsReadCommitted);
         long offset = from.State.NextOffset;
+        if (offset == reader.EndOffset && from.IsLeader && !from.Partition.Log.IsOffline)
+        {
+            return from.NoRecords;
+        }
+
         LogReadResult read = reader.Read(offset, maxBytes, minOneBatch);
         IReadOnlyList<AbortedTransaction>? aborted = null;
         if (read.Error == ErrorCode.OffsetMovedToTieredStorage)
@@ -72,7 +77,7 @@ internal static class ShareLogReader
             RemoteFetch tiered = remote is null ? default : ReadRemote(from, reader, remote, maxBytes);
             if (!tiered.HasResult)
             {
-                return SharePartResult.Empty(name);
+                return from.NoRecords;
             }
 
             remote!.Detach(tiered);
@@ -91,7 +96,7 @@ internal static class ShareLogReader
             if (read.Error == ErrorCode.OffsetOutOfRange && offset < reader.StartOffset)
             {
                 from.State.Records.MoveStart(reader.StartOffset);
-                return SharePartResult.Empty(name);
+                return from.NoRecords;
             }
 
             return SharePartResult.Failed(
@@ -111,7 +116,7 @@ internal static class ShareLogReader
         if (acquired.Count == 0)
         {
             read.Dispose();
-            return SharePartResult.Empty(name);
+            return from.NoRecords;
         }
 
         ReadOnlyMemory<byte> records = Slice(read.Records, acquired[0].FirstOffset, acquired[^1].LastOffset);

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions.Core;
 using KRaftSharp.Protocol;
@@ -18,7 +19,7 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// <para>Owned by the group's strand. One write is in flight at a time, and later changes go together into the next.
 /// See "Share groups" in docs/internals/groups.md.</para>
 /// </remarks>
-internal sealed class SharePartition : IDisposable
+internal sealed class SharePartition : PartitionWatch, IDisposable
 {
     private readonly LocalShareGroup _group;
     private readonly ITimer _lockTimer;
@@ -30,6 +31,7 @@ internal sealed class SharePartition : IDisposable
     private long _timerDueMs = long.MaxValue;
 
     public SharePartition(LocalShareGroup group, SharePartitionKey key, Partition partition, int leaderEpoch)
+        : base(group.Changes)
     {
         _group = group;
         Key = key;
@@ -53,6 +55,9 @@ internal sealed class SharePartition : IDisposable
 
     /// <summary>Available once the partition is active.</summary>
     public SharePartitionState State => _state!;
+
+    /// <summary>The result of a fetch that finds no records.</summary>
+    public SharePartResult NoRecords => field ??= SharePartResult.Empty(new(Key.TopicId, Key.Partition));
 
     public bool IsActive => Status == SharePartitionStatus.Active;
 
@@ -112,7 +117,11 @@ internal sealed class SharePartition : IDisposable
         }
     }
 
-    public void Dispose() => _lockTimer.Dispose();
+    public void Dispose()
+    {
+        _lockTimer.Dispose();
+        Watch(null);
+    }
 
     private async Task LoadAsync()
     {

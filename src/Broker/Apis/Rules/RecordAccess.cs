@@ -43,6 +43,7 @@ internal static class RecordAccess
             || access.Silent.Cluster(AclOperation.ClusterAction) is not null)
         {
             access.FilterTopics(AclOperation.Read);
+            access.Context.TopicFilterBasis = access.Permissions.Basis;
         }
 
         return access.Pass();
@@ -92,6 +93,7 @@ internal static class RecordAccess
     {
         request.ReplicaId = request.ReplicaState.ReplicaId = -1;
         access.Context.TopicFilter = static (_, _) => false;
+        access.Context.TopicFilterBasis = Denial.Topic;
         return access.PassAsync(static (FetchResponse response) => response.Responses.ForEach(
             static topic => topic.Partitions.ForEach(static partition => partition.ErrorCode = Denial.Topic.Error)));
     }

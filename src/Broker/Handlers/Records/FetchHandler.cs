@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
@@ -47,7 +48,7 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
             IsReadCommitted = replicaId < 0 && fetch.IsolationLevel == ReadCommitted,
             MayReadFollower = replicaId < 0 && version >= FirstVersionWithFollowerReads,
             MayRead = context.TopicFilter,
-            UsesTopicIds = version >= FirstVersionWithIds,
+            Access = context.TopicFilterBasis,
             Selector = replicas.Options.HasRackAwareReads && replicaId < 0 && fetch.RackId.Length > 0
                 ? new RackAwareSelector(fetch.RackId, context.ListenerName, replicas.Image.Cluster)
                 : null,
@@ -65,10 +66,27 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
             };
         }
 
-        FetchPlan plan = replicas.Sessions.Plan(fetch, version, context.ReceivedAtMs);
+        FetchPlan plan = Plan(context, fetch, parameters.IsFollower);
         return plan.Error == ErrorCode.None
             ? RespondAsync(context, replicas.Fetch(plan, parameters, context.ReceivedAtMs), parameters.IsFollower)
             : new(new FetchResponse { ErrorCode = plan.Error });
+    }
+
+    /// <summary>Finds the request's session. That of a consumer who asks for none stays with its connection, because the
+    /// next request there usually names the same partitions.</summary>
+    private FetchPlan Plan(RequestContext context, FetchRequest fetch, bool isFollower)
+    {
+        ConnectionContext connection = context.Connection;
+        bool mayKeep = !isFollower && connection.Post is not null;
+        FetchPlan plan = replicas.Sessions.Plan(
+            fetch, context.Version, context.ReceivedAtMs, mayKeep ? connection.LastFetch as FetchSession : null);
+        if (mayKeep && plan is { Error: ErrorCode.None, IsIncremental: false, WantsSession: false })
+        {
+            bool fits = replicas.KeptSessions.TryKeep(plan.Session, context.ReceivedAtMs);
+            connection.KeepFetch(fits ? plan.Session : null);
+        }
+
+        return plan;
     }
 
     private async ValueTask<IApiMessage?> RespondAsync(

@@ -128,6 +128,10 @@ public sealed class RequestContext(
     /// knows. Null if all are allowed.</summary>
     internal TopicFilter? TopicFilter { get; set; }
 
+    /// <summary>The facts by which the <see cref="TopicFilter"/> of a fetch decides, such as the user and the ACLs. If
+    /// they equal those of an earlier request, its decisions still stand.</summary>
+    internal object? TopicFilterBasis { get; set; }
+
     internal void Hold(IDisposable? requestBuffer) => _requestBuffer = requestBuffer;
 
     /// <summary>Transfers ownership of the buffers to the response.</summary>

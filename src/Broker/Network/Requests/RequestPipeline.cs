@@ -401,6 +401,7 @@ public sealed class RequestPipeline
 
         Pump();
         Watcher?.OnClosed();
+        Connection.OnClosed();
         _processor.ConnectionClosed?.Invoke(Connection);
     }
 

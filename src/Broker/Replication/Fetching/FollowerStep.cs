@@ -186,7 +186,7 @@ internal sealed class FollowerStep(
         if (high > log.HighWatermark)
         {
             log.SetHighWatermark(high);
-            fetched.Partition.HighWatermarkGate.Signal(round.Wakes);
+            fetched.Partition.Consumers.Wake(round.Wakes);
         }
 
         if (data.LogStartOffset > log.LogStartOffset && data.LogStartOffset <= log.HighWatermark)

@@ -58,10 +58,6 @@ public sealed partial class Partition
         }
     }
 
-    /// <summary>Makes the followers' fetches return early, so that the followers learn of a new log start soon. Runs on
-    /// the strand.</summary>
-    internal void ShortenPolls() => _followerGates.ShortenPolls(_services.NowMs);
-
     // Handles a follower's progress that had to be queued, because the strand was busy, maybe in a write that hangs.
     // The fetch has not waited for this partition, and may have closed its wake scope already. So open a new one.
     private void OnFetchedLate(FollowerUpdate update)

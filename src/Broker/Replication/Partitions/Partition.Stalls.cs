@@ -23,14 +23,21 @@ public sealed partial class Partition
     internal bool HasResigned => _state.LeaderEpoch <= Fitness.ResignedEpoch;
 
     /// <summary>Shows a newer leader to requests, although the strand cannot apply the metadata yet.</summary>
-    internal void ShowLeader(int leaderId, int leaderEpoch) => _replacedView = _view with
+    internal void ShowLeader(int leaderId, int leaderEpoch)
     {
-        Role = PartitionRole.Follower,
-        LeaderId = leaderId,
-        LeaderEpoch = leaderEpoch,
-        EpochStartOffset = 0,
-        Followers = [],
-    };
+        _replacedView = _view with
+        {
+            Role = PartitionRole.Follower,
+            LeaderId = leaderId,
+            LeaderEpoch = leaderEpoch,
+            EpochStartOffset = 0,
+            Followers = [],
+        };
+
+        // The caller watches the disks. It wakes no fetch, because that could read from the disk that hangs.
+        Consumers.Mark();
+        Followers.Mark();
+    }
 
     /// <summary>Starts or stops fetching as <see cref="Fitness"/> demands, once the strand is free.</summary>
     internal void RefreshFetching() => _strand.Post(() => Fitness.SteerFetching(_state, restarts: true));

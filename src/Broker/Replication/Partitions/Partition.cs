@@ -27,7 +27,6 @@ public sealed partial class Partition
     private readonly AckQueue _acks = new();
     private readonly LowWatermarkQueue _deletions = new();
     private readonly AppendBurst _burst = new();
-    private FollowerGate[] _followerGates = [];
     private volatile ReplicaView _view = ReplicaView.None;
 
     internal Partition(PartitionLog log, PartitionServices services)
@@ -43,6 +42,7 @@ public sealed partial class Partition
             Spread = services.Spread,
         };
         log.DeferRetention(Post);
+        log.WatchRemovals(OnRecordsRemoved);
         _state = new ReplicationState(
             services.Options.BrokerId, services.Options.ReplicaLagTimeMaxMs, services.Eligibility);
     }
@@ -67,9 +67,6 @@ public sealed partial class Partition
 
     /// <summary>The observers that chose this partition, such as the coordinator whose state it keeps.</summary>
     internal IPartitionObserver[] Observers { get; init; } = [];
-
-    /// <summary>The gate at which consumer fetches wait for the high watermark.</summary>
-    internal WaitGate HighWatermarkGate { get; } = new();
 
     internal ReplicaSpace Space => field ??= _services.NewSpace(Log);
 
@@ -170,7 +167,7 @@ public sealed partial class Partition
         if (deletion.TryStart(this, _state))
         {
             _deletions.Add(deletion);
-            _followerGates.AddChange(Log);
+            Followers.Mark();
             deletion.Save(this);
             ShortenPolls();
         }
@@ -223,8 +220,6 @@ public sealed partial class Partition
         long before = Log.HighWatermark;
         FlushIfDue();
         _state.BecomeLeader(assignment, Log.LogEndOffset, before, _services.NowMs);
-        int local = _services.Options.BrokerId;
-        _followerGates = [.. _state.Replicas.Where(id => id != local).Select(_services.FollowerGate)];
         Publish();
         if (isNewEpoch)
         {
@@ -248,7 +243,6 @@ public sealed partial class Partition
         Publish();
         FailWaiters();
         Array.ForEach(Observers, observer => observer.OnResigned(this));
-        _followerGates = [];
         bool isNewLeader = assignment.LeaderId >= 0 && (isNewEpoch || formerLeader != assignment.LeaderId);
         if (isNewLeader)
         {
@@ -313,7 +307,7 @@ public sealed partial class Partition
             MoveHighWatermark(wakes);
         }
 
-        SignalFollowers(wakes);
+        Followers.Wake(wakes);
     }
 
     private void OnFetched(FollowerUpdate update)
@@ -393,14 +387,14 @@ public sealed partial class Partition
     private void MoveHighWatermark(WakeScope wakes)
     {
         Log.SetHighWatermark(_state.HighWatermark);
-        _followerGates.AddChange(Log);
+        Followers.Mark();
         _acks.Release(_state.HighWatermark, _state.Acknowledgement, wakes);
-        HighWatermarkGate.Signal(wakes);
+        Consumers.Wake(wakes);
         if (_services.Options.HasRackAwareReads)
         {
             // With rack-aware reads, consumers also read from followers, and wait there for the new high watermark. So
             // pass it to the followers at once.
-            SignalFollowers(wakes);
+            Followers.Wake(wakes);
         }
 
         foreach (IPartitionObserver observer in Observers)
@@ -423,15 +417,15 @@ public sealed partial class Partition
         using WakeScope wakes = _services.OpenWakes();
         FailAppends(ErrorCode.NotLeaderOrFollower, wakes);
         _deletions.FailAll(ErrorCode.NotLeaderOrFollower);
-        HighWatermarkGate.Signal(wakes);
-        SignalFollowers(wakes);
+        Consumers.Wake(wakes);
+        Followers.Wake(wakes);
     }
 
     /// <summary>Replaces the <see cref="View"/> that other threads read with the current state.</summary>
     private void Publish()
     {
         (ReplicaView before, _view) = (_view, ReplicaView.Of(_state));
-        _followerGates.AddChange(Log);
+        Followers.Mark();
         _services.ShortenJoinersPolls(before, _view);
     }
 }

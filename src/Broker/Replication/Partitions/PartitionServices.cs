@@ -14,7 +14,7 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 /// <summary>The services that all partitions of a node share.</summary>
 internal sealed class PartitionServices
 {
-    private readonly ConcurrentDictionary<int, FollowerGate> _followers = new();
+    private readonly ConcurrentDictionary<int, FollowerPolls> _followers = new();
     private readonly ConcurrentDictionary<string, TopicTraffic> _traffic = new(StringComparer.Ordinal);
 
     public required ReplicationOptions Options { get; init; }
@@ -72,9 +72,7 @@ internal sealed class PartitionServices
     /// <summary>Opens a wake list that uses the spare cores if it gets long.</summary>
     public WakeScope OpenWakes() => WakeList.Open(WakeThreads);
 
-    /// <summary>Returns the gate for a follower's fetches. Every partition that it replicates signals this
-    /// gate.</summary>
-    public FollowerGate FollowerGate(int brokerId) => _followers.GetOrAdd(brokerId, static _ => new FollowerGate());
+    public FollowerPolls PollsOf(int followerId) => _followers.GetOrAdd(followerId, static _ => new FollowerPolls());
 
     /// <summary>Makes the fetches of followers that have just joined the ISR return early. Such a follower moves the
     /// partition to its fetcher for in-sync replicas. That fetcher's parked request does not name the partition, so it
@@ -83,7 +81,7 @@ internal sealed class PartitionServices
     {
         foreach (int id in before.IsLeader && now.IsLeader ? now.Isr.Except(before.Isr) : [])
         {
-            FollowerGate(id).ShortenPolls(NowMs);
+            PollsOf(id).Shorten(NowMs);
         }
     }
 

@@ -80,6 +80,9 @@ public sealed class TopicTraffic(string topic)
         Interlocked.Add(ref _bytesOut, bytes);
     }
 
+    /// <summary>Counts partitions for which a consumer has got no records.</summary>
+    internal void FetchedNothing(int partitions) => Interlocked.Add(ref _fetches, partitions);
+
     internal void FetchFailed(bool isFollower)
     {
         if (!isFollower)

@@ -5,7 +5,8 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Replication.Reading;
 
-/// <summary>Authorizes the partitions of a consumer's fetch, including those that only its session names.</summary>
+/// <summary>Authorizes the active partitions of a consumer's fetch, including those that only its session names. The
+/// decision for an idle partition stands until the <see cref="FetchTerms"/> change.</summary>
 internal static class FetchFilter
 {
     /// <summary>Detaches the entries of denied topics from their replicas. The next fetch resolves them again.

@@ -9,9 +9,9 @@ namespace KRaftSharp.Broker.Replication.Reading;
 /// <summary>One fetch request: completes at once, or stays parked until it has a response or its deadline passes.
 /// </summary>
 /// <remarks>
-/// A consumer parks at the high watermark gate of each partition, a follower at its own gate. The thread that wakes the
-/// fetch runs it. A wake-up during a run is ignored but not lost: the run reads the gates' versions first, and parking
-/// with an outdated version wakes the fetch again. A consumer of remote records also parks at the gate of each read.
+/// The fetch parks at the gate of its session. The thread that wakes the fetch runs it. A wake-up during a run is
+/// ignored but not lost: the run reads the gate's version first, and parking with an outdated version wakes the fetch
+/// again. A consumer of remote records also parks at the gate of each read.
 /// A run that may wait for the disk first moves to another thread.
 /// </remarks>
 internal sealed class FetchOperation(
@@ -19,9 +19,6 @@ internal sealed class FetchOperation(
     DeadlineWheel deadlines, long receivedAtMs) : TaskCompletionSource<FetchResponse>
 {
     private readonly FetchReader _reader = new(plan, fetch, sessions, services);
-    private readonly FollowerGate? _followerGate = fetch.IsFollower ? services.FollowerGate(fetch.ReplicaId) : null;
-    private readonly (WaitGate? Gate, long Version)[] _gates =
-        new (WaitGate?, long)[fetch.IsFollower ? 1 : plan.Entries.Count];
 
     private volatile State _state = State.Running;
     private volatile bool _isExpired;
@@ -54,12 +51,11 @@ internal sealed class FetchOperation(
         if (fetch.IsFollower)
         {
             FollowerReports.Send(active, fetch, receivedAtMs, services);
-            plan.Subscribe(active);
-            plan.Session?.DeactivateIdle();
         }
 
+        plan.Session.DeactivateIdle();
         _activeCount = active.Count;
-        _mayWait = fetch.MaxWaitMs > 0 && plan.Entries.Exists(static entry => entry.Partition is not null);
+        _mayWait = fetch.MaxWaitMs > 0 && plan.Session.HasReplica;
         Run();
     }
 
@@ -83,14 +79,7 @@ internal sealed class FetchOperation(
     {
         do
         {
-            for (int i = 0; i < _gates.Length; i++)
-            {
-                // Remember each gate with its version. Once the fetch is parked at its first gate, another thread can
-                // complete it, and the client's next request can change the session's entries while this thread still
-                // parks at the other gates.
-                WaitGate? gate = _followerGate?[plan.Slot] ?? plan.Entries[i].Partition?.HighWatermarkGate;
-                _gates[i] = (gate, gate?.Version ?? 0);
-            }
+            long version = plan.Session.Gate.Version;
 
             // A read from the disk moves to another thread. Consumers take theirs from a limited set. Followers are
             // few, and use the general pool, so that they never queue behind consumers.
@@ -108,16 +97,12 @@ internal sealed class FetchOperation(
                 return;
             }
 
-            IWaiter waiter = _waiter is null || fetch.IsFollower ? Waiter : RenewWaiter();
             List<WaitGate>? remote = _reader.Remote?.Gates;
+            IWaiter waiter = _waiter is null || fetch.IsFollower ? Waiter : RenewWaiter();
             bool isFirst = !_hasDeadline;
             _hasDeadline = true;
             _state = State.Parked;
-            for (int i = 0; i < _gates.Length && !IsDone; i++)
-            {
-                _gates[i].Gate?.Park(waiter, _gates[i].Version);
-            }
-
+            plan.Session.Gate.Park(waiter, version);
             for (int i = 0; i < remote?.Count && !IsDone; i++)
             {
                 remote[i].Park(waiter, RemoteFetch.PendingVersion);
@@ -147,7 +132,11 @@ internal sealed class FetchOperation(
     private void AddDeadline()
     {
         long waitMs = Math.Max(0, fetch.MaxWaitMs);
-        waitMs = Math.Min(waitMs, _followerGate?.MaxPollMs(services.NowMs, _activeCount) ?? waitMs);
+        if (fetch.IsFollower)
+        {
+            waitMs = Math.Min(waitMs, services.PollsOf(fetch.ReplicaId).Add(Waiter, services.NowMs, _activeCount));
+        }
+
         waitMs = Math.Min(waitMs, _reader.PauseMs ?? waitMs);
         deadlines.Add(Waiter, receivedAtMs + (_reader.Remote?.MaxWaitMs ?? waitMs));
     }
@@ -194,7 +183,7 @@ internal sealed class FetchOperation(
 
     private void Finish()
     {
-        plan.Session?.Leave();
+        plan.Session.Leave();
         _state = State.Done;
         _waiter?.Operation = null;
         _laterWaiter?.Operation = null;

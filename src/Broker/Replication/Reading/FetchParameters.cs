@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Broker.Topics;
 
 namespace KRaftSharp.Broker.Replication.Reading;
@@ -26,8 +27,6 @@ internal sealed record FetchParameters
     /// <summary>True for a consumer that supports fetching from followers (KIP-392).</summary>
     public bool MayReadFollower { get; init; }
 
-    public bool UsesTopicIds { get; init; }
-
     /// <summary>Checks a consumer's quota for a response size and returns the throttle time in milliseconds. Null
     /// without quotas.</summary>
     public Func<long, int>? Admit { get; init; }
@@ -39,4 +38,9 @@ internal sealed record FetchParameters
 
     /// <summary>Null if the client may read all topics.</summary>
     public TopicFilter? MayRead { get; init; }
+
+    /// <summary>A value that is equal for two requests only if their <see cref="MayRead"/> decides alike.</summary>
+    public object? Access { get; init; }
+
+    public FetchTerms Terms => new(ReplicaId, IsReadCommitted, MayReadFollower, Selector?.ClientRack, Access);
 }

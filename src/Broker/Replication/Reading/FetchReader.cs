@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Sessions;
 using KRaftSharp.Protocol;
@@ -35,33 +36,25 @@ internal sealed class FetchReader(
 
     /// <summary>The partitions in the order of reading. The idle partitions of a session are left out, because a
     /// session can have thousands.</summary>
-    private List<FetchEntry> Entries { get; set; } = plan.Session?.ReadList ?? UnknownLast(plan.Entries);
+    private List<FetchEntry> Entries { get; set; } = plan.Session.ReadList;
 
     private bool IsFollowerSession => fetch.IsFollower && plan.IsIncremental;
 
     /// <summary>Chooses the partitions of the next read. Returns true if that read may wait for the disk.</summary>
     public bool Prepare()
     {
-        List<FetchEntry> active = plan.ActiveEntries(fetch.ReplicaId, services);
-        if (fetch.IsFollower)
+        List<FetchEntry> active = plan.Session.ActiveEntries(services.NowMs, services.Options.ReplicaLagTimeMaxMs);
+        plan.Session.WatchActive();
+        Entries.Clear();
+        foreach (FetchEntry entry in active)
         {
-            plan.Subscribe(active);
-        }
-
-        if (plan.IsIncremental)
-        {
-            Entries.Clear();
-            foreach (FetchEntry entry in active)
+            if (!entry.IsIdle)
             {
-                if (!entry.IsIdle)
-                {
-                    Entries.Add(entry);
-                }
+                Entries.Add(entry);
             }
-
-            Entries = InReadOrder(Entries);
         }
 
+        Entries = InReadOrder(Entries);
         if (fetch.IsFollower)
         {
             PutBacklogLast();
@@ -105,7 +98,7 @@ internal sealed class FetchReader(
 
             // A throttled client gets no partitions. Its session is unchanged, so its next fetch reads them again.
             return fetch.Admit?.Invoke(bytes) is > 0 and int throttleMs
-                ? new FetchResponse { SessionId = plan.Session?.Id ?? 0, ThrottleTimeMs = throttleMs }
+                ? new FetchResponse { SessionId = plan.Session.Id, ThrottleTimeMs = throttleMs }
                 : BuildResponse(results);
         }
         finally
@@ -240,16 +233,19 @@ internal sealed class FetchReader(
             }
 
             bytes += results[i].Records.Length;
-
-            // Mark a partition without news as idle, so that later reads skip it. That is not done for a consumer with
-            // a rack, because the best replica for it can change while the partition does not.
-            if (plan.IsIncremental && fetch.Selector is null && !results[i].IsNewFor(entry))
-            {
-                entry.IdleView = view;
-            }
+            NoteIfIdle(entry, view, results[i]);
         }
 
         return bytes;
+    }
+
+    /// <summary>Marks a partition without news as idle, so that later reads skip it. That is not done while the consumer
+    /// could be sent to a follower, because that can happen although the partition does not change.</summary>
+    private void NoteIfIdle(FetchEntry entry, ReplicaView view, in FetchResult result)
+    {
+        bool isIdle = !result.IsNewFor(entry) && fetch.Selector?.MaySelect(view) != true;
+        entry.IdleView = isIdle ? view : null;
+        entry.IdleResult = isIdle && !plan.IsIncremental ? FetchResponses.PartitionOf(entry, result) : null;
     }
 
     private RemoteParts AddRemote()
@@ -267,28 +263,67 @@ internal sealed class FetchReader(
     private FetchResponse BuildResponse(FetchResult[] results)
     {
         var response = new FetchResponse();
-        for (int i = 0; i < Entries.Count; i++)
+        int next = plan.IsIncremental || Entries.Count == plan.Session.Count ? 0 : AddWithIdle(response, results);
+        for (; next < Entries.Count; next++)
         {
-            ref FetchResult result = ref results[i];
-            if (plan.IsIncremental && !result.IsNewFor(Entries[i]))
+            if (!plan.IsIncremental || results[next].IsNewFor(Entries[next]))
+            {
+                Add(response, Entries[next], ref results[next]);
+            }
+        }
+
+        if (plan.WantsSession)
+        {
+            sessions.TryAdd(plan.Session, services.NowMs);
+        }
+
+        response.SessionId = plan.Session.Id;
+        return response;
+    }
+
+    /// <summary>Adds the known partitions of a full fetch in the order of the request, each idle one with its last
+    /// result. Returns the index of the first result that is left, which is of an unknown partition.</summary>
+    private int AddWithIdle(FetchResponse response, FetchResult[] results)
+    {
+        int next = 0;
+        List<FetchEntry> named = plan.Session.Named;
+        for (int start = 0, end; start < named.Count; start = end)
+        {
+            end = start + 1;
+            if (named[start].IsUnknownOrOffline)
             {
                 continue;
             }
 
-            FetchResponses.Add(response, Entries[i], result);
-            RecordSent(Entries[i], result);
-            if (result.Lease is { } lease)
+            if (next < Entries.Count && Entries[next] == named[start])
             {
-                Leases.Add(lease);
-                result.Lease = null;
+                Add(response, Entries[next], ref results[next++]);
+                continue;
             }
+
+            FetchEntry? read = next < Entries.Count ? Entries[next] : null;
+            while (end < named.Count && named[end] != read && !named[end].IsUnknownOrOffline
+                && named[end].Key.HasTopicOf(named[start].Key))
+            {
+                end++;
+            }
+
+            FetchResponses.AddIdle(response, CollectionsMarshal.AsSpan(named)[start..end]);
+            named[start].Partition!.Traffic.FetchedNothing(end - start);
         }
 
-        FetchSession? session = plan.WantsSession
-            ? sessions.TryCreate(Entries, fetch.IsFollower, fetch.UsesTopicIds, services.NowMs)
-            : plan.Session;
-        response.SessionId = session?.Id ?? 0;
-        return response;
+        return next;
+    }
+
+    private void Add(FetchResponse response, FetchEntry entry, ref FetchResult result)
+    {
+        FetchResponses.Add(response, entry, result);
+        RecordSent(entry, result);
+        if (result.Lease is { } lease)
+        {
+            Leases.Add(lease);
+            result.Lease = null;
+        }
     }
 
     /// <summary>Updates session, metrics and throttle for a result that goes into the response.</summary>
@@ -306,7 +341,11 @@ internal sealed class FetchReader(
         entry.Partition!.Traffic.Fetched(result.Records.Length, fetch.IsFollower);
         if (result.Records.Length > 0)
         {
-            plan.Session?.MoveToEnd(entry);
+            if (plan.IsIncremental)
+            {
+                plan.Session.MoveToEnd(entry);
+            }
+
             if (HasThrottle(entry.Partition))
             {
                 services.Throttle.Record(result.Records.Length, services.NowMs);

@@ -10,6 +10,17 @@ internal static class FetchResponses
     public static void Add(FetchResponse response, FetchEntry entry, in FetchResult result) =>
         TopicOf(response, entry).Partitions.Add(PartitionOf(entry, result));
 
+    /// <summary>Adds the last results of idle partitions that belong to one topic.</summary>
+    public static void AddIdle(FetchResponse response, ReadOnlySpan<FetchEntry> entries)
+    {
+        List<FetchResponse.PartitionData> partitions = TopicOf(response, entries[0]).Partitions;
+        partitions.EnsureCapacity(partitions.Count + entries.Length);
+        foreach (FetchEntry entry in entries)
+        {
+            partitions.Add(entry.IdleResult!);
+        }
+    }
+
     private static FetchResponse.FetchableTopicResponse TopicOf(FetchResponse response, FetchEntry entry)
     {
         string name = entry.Key.Name ?? "";
@@ -23,7 +34,7 @@ internal static class FetchResponses
         return topic;
     }
 
-    private static FetchResponse.PartitionData PartitionOf(FetchEntry entry, in FetchResult result)
+    public static FetchResponse.PartitionData PartitionOf(FetchEntry entry, in FetchResult result)
     {
         var data = new FetchResponse.PartitionData
         {

@@ -18,7 +18,7 @@ internal static class FollowerReports
     {
         if (services.Lease.OnFetch(fetch.ReplicaId, nowMs, fetch.MaxWaitMs))
         {
-            services.FollowerGate(fetch.ReplicaId).ShortenPolls(nowMs);
+            services.PollsOf(fetch.ReplicaId).Shorten(nowMs);
         }
 
         long lagTimeMaxMs = services.Options.ReplicaLagTimeMaxMs;

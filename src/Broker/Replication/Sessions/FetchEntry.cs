@@ -1,11 +1,12 @@
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Replication.Sessions;
 
 /// <summary>One partition of a fetch. A fetch session keeps its entries between requests.</summary>
-internal sealed class FetchEntry(FetchKey key)
+internal sealed class FetchEntry(FetchKey key, ChangedPartitions changes) : PartitionWatch(changes)
 {
     /// <summary>The value in <c>Sent</c> for an offset that the client has not received, or may have ignored.</summary>
     public const long NotSent = -1;
@@ -33,7 +34,7 @@ internal sealed class FetchEntry(FetchKey key)
 
     public bool IsUnknownOrOffline => LookupError is not (ErrorCode.None or ErrorCode.NotLeaderOrFollower);
 
-    /// <summary>The position in the session's rotation. The lowest is read first.</summary>
+    /// <summary>The position in the session's rotation, from 1 on. The lowest is read first.</summary>
     public long ReadOrder { get; set; }
 
     /// <summary>The fetch offset of the last read that had records; the maximum before the first.</summary>
@@ -46,6 +47,10 @@ internal sealed class FetchEntry(FetchKey key)
     /// <summary>The view in which the last read found nothing to send.</summary>
     public ReplicaView? IdleView { get; set; }
 
+    /// <summary>The result of that read, which each full response repeats. Responses share it, so it never changes.
+    /// </summary>
+    public FetchResponse.PartitionData? IdleResult { get; set; }
+
     /// <summary>True if the partition has not changed since that read.</summary>
     public bool IsIdle => Partition is { Log: var log } partition && ReferenceEquals(partition.View, IdleView)
         && log.LogEndOffset == FetchOffset && (log.HighWatermark, log.LogStartOffset) == Sent && !log.IsOffline;
@@ -53,8 +58,16 @@ internal sealed class FetchEntry(FetchKey key)
     /// <summary>True while the entry is among the active entries of its session.</summary>
     public bool IsActive { get; set; }
 
+    /// <summary>True once the session has dropped this entry, which may still be among its changes.</summary>
+    public bool IsRemoved { get; set; }
+
     /// <summary>The view and the time at which the follower's offset was last reported to the partition.</summary>
     public (ReplicaView? View, long TimeMs) LastReport { get; set; }
+
+    public bool HasValuesOf(FetchRequest.FetchPartition requested) =>
+        FetchOffset == requested.FetchOffset && MaxBytes == requested.PartitionMaxBytes
+        && CurrentLeaderEpoch == requested.CurrentLeaderEpoch && LastFetchedEpoch == requested.LastFetchedEpoch
+        && LogStartOffset == requested.LogStartOffset;
 
     /// <summary>Takes the values of a request that names this partition.</summary>
     public void Update(FetchRequest.FetchPartition requested, bool isFollower)

@@ -9,4 +9,6 @@ internal readonly record struct FetchKey(string? Name, Uuid TopicId, int Partiti
 
     /// <summary>An estimate of the memory that a session needs for this partition.</summary>
     public long SizeBytes => EntryBytes + (sizeof(char) * (Name?.Length ?? 0));
+
+    public bool HasTopicOf(in FetchKey other) => TopicId == other.TopicId && Name == other.Name;
 }

@@ -4,36 +4,42 @@ using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.Replication.Sessions;
 
-/// <summary>The leader side of an incremental fetch session (KIP-227): the client's partitions and their read
-/// order.</summary>
+/// <summary>The partitions that one reader follows, with their read order and their changes.</summary>
 /// <remarks>
-/// <para>A follower of 10,000 partitions would otherwise name all of them in each request, and get all of them in each
-/// response. With a session, the leader remembers the list. A request names only the partitions whose offsets have
-/// changed, and a response has only those with news.</para>
-/// <para>For a follower, the leader does not even look at the idle partitions. It reads the active ones: those that the
-/// request names, and those in the follower's <see cref="RecentChanges"/>.</para>
-/// <para>One request at a time holds the session, from <see cref="TryEnter"/> until its response is built. A partition
-/// that returned records moves to the end of the order, so that the size limits starve no partition.</para>
+/// <para>A reader of 10,000 partitions should not pay for all of them when one gets a record. So the session watches
+/// each partition, and a fetch reads only the active entries: those for which the request has new values, those whose
+/// partition has changed, and those that are not idle yet, such as one with an error.</para>
+/// <para>Every fetch has a session. One with an <see cref="Id"/> serves incremental fetches (KIP-227), whose requests
+/// and responses leave out the idle partitions. A consumer such as librdkafka names all partitions in each request. Its
+/// connection keeps a session without an id, against which the next request is compared.</para>
+/// <para>One request at a time holds the session, from <see cref="TryEnter"/> until its response is built. Only that
+/// request may use the entries. In an incremental fetch, a partition that returned records moves to the end of the
+/// order, so that the size limits starve no partition.</para>
 /// </remarks>
-internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
+internal sealed class FetchSession(bool usesTopicIds) : IDisposable
 {
-    // A periodic scan looks at all entries of the session. At this number of entries per millisecond, the scans take
+    // A follower's scan looks at all entries of the session. At this number of entries per millisecond, the scans take
     // about 1 % of a core.
     private const int ScannedPerMs = 20;
     private const int MinScansPerLagTime = 8;
+    private const int Held = 1;
+    private const int Closed = 2;
 
     private readonly Dictionary<FetchKey, int> _indexes = [];
     private readonly List<FetchEntry> _entries = [];
     private readonly List<FetchEntry> _active = [];
+    private FetchTerms _terms;
     private long _nextScanMs = long.MinValue;
-    private long _nextChange;
     private long _lastReadOrder;
-    private int _held;
     private long _lastUsedMs;
 
-    public int Id => id;
+    // A new session ends with the request that has created it, unless someone retains it.
+    private int _state = Held | Closed;
 
-    public bool IsFollower => isFollower;
+    /// <summary>The id that the client knows, or 0.</summary>
+    public int Id { get; set; }
+
+    public bool IsFollower => _terms.ReplicaId >= 0;
 
     public bool UsesTopicIds => usesTopicIds;
 
@@ -45,138 +51,233 @@ internal sealed class FetchSession(int id, bool isFollower, bool usesTopicIds)
     /// <summary>An estimate of the memory that the entries need.</summary>
     public long SizeBytes { get; private set; }
 
-    /// <summary>All partitions, unsorted. Only the request that holds the session may use them.</summary>
-    public List<FetchEntry> Entries => _entries;
+    /// <summary>The memory that is counted for a session which a connection keeps, or null.</summary>
+    public KeptSessions.Share? Share { get; set; }
 
-    /// <summary>The list in which a request puts the partitions that it reads. The request empties it first, and only
-    /// the request that holds the session may use it.</summary>
+    /// <summary>The gate at which the session's fetch parks.</summary>
+    public WaitGate Gate { get; } = new();
+
+    /// <summary>True if this broker has a replica of any of the partitions.</summary>
+    public bool HasReplica => _entries.Exists(static entry => entry.Partition is not null);
+
+    /// <summary>The partitions of the last full request, in its order.</summary>
+    public List<FetchEntry> Named { get; private set; } = [];
+
+    /// <summary>The list in which a request puts the partitions that it reads. The request empties it first.</summary>
     public List<FetchEntry> ReadList { get; private set; } = [];
 
     /// <summary>The monotonic time of the last request. Thread-safe.</summary>
     public long LastUsedMs => Volatile.Read(ref _lastUsedMs);
 
+    private ChangedPartitions Changes => field ??= new(Gate.Signal);
+
     public bool TryEnter(long nowMs)
     {
         Volatile.Write(ref _lastUsedMs, nowMs);
-        return Interlocked.Exchange(ref _held, 1) == 0;
+        return Interlocked.CompareExchange(ref _state, Held, 0) == 0;
     }
 
-    public void Leave() => Volatile.Write(ref _held, 0);
-
-    public void Add(FetchEntry entry)
+    /// <summary>Lets the session outlast the request that holds it, until <see cref="Dispose"/>.</summary>
+    public void Retain(long nowMs)
     {
-        entry.ReadOrder = ++_lastReadOrder;
-        _indexes.Add(entry.Key, _entries.Count);
-        _entries.Add(entry);
-        SizeBytes += entry.Key.SizeBytes;
+        Volatile.Write(ref _lastUsedMs, nowMs);
+        Interlocked.And(ref _state, ~Closed);
+    }
+
+    public void Leave()
+    {
+        if (Interlocked.And(ref _state, ~Held) == (Held | Closed))
+        {
+            End();
+        }
+    }
+
+    /// <summary>Ends the session, as soon as no request holds it. Thread-safe.</summary>
+    public void Dispose()
+    {
+        if (Interlocked.Or(ref _state, Closed) == 0)
+        {
+            End();
+        }
+    }
+
+    /// <summary>Takes the partitions of a full request in place of the present ones. For a repeated partition, the last
+    /// values apply.</summary>
+    public void Replace(FetchRequest request)
+    {
+        long earlier = _lastReadOrder;
+        int next = 0;
+        Named.Clear();
+        foreach (FetchRequest.FetchTopic topic in request.Topics)
+        {
+            foreach (FetchRequest.FetchPartition requested in topic.Partitions)
+            {
+                // A client mostly repeats its list, though it may begin elsewhere. That saves the look-up.
+                FetchKey key = KeyOf(topic.Topic, topic.TopicId, requested.Partition);
+                next = next < _entries.Count && _entries[next].Key == key ? next : FindOrAdd(key);
+                FetchEntry entry = _entries[next++];
+                if (entry.ReadOrder <= earlier)
+                {
+                    MoveToEnd(entry);
+                    Named.Add(entry);
+                }
+
+                if (!entry.HasValuesOf(requested))
+                {
+                    entry.Update(requested, isFollower: false);
+                    Activate(entry);
+                }
+            }
+        }
+
+        if (Named.Count < _entries.Count)
+        {
+            Remove(_entries.FindAll(entry => entry.ReadOrder <= earlier).ConvertAll(static entry => entry.Key));
+            Named.TrimExcess();
+        }
     }
 
     /// <summary>Applies the added, changed and forgotten partitions of an incremental request.</summary>
     public void Update(FetchRequest request)
     {
+        Named = Named.Count == 0 ? Named : [];
         foreach (FetchRequest.FetchTopic topic in request.Topics)
         {
             foreach (FetchRequest.FetchPartition requested in topic.Partitions)
             {
-                FetchKey key = KeyOf(topic.Topic, topic.TopicId, requested.Partition);
-                if (!_indexes.TryGetValue(key, out int index))
+                FetchEntry entry = _entries[FindOrAdd(KeyOf(topic.Topic, topic.TopicId, requested.Partition))];
+                if (entry.ReadOrder == 0)
                 {
-                    index = _entries.Count;
-                    Add(new FetchEntry(key));
+                    MoveToEnd(entry);
                 }
 
-                _entries[index].Update(requested, isFollower);
-                Activate(_entries[index]);
-            }
-        }
-
-        foreach (FetchRequest.ForgottenTopic topic in request.ForgottenTopicsData)
-        {
-            foreach (int partition in topic.Partitions)
-            {
-                Remove(KeyOf(topic.Topic, topic.TopicId, partition));
+                entry.Update(requested, IsFollower);
+                Activate(entry);
             }
         }
 
         if (request.ForgottenTopicsData.Count > 0)
         {
-            _active.RemoveAll(static entry => !entry.IsActive);
-            _active.Capacity = Math.Min(_active.Capacity, _entries.Capacity);
-            ReadList = [];
+            Remove(request.ForgottenTopicsData.SelectMany(
+                static topic => topic.Partitions, (topic, index) => KeyOf(topic.Topic, topic.TopicId, index)));
         }
     }
 
-    /// <summary>Returns the entries that a follower's fetch must look at, so that idle ones cost nothing.</summary>
-    /// <remarks>A periodic scan makes all entries active. It reports the offsets of the idle partitions, so that the
-    /// follower stays in their ISR, and it finds log starts that retention has moved.</remarks>
-    public List<FetchEntry> ActiveEntries(RecentChanges changes, long nowMs, long lagTimeMaxMs)
+    /// <summary>Takes the terms of the request that holds the session.</summary>
+    public void Apply(in FetchTerms terms)
     {
-        long end = changes.End;
-        if (nowMs >= _nextScanMs || !usesTopicIds || !TryActivate(changes, end))
+        if (terms != _terms)
         {
-            _nextScanMs = nowMs + Math.Min(Count / ScannedPerMs, lagTimeMaxMs / MinScansPerLagTime);
+            _terms = terms;
+            _entries.ForEach(OnChanged);
+        }
+    }
+
+    /// <summary>Returns the entries that a fetch must look at, so that idle ones cost nothing.</summary>
+    /// <remarks>A periodic scan makes all entries active. A follower's fetch then reports the offsets of its idle
+    /// partitions, so that it stays in their ISR. Any fetch then finds a log that has gone offline.</remarks>
+    public List<FetchEntry> ActiveEntries(long nowMs, long lagTimeMaxMs)
+    {
+        Changes.Take(this, static (session, watch) => session.OnChanged((FetchEntry)watch));
+        if (nowMs >= _nextScanMs)
+        {
+            long longestMs = lagTimeMaxMs / MinScansPerLagTime;
+            _nextScanMs = nowMs + (IsFollower ? Math.Min(Count / ScannedPerMs, longestMs) : longestMs);
             foreach (FetchEntry entry in _entries)
             {
                 Activate(entry);
             }
         }
 
-        _nextChange = end;
         return _active;
     }
 
-    /// <summary>Takes the idle entries off the active list. Call this only after their offsets have been reported to
-    /// the partitions.</summary>
-    public void DeactivateIdle() => _active.RemoveAll(static entry => !(entry.IsActive = !entry.IsIdle));
+    /// <summary>Subscribes to the next change of each active entry. A fetch calls this before it looks at their logs.
+    /// </summary>
+    public void WatchActive()
+    {
+        foreach (FetchEntry entry in _active)
+        {
+            entry.Watch(IsFollower ? entry.Partition?.Followers : entry.Partition?.Consumers);
+        }
+    }
+
+    /// <summary>Takes the idle entries off the active list. A follower's offsets must have been reported to the
+    /// partitions before.</summary>
+    public void DeactivateIdle()
+    {
+        WatchActive();
+        _active.RemoveAll(static entry => !(entry.IsActive = !entry.IsIdle));
+    }
 
     public void Advance() => Epoch = Epoch == int.MaxValue ? 1 : Epoch + 1;
 
-    /// <summary>Moves an entry that returned records to the end of the read order.</summary>
     public void MoveToEnd(FetchEntry entry) => entry.ReadOrder = ++_lastReadOrder;
 
-    public static FetchKey KeyOf(bool usesTopicIds, string name, Uuid topicId, int partition) =>
+    private FetchKey KeyOf(string name, Uuid topicId, int partition) =>
         usesTopicIds ? new FetchKey(null, topicId, partition) : new FetchKey(name, Uuid.Zero, partition);
 
-    private FetchKey KeyOf(string name, Uuid topicId, int partition) =>
-        KeyOf(usesTopicIds, name, topicId, partition);
-
-    private bool TryActivate(RecentChanges changes, long end)
+    private int FindOrAdd(FetchKey key)
     {
-        for (; _nextChange < end && changes.TryGet(_nextChange, out var changed); _nextChange++)
+        if (!_indexes.TryGetValue(key, out int index))
         {
-            if (_indexes.TryGetValue(new FetchKey(null, changed.TopicId, changed.Index), out int index))
-            {
-                Activate(_entries[index]);
-            }
+            _indexes.Add(key, index = _entries.Count);
+            _entries.Add(new FetchEntry(key, Changes));
+            Activate(_entries[index]);
+            SizeBytes += key.SizeBytes;
         }
 
-        return _nextChange == end;
+        return index;
+    }
+
+    private void OnChanged(FetchEntry entry)
+    {
+        entry.IdleView = null;
+        Activate(entry);
     }
 
     private void Activate(FetchEntry entry)
     {
-        if (!entry.IsActive)
+        if (!entry.IsActive && !entry.IsRemoved)
         {
             entry.IsActive = true;
             _active.Add(entry);
         }
     }
 
-    private void Remove(FetchKey key)
+    private void Remove(IEnumerable<FetchKey> keys)
     {
-        if (_indexes.TryGetValue(key, out int index))
+        foreach (FetchKey key in keys)
         {
-            _entries[index].IsActive = false;
-            _entries[index] = _entries[^1];
-            _indexes[_entries[index].Key] = index;
-            _entries.RemoveAt(_entries.Count - 1);
-            _indexes.Remove(key);
-            SizeBytes -= key.SizeBytes;
-            if (_entries.Count < _entries.Capacity / 4)
+            if (_indexes.TryGetValue(key, out int index))
             {
-                _entries.TrimExcess();
-                _indexes.TrimExcess();
+                _entries[index].IsRemoved = true;
+                _entries[index].Watch(null);
+                _entries[index] = _entries[^1];
+                _indexes[_entries[index].Key] = index;
+                _entries.RemoveAt(_entries.Count - 1);
+                _indexes.Remove(key);
+                SizeBytes -= key.SizeBytes;
             }
         }
+
+        _active.RemoveAll(static entry => entry.IsRemoved);
+        ReadList = [];
+        if (_entries.Count < _entries.Capacity / 4)
+        {
+            _entries.TrimExcess();
+            _indexes.TrimExcess();
+            _active.TrimExcess();
+        }
+    }
+
+    private void End()
+    {
+        foreach (FetchEntry entry in _entries)
+        {
+            entry.Watch(null);
+        }
+
+        Share?.Resize(0);
     }
 }

@@ -22,21 +22,18 @@ internal sealed class FetchSessionCache(int slots, long evictionMs, ulong seed)
     /// it are served with full fetches.</summary>
     public long MaxBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>Resolves a request against its session. An incremental plan holds the session until it
-    /// completes.</summary>
-    public FetchPlan Plan(FetchRequest request, short version, long nowMs)
+    /// <summary>Resolves a request against its session, which the plan holds until the fetch completes.</summary>
+    /// <param name="kept">The session of the connection's last fetch that has asked for none, or null.</param>
+    public FetchPlan Plan(FetchRequest request, short version, long nowMs, FetchSession? kept = null)
     {
         bool usesTopicIds = version >= FirstVersionWithTopicIds;
-        if (version < FirstVersionWithSessions)
+        bool knowsSessions = version >= FirstVersionWithSessions;
+        if (!knowsSessions || request.SessionEpoch is 0 or FinalEpoch)
         {
-            return new FetchPlan(ErrorCode.None, null, false, EntriesOf(request, usesTopicIds));
-        }
-
-        if (request.SessionEpoch is 0 or FinalEpoch)
-        {
-            _sessions.TryRemove(request.SessionId, out _);
-            return new FetchPlan(
-                ErrorCode.None, null, request.SessionEpoch == 0, EntriesOf(request, usesTopicIds));
+            Remove(request.SessionId);
+            bool wantsSession = knowsSessions && request.SessionEpoch == 0;
+            bool usesKept = !wantsSession && kept?.UsesTopicIds == usesTopicIds && kept.TryEnter(nowMs);
+            return Full(request, usesKept ? kept! : new FetchSession(usesTopicIds), wantsSession);
         }
 
         if (!_sessions.TryGetValue(request.SessionId, out FetchSession? session))
@@ -65,47 +62,56 @@ internal sealed class FetchSessionCache(int slots, long evictionMs, ulong seed)
         session.Update(request);
         if (session.SizeBytes > sizeBefore && !TryMakeRoom(0, session.IsFollower, nowMs))
         {
-            _sessions.TryRemove(session.Id, out _);
+            Remove(session.Id);
+            session.Leave();
             return FetchPlan.Rejected(ErrorCode.FetchSessionIdNotFound);
         }
 
         if (session.Count == 0)
         {
             // Partitions that the request both lists and forgets are served one last time.
-            _sessions.TryRemove(session.Id, out _);
-            return new FetchPlan(ErrorCode.None, null, false, EntriesOf(request, usesTopicIds));
+            Remove(session.Id);
+            session.Leave();
+            return Full(request, new FetchSession(usesTopicIds), wantsSession: false);
         }
 
         session.Advance();
-        return new FetchPlan(ErrorCode.None, session, false, session.Entries);
+        return new FetchPlan(ErrorCode.None, session, IsIncremental: true, WantsSession: false);
     }
 
-    /// <summary>Creates a session from a full fetch. Returns null if the cache is full.</summary>
-    public FetchSession? TryCreate(List<FetchEntry> entries, bool isFollower, bool usesTopicIds, long nowMs)
+    /// <summary>Gives the session of a full fetch an id, unless the cache is full.</summary>
+    public void TryAdd(FetchSession session, long nowMs)
     {
-        if (!TryMakeRoom(entries.Sum(static entry => entry.Key.SizeBytes), isFollower, nowMs)
-            || (_sessions.Count >= slots && !TryEvict(entries.Count, isFollower, nowMs)))
+        if (!TryMakeRoom(session.SizeBytes, session.IsFollower, nowMs)
+            || (_sessions.Count >= slots && !TryEvict(session.Count, session.IsFollower, nowMs)))
         {
-            return null;
+            return;
         }
 
-        while (true)
+        session.Retain(nowMs);
+        do
         {
             ulong bits = (seed + (ulong)Interlocked.Increment(ref _createdCount)) * 0x9E3779B97F4A7C15UL;
-            int id = (int)(bits >> 33);
-            var session = new FetchSession(id, isFollower, usesTopicIds);
-            if (id != 0 && _sessions.TryAdd(id, session))
-            {
-                foreach (FetchEntry entry in entries)
-                {
-                    session.Add(entry);
-                }
-
-                _ = session.TryEnter(nowMs);
-                session.Leave();
-                return session;
-            }
+            session.Id = (int)(bits >> 33);
         }
+        while (session.Id == 0 || !_sessions.TryAdd(session.Id, session));
+    }
+
+    private static FetchPlan Full(FetchRequest request, FetchSession session, bool wantsSession)
+    {
+        session.Replace(request);
+        return new FetchPlan(ErrorCode.None, session, IsIncremental: false, wantsSession);
+    }
+
+    private bool Remove(int id)
+    {
+        if (id == 0 || !_sessions.TryRemove(id, out FetchSession? session))
+        {
+            return false;
+        }
+
+        session.Dispose();
+        return true;
     }
 
     /// <summary>Checks that more bytes fit within <see cref="MaxBytes"/>, and evicts unused sessions if they do not.
@@ -118,7 +124,7 @@ internal sealed class FetchSessionCache(int slots, long evictionMs, ulong seed)
         {
             foreach (FetchSession unused in sameKind.Where(session => nowMs - session.LastUsedMs > evictionMs))
             {
-                _sessions.TryRemove(unused.Id, out _);
+                Remove(unused.Id);
                 bytes -= unused.SizeBytes;
             }
         }
@@ -144,35 +150,11 @@ internal sealed class FetchSessionCache(int slots, long evictionMs, ulong seed)
 
         if (oldest is not null && nowMs - oldest.LastUsedMs > evictionMs)
         {
-            return _sessions.TryRemove(oldest.Id, out _);
+            return Remove(oldest.Id);
         }
 
         return weakest is not null && ((isFollower && !weakest.IsFollower)
                 || (isFollower == weakest.IsFollower && weakest.Count < size))
-            && _sessions.TryRemove(weakest.Id, out _);
-    }
-
-    /// <summary>Returns one entry per partition. For a repeated partition, the last values apply.</summary>
-    private static List<FetchEntry> EntriesOf(FetchRequest request, bool usesTopicIds)
-    {
-        List<FetchEntry> entries = [];
-        Dictionary<FetchKey, FetchEntry> seen = [];
-        foreach (FetchRequest.FetchTopic topic in request.Topics)
-        {
-            foreach (FetchRequest.FetchPartition requested in topic.Partitions)
-            {
-                FetchKey key = FetchSession.KeyOf(usesTopicIds, topic.Topic, topic.TopicId, requested.Partition);
-                if (!seen.TryGetValue(key, out FetchEntry? entry))
-                {
-                    entry = new FetchEntry(key);
-                    seen.Add(key, entry);
-                    entries.Add(entry);
-                }
-
-                entry.Update(requested, isFollower: false);
-            }
-        }
-
-        return entries;
+            && Remove(weakest.Id);
     }
 }

@@ -1,8 +1,8 @@
 namespace KRaftSharp.Broker.Replication.Waiting;
 
-/// <summary>The place where parked requests wait until one offset advances, such as a partition's high watermark. It is
-/// a lock-free stack of waiters.</summary>
-/// <remarks>A waiter reads <see cref="Version"/>, checks the offset, and parks with that version. A signal in between
+/// <summary>The place where parked requests wait for an event, such as a change of one of a session's partitions. It
+/// is a lock-free stack of waiters.</summary>
+/// <remarks>A waiter reads <see cref="Version"/>, checks its condition, and parks with that version. A signal in between
 /// wakes it immediately, so no signal is lost. Completed waiters are dropped when they reach the top.</remarks>
 internal sealed class WaitGate
 {
@@ -10,8 +10,6 @@ internal sealed class WaitGate
     private long _version;
 
     public long Version => Volatile.Read(ref _version);
-
-    public bool IsEmpty => Volatile.Read(ref _top) is null;
 
     public void Park(IWaiter waiter, long seenVersion)
     {
@@ -36,11 +34,11 @@ internal sealed class WaitGate
         }
     }
 
-    /// <summary>Moves all parked waiters to the wake list after the offset has advanced.</summary>
+    /// <summary>Moves all parked waiters to the wake list after the event.</summary>
     public void Signal(WakeScope wakes)
     {
         Interlocked.Increment(ref _version);
-        if (IsEmpty)
+        if (Volatile.Read(ref _top) is null)
         {
             return;
         }
@@ -51,16 +49,6 @@ internal sealed class WaitGate
             {
                 wakes.Add(node.Waiter);
             }
-        }
-    }
-
-    /// <summary>Completes all parked waiters as if their deadlines had passed.</summary>
-    public void ExpireAll()
-    {
-        Interlocked.Increment(ref _version);
-        for (Node? node = Interlocked.Exchange(ref _top, null); node is not null; node = node.Next)
-        {
-            node.Waiter.Expire();
         }
     }
 

@@ -43,6 +43,9 @@ internal sealed class Authorizer(
     /// <summary>Completes with the first metadata update at which <see cref="IsLoaded"/> is true.</summary>
     public Task Loaded => IsEnabled ? _loaded.Task : Task.CompletedTask;
 
+    /// <summary>An object that is replaced with each change of the ACLs.</summary>
+    public object Acls => image().Acls.Entries;
+
     public int AclCount => image().Acls.Entries.Count;
 
     /// <param name="request">The name of the request in the audit log.</param>

@@ -13,6 +13,10 @@ internal readonly record struct Permissions(Authorizer Authorizer, Caller Caller
     /// <summary>The request that gets a note of each denial, if there is one.</summary>
     public RequestContext? Context { get; init; }
 
+    /// <summary>A value that is equal for two requests only if they have the same caller and meet the same ACLs.
+    /// </summary>
+    public object Basis => (Caller, Authorizer.Acls);
+
     public bool Allows(AclOperation operation, AclResourceType type, string name, int count = 1)
     {
         bool isAllowed = Authorizer.Decide(this, new AclAction(operation, type, name, count));

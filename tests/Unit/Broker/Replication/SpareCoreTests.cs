@@ -83,12 +83,9 @@ public sealed class SpareCoreTests
         List<FetchOperation> fetches = [];
         for (int i = 0; i < 8; i++)
         {
-            FetchSession session = new(i + 1, isFollower: true, usesTopicIds: false);
             FetchRequest request = Orders.From(0);
             request.Topics[0].Partitions[0].Partition = i;
-            session.Update(request);
-            session.Entries[0].Sent = (0, 0);
-            FetchPlan plan = new(ErrorCode.None, session, false, session.Entries);
+            FetchPlan plan = replicas.Sessions.Plan(request, version: 12, nowMs: 0);
             fetches.Add(replicas.Fetch(plan, parameters, cluster.Time.MonotonicMs()));
         }
 

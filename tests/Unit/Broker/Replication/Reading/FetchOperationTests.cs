@@ -44,7 +44,7 @@ public sealed class FetchOperationTests
         foreach (var partition in replicas.Partitions)
         {
             using WakeScope wakes = WakeList.Open();
-            partition.HighWatermarkGate.Signal(wakes);
+            partition.Consumers.Wake(wakes);
         }
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000_000);

@@ -50,7 +50,7 @@ public sealed class IncrementalFetchTests
         FetchRequest request = InSession(session, epoch: 2);
         request.ForgottenTopicsData.Add(new() { Topic = Orders.Name, Partitions = [.. Enumerable.Range(2, 998)] });
 
-        Assert.InRange(cache.Plan(request, 12, nowMs: 0).Session!.ReadList.Capacity, 0, 10);
+        Assert.InRange(cache.Plan(request, 12, nowMs: 0).Session.ReadList.Capacity, 0, 10);
     }
 
     [Theory]
@@ -143,8 +143,14 @@ public sealed class IncrementalFetchTests
         Assert.Equal(0, cache.Count);
     }
 
-    private static FetchSession? TryCreate(FetchSessionCache cache, bool isFollower, long nowMs) =>
-        cache.TryCreate(cache.Plan(Orders.From(new long[6]), 12, nowMs).Entries, isFollower, false, nowMs);
+    private static FetchSession? TryCreate(FetchSessionCache cache, bool isFollower, long nowMs)
+    {
+        FetchSession session = cache.Plan(Orders.From(new long[6]), 12, nowMs).Session;
+        session.Apply(new FetchTerms { ReplicaId = isFollower ? 2 : -1 });
+        cache.TryAdd(session, nowMs);
+        session.Leave();
+        return session.Id == 0 ? null : session;
+    }
 
     private static FetchRequest InSession(int session, int epoch, params long[] offsets)
     {

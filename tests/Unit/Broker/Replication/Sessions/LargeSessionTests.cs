@@ -1,5 +1,3 @@
-using KRaftSharp.Broker.Replication.Sessions;
-using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -32,30 +30,5 @@ public sealed class LargeSessionTests
         _cluster.Advance(1100);
 
         Assert.Null(produce.Response);
-    }
-
-    [Theory]
-    [InlineData(0, 0, 0)]
-    [InlineData(RecentChanges.Capacity, 0, 1)]
-    [InlineData(RecentChanges.Capacity + 1, 0, Partitions)]
-    [InlineData(0, 100, Partitions)]
-    public void ActiveEntries_AfterChanges_AreOnlyThoseUntilAScan(int changeCount, int laterMs, int expected)
-    {
-        FetchSession session = new(1, isFollower: true, usesTopicIds: true);
-        RecentChanges changes = new();
-        foreach (var partition in _cluster.Nodes[1].Replicas!.Partitions)
-        {
-            FetchKey key = new(null, partition.TopicId, partition.TopicPartition.Partition);
-            session.Add(new FetchEntry(key) { Partition = partition, IdleView = partition.View, Sent = (0, 0) });
-        }
-
-        Assert.Equal(Partitions, session.ActiveEntries(changes, 0, 30_000).Count);
-        session.DeactivateIdle();
-        for (int i = 0; i < changeCount; i++)
-        {
-            changes.Add(_cluster.Log(1).TopicId, 7);
-        }
-
-        Assert.Equal(expected, session.ActiveEntries(changes, laterMs, 30_000).Count);
     }
 }

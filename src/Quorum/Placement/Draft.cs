@@ -198,7 +198,7 @@ internal sealed class Draft
     /// <summary>Continues as if the moves so far had been executed.</summary>
     public void BeginPass()
     {
-        _moves.ForEach(move => move.Partition.Start = [.. move.Partition.Chosen]);
+        _moves.ForEach(move => move.Partition.Start = move.Partition.Chosen);
         _moves.Clear();
         CopiedBytes = 0;
     }
@@ -206,7 +206,7 @@ internal sealed class Draft
     private void Apply(DraftPartition partition, int from, int to)
     {
         CopiedBytes += partition.CostOf(from, to);
-        partition.Chosen[partition.Chosen.IndexOf(from)] = to;
+        partition.Move(from, to);
         Held[from].Remove(partition);
         Held[to].Add(partition);
         Count(partition, from, -1);

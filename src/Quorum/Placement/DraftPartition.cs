@@ -15,7 +15,7 @@ internal sealed class DraftPartition(PlacementPartition source, int rank, List<i
     public List<int> Current { get; } = current;
 
     /// <summary>The brokers that have a replica after the draft's moves so far.</summary>
-    public List<int> Chosen { get; } = [.. current];
+    public List<int> Chosen { get; private set; } = current;
 
     /// <summary>The value of <see cref="Chosen"/> at the start of the current pass. A replica that moves back to one of
     /// these brokers needs no copy.</summary>
@@ -30,6 +30,13 @@ internal sealed class DraftPartition(PlacementPartition source, int rank, List<i
 
     /// <summary>1 if it has a single replica, whose broker must then lead it; else 0.</summary>
     public int Sole => Current.Count == 1 ? 1 : 0;
+
+    public void Move(int from, int to)
+    {
+        // Most partitions never move, so this list is shared until the first move of a pass.
+        Chosen = Chosen == Start ? [.. Start] : Chosen;
+        Chosen[Chosen.IndexOf(from)] = to;
+    }
 
     /// <summary>Returns the bytes that a move adds to the copies of the pass. Negative if it undoes one.</summary>
     public long CostOf(int from, int to) => (Start.Contains(to) ? 0 : Size) - (Start.Contains(from) ? 0 : Size);

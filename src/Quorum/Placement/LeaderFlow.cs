@@ -18,6 +18,8 @@ internal static class LeaderFlow
     private const long ChangeCost = 1L << 20;
     private const long Unreached = long.MaxValue;
 
+    private static readonly Dictionary<int, Node> NoNodes = [];
+
     /// <summary>Sets the leader of each seat.</summary>
     /// <param name="seats">The partitions. The candidates of each must begin with its current leader, if that is a
     /// candidate.</param>
@@ -53,20 +55,21 @@ internal static class LeaderFlow
 
     private static void Connect(Seat seat, Dictionary<int, Node> nodes)
     {
+        seat.Nodes = nodes;
         nodes[seat.Leader].Count++;
-        Offer(new Place(seat, seat.Candidates.ConvertAll(id => nodes[id])), nodes[seat.Leader]);
+        Offer(seat, nodes[seat.Leader]);
     }
 
     /// <summary>Makes a node the leader of a partition, and gives it an edge to each other candidate. These edges stay
     /// next to each other in its list, so that <see cref="Push"/> can remove them as one range.</summary>
-    private static void Offer(Place place, Node leader)
+    private static void Offer(Seat seat, Node leader)
     {
-        place.Seat.Leader = leader.Broker;
-        foreach (Node to in place.Nodes)
+        seat.Leader = leader.Broker;
+        foreach (int broker in seat.Candidates)
         {
-            if (to != leader)
+            if (broker != leader.Broker)
             {
-                leader.Edges.Add(new Edge(to, place, place.CostAt(to) - place.CostAt(leader)));
+                leader.Edges.Add(new Edge(seat.Nodes[broker], seat, seat.CostAt(broker) - seat.CostAt(leader.Broker)));
             }
         }
     }
@@ -119,29 +122,43 @@ internal static class LeaderFlow
         return hasMoved;
     }
 
-    // Bellman-Ford. No circle has a negative cost, because leaders move only along cheapest paths.
+    // Bellman-Ford. No circle has a negative cost, because leaders move only along cheapest paths. Each round takes the
+    // nodes in the order of their list, in which the shares of a topic follow each other, and finishes a topic before
+    // the next. With thousands of topics, any other order misses the processor's cache at almost each edge.
     private static void FindDistances(Node[] givers, List<Node> all)
     {
         all.ForEach(node => (node.Distance, node.NextEdge) = (Unreached, 0));
         Array.ForEach(givers, node => (node.Distance, node.IsOpen) = (0, true));
-        Queue<Node> open = new(givers);
-        while (open.TryDequeue(out Node? from))
+        Queue<Node> topic = new();
+        for (bool hasOpen = true; hasOpen;)
         {
-            from.IsOpen = false;
-            foreach (Edge edge in from.Edges)
+            hasOpen = false;
+            foreach (Node first in all)
             {
-                long distance = from.Distance + CostOf(from, edge);
-                if (distance >= edge.To.Distance)
+                for (Node? from = first.IsOpen ? first : null; from is not null; topic.TryDequeue(out from))
                 {
-                    continue;
+                    hasOpen = true;
+                    Relax(from, topic);
+                }
+            }
+        }
+    }
+
+    /// <param name="topic">Receives the shares of the same topic that have come nearer.</param>
+    private static void Relax(Node from, Queue<Node> topic)
+    {
+        from.IsOpen = false;
+        foreach (Edge edge in from.Edges)
+        {
+            long distance = from.Distance + CostOf(from, edge);
+            if (distance < edge.To.Distance)
+            {
+                if (!edge.To.IsOpen && from.IsShare && edge.To.IsShare)
+                {
+                    topic.Enqueue(edge.To);
                 }
 
-                edge.To.Distance = distance;
-                if (!edge.To.IsOpen)
-                {
-                    edge.To.IsOpen = true;
-                    open.Enqueue(edge.To);
-                }
+                (edge.To.Distance, edge.To.IsOpen) = (distance, true);
             }
         }
     }
@@ -163,15 +180,15 @@ internal static class LeaderFlow
                 continue;
             }
 
-            if (edge.Place is { } place)
+            if (edge.Seat is { } seat)
             {
-                while (at.NextEdge > 0 && ReferenceEquals(at.Edges[at.NextEdge - 1].Place, place))
+                while (at.NextEdge > 0 && ReferenceEquals(at.Edges[at.NextEdge - 1].Seat, seat))
                 {
                     at.NextEdge--;
                 }
 
-                at.Edges.RemoveRange(at.NextEdge, place.Nodes.Count - 1);
-                Offer(place, edge.To);
+                at.Edges.RemoveRange(at.NextEdge, seat.Candidates.Count - 1);
+                Offer(seat, edge.To);
             }
             else if (at.IsShare)
             {
@@ -191,7 +208,7 @@ internal static class LeaderFlow
     // The more leaders of a topic a broker has, the more a further one costs. That keeps each topic even.
     private static long CostOf(Node from, Edge edge) => 1 + edge switch
     {
-        { Place: not null } => edge.Cost,
+        { Seat: not null } => edge.Cost,
         _ when from.IsShare => TopicCost * from.Count,
         _ => TopicCost * (1 - edge.To.Count),
     };
@@ -202,18 +219,17 @@ internal static class LeaderFlow
     internal sealed record Seat(string Topic, int Current, List<int> Candidates)
     {
         public int Leader { get; set; } = Candidates[0];
+
+        /// <summary>The nodes of its topic, by broker.</summary>
+        public Dictionary<int, Node> Nodes { get; set; } = NoNodes;
+
+        public long CostAt(int broker) => broker == Current ? 0 : ChangeCost;
     }
 
-    /// <summary>A seat with the nodes of its candidates.</summary>
-    private sealed record Place(Seat Seat, List<Node> Nodes)
-    {
-        public long CostAt(Node node) => node.Broker == Seat.Current ? 0 : ChangeCost;
-    }
+    /// <param name="Seat">Null between a broker and one of its shares.</param>
+    internal readonly record struct Edge(Node To, Seat? Seat, long Cost = 0);
 
-    /// <param name="Place">Null between a broker and one of its shares.</param>
-    private readonly record struct Edge(Node To, Place? Place, long Cost = 0);
-
-    private sealed class Node(int broker)
+    internal sealed class Node(int broker)
     {
         public int Broker => broker;
 

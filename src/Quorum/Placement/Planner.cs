@@ -160,10 +160,10 @@ public static class Planner
     /// <summary>Evens out the preferred leaders with the fewest changes. Returns true if it has changed one.</summary>
     private static bool LevelLeaders(PlacementRules rules, Order[] orders)
     {
-        Order[] led = Array.FindAll(orders, order => rules.Brokers[order.Replicas[0]].IsTarget);
+        Predicate<int> isTarget = at => rules.Brokers[at].IsTarget;
+        Order[] led = Array.FindAll(orders, order => isTarget(order.Replicas[0]));
         LeaderFlow.Seat[] seats = Array.ConvertAll(led, order => new LeaderFlow.Seat(
-            order.Topic, order.Current.FirstOrDefault(-1),
-            order.IsPinned ? [order.Replicas[0]] : order.Replicas.FindAll(at => rules.Brokers[at].IsTarget)));
+            order.Topic, order.Current.FirstOrDefault(-1), CandidatesOf(order)));
         LeaderFlow.Level(rules.Targets, seats);
         bool hasChanged = false;
         foreach ((Order order, LeaderFlow.Seat seat) in led.Zip(seats))
@@ -175,6 +175,13 @@ public static class Planner
         }
 
         return hasChanged;
+
+        List<int> CandidatesOf(Order order) => order switch
+        {
+            { IsPinned: true } => [order.Replicas[0]],
+            _ when order.Replicas.TrueForAll(isTarget) => order.Replicas,
+            _ => order.Replicas.FindAll(isTarget),
+        };
     }
 
     /// <summary>The chosen brokers of a partition, with the preferred leader first.</summary>

@@ -1,3 +1,6 @@
+using KRaftSharp.Client.Metadata;
+using KRaftSharp.Protocol;
+
 namespace KRaftSharp.Client.Consumer;
 
 /// <summary>The consumer's state for one assigned partition. Owned by the polling caller.</summary>
@@ -60,6 +63,9 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
     /// <summary>True until the first position, if the topic was created after the consumer subscribed. All its records
     /// are then new, so <see cref="OffsetReset.Latest"/> must not skip them.</summary>
     public bool IsNewerThanSubscription { get; set; }
+
+    /// <summary>The metadata in which the leader was last found, and what it says of this partition.</summary>
+    public (ClusterView? Metadata, PartitionView? Leader, Uuid TopicId) Route { get; set; }
 
     public bool IsPaused { get; set; }
 

@@ -12,7 +12,7 @@ internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
 
     public IReadOnlyCollection<TopicPartition> Partitions => _states.Keys;
 
-    public IEnumerable<AssignedPartitionState> States => _states.Values;
+    public AssignedPartitionState[] States { get; private set; } = [];
 
     public AssignedPartitionState this[TopicPartition partition] =>
         _states.TryGetValue(partition, out AssignedPartitionState? state)
@@ -40,12 +40,24 @@ internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
             gone.Rewind();
         }
 
-        _states = states;
+        (_states, States) = (states, [.. states.Values]);
         cluster.Waits.EndWhere(partition => !states.ContainsKey(partition));
     }
 
     /// <summary>Returns the view of a partition with a leader. Otherwise requests metadata and returns null.</summary>
-    public PartitionView? LeaderOf(TopicPartition partition) => _metadata.LeaderOf(partition);
+    /// <remarks>Each poll asks this for all partitions, so the answer is kept until the metadata changes.</remarks>
+    public PartitionView? LeaderOf(AssignedPartitionState state)
+    {
+        ClusterView metadata = cluster.View;
+        if (!ReferenceEquals(state.Route.Metadata, metadata))
+        {
+            state.Route = _metadata.LeaderOf(state.Partition, metadata) is { } leader
+                ? (metadata, leader, metadata.Topics[state.Partition.Topic].Id)
+                : default;
+        }
+
+        return state.Route.Leader;
+    }
 
     /// <summary>Returns the node to fetch from: the leader, or the preferred read replica (KIP-392).</summary>
     public int NodeToRead(AssignedPartitionState state, PartitionView leader, long nowMs) =>

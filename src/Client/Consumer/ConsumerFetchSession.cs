@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
@@ -8,27 +9,45 @@ namespace KRaftSharp.Client.Consumer;
 internal sealed class ConsumerFetchSession : FetchSessionState
 {
     private readonly Dictionary<TopicPartition, FetchTarget> _known = [];
+    private readonly Dictionary<Uuid, string> _names = [];
+
+    // The same partitions in the order of the plan. A plan mostly repeats the last one, so comparing the two lists
+    // finds the changes without a look-up for each quiet partition.
+    private readonly List<(AssignedPartitionState State, FetchTarget Target)> _planned = [];
+
+    /// <summary>The partitions of the last request, including those that it did not have to name.</summary>
+    public IReadOnlyDictionary<TopicPartition, FetchTarget> Targets => _known;
+
+    /// <summary>True if all of those partitions have a topic id.</summary>
+    public bool HasTopicIds => !_names.ContainsKey(Uuid.Zero);
+
+    public string? NameOf(Uuid topicId) => _names.GetValueOrDefault(topicId);
 
     /// <summary>Adds the session fields and the changed partitions to a request.</summary>
-    public void Fill(FetchRequest request, IReadOnlyDictionary<TopicPartition, FetchTarget> wanted)
+    public void Fill(FetchRequest request, List<AssignedPartitionState> wanted, int partitionBytes)
     {
         Stamp(request);
-        if (IsFull)
+        if (IsFull || !IsPlanned(wanted))
         {
-            _known.Clear();
+            Plan(request, wanted);
         }
 
-        List<TopicPartition> forgotten = [.. _known.Keys.Where(partition =>
-            !wanted.TryGetValue(partition, out FetchTarget target) || target.TopicId != _known[partition].TopicId)];
-        AddForgotten(request, forgotten.Select(one => (one.Topic, _known[one].TopicId, one.Partition)));
-        forgotten.ForEach(partition => _known.Remove(partition));
-        foreach ((TopicPartition partition, FetchTarget target) in wanted)
+        List<(TopicPartition Partition, FetchTarget Target, long LastFill)> changed = [];
+        foreach (ref var planned in CollectionsMarshal.AsSpan(_planned))
         {
-            if (_known.TryGetValue(partition, out FetchTarget known) && known == target)
+            AssignedPartitionState state = planned.State;
+            FetchTarget now =
+                new(state.Route.TopicId, state.FetchOffset, state.Route.Leader!.LeaderEpoch, partitionBytes);
+            if (planned.Target != now)
             {
-                continue;
+                _known[state.Partition] = planned.Target = now;
+                changed.Add((state.Partition, now, state.Buffer.LastFill));
             }
+        }
 
+        // The response may have no room for all partitions, so the one that has waited longest for records comes first.
+        foreach ((TopicPartition partition, FetchTarget target, _) in changed.OrderBy(static one => one.LastFill))
+        {
             // A broker fills its response in this order (KIP-74), so a topic can appear several times.
             if (request.Topics.Count == 0 || request.Topics[^1].Topic != partition.Topic)
             {
@@ -42,7 +61,6 @@ internal sealed class ConsumerFetchSession : FetchSessionState
                 FetchOffset = target.Offset,
                 PartitionMaxBytes = target.MaxBytes,
             });
-            _known[partition] = target;
         }
     }
 
@@ -60,5 +78,35 @@ internal sealed class ConsumerFetchSession : FetchSessionState
         }
 
         return response.ErrorCode == ErrorCode.None;
+    }
+
+    private bool IsPlanned(List<AssignedPartitionState> wanted)
+    {
+        bool isSame = wanted.Count == _planned.Count;
+        for (int i = 0; isSame && i < wanted.Count; i++)
+        {
+            isSame = _planned[i].State == wanted[i] && _planned[i].Target.TopicId == wanted[i].Route.TopicId;
+        }
+
+        return isSame;
+    }
+
+    /// <summary>Takes another list of partitions, and lets the broker forget those that have left it.</summary>
+    private void Plan(FetchRequest request, List<AssignedPartitionState> wanted)
+    {
+        Dictionary<TopicPartition, FetchTarget> left = IsFull ? [] : new(_known);
+        _known.Clear();
+        _names.Clear();
+        _planned.Clear();
+        foreach (AssignedPartitionState state in wanted)
+        {
+            // A new partition gets a target that no fetch has, so that the request names it.
+            bool stays = left.TryGetValue(state.Partition, out FetchTarget last) && last.TopicId == state.Route.TopicId
+                && left.Remove(state.Partition);
+            _planned.Add((state, _known[state.Partition] = stays ? last : last with { Offset = long.MinValue }));
+            _names[state.Route.TopicId] = state.Partition.Topic;
+        }
+
+        AddForgotten(request, left.Select(one => (one.Key.Topic, one.Value.TopicId, one.Key.Partition)));
     }
 }

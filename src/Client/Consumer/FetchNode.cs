@@ -17,7 +17,7 @@ internal sealed class FetchNode
     public long CheckAtMs { get; set; } = long.MinValue;
 
     /// <summary>The partitions of the next request.</summary>
-    public List<(AssignedPartitionState State, int LeaderEpoch)> Wanted { get; } = [];
+    public List<AssignedPartitionState> Wanted { get; } = [];
 
     public bool HasBacklog { get; private set; }
 
@@ -26,18 +26,18 @@ internal sealed class FetchNode
     /// request.</summary>
     public bool HasFullPartition { get; private set; }
 
-    public void Plan(AssignedPartitionState state, int leaderEpoch, bool mayRefill)
+    public void Plan(AssignedPartitionState state, bool mayRefill)
     {
         HasBacklog |= state.HasBacklog;
         HasFullPartition |= !mayRefill;
         if (mayRefill)
         {
-            Wanted.Add((state, leaderEpoch));
+            Wanted.Add(state);
         }
     }
 
     public bool IsDue(long nowMs) => !IsBusy && Wanted.Count > 0
-        && (!HasFullPartition || nowMs >= CheckAtMs || Wanted.Exists(static one => one.State.HasBacklog));
+        && (!HasFullPartition || nowMs >= CheckAtMs || Wanted.Exists(static one => one.HasBacklog));
 
     public void ClearPlan()
     {

@@ -41,12 +41,12 @@ internal sealed class Fetches(
                 continue;
             }
 
-            if (assignment.LeaderOf(state.Partition) is not { } view || OffsetLookups.NeedsValidation(state, view))
+            if (assignment.LeaderOf(state) is not { } view || OffsetLookups.NeedsValidation(state, view))
             {
                 continue;
             }
 
-            NodeOf(assignment.NodeToRead(state, view, nowMs)).Plan(state, view.LeaderEpoch, budget.MayRefill(state));
+            NodeOf(assignment.NodeToRead(state, view, nowMs)).Plan(state, budget.MayRefill(state));
         }
 
         foreach ((int nodeId, FetchNode node) in _nodes)
@@ -54,7 +54,7 @@ internal sealed class Fetches(
             if (node.IsDue(nowMs))
             {
                 node.CheckAtMs = nowMs + (long)options.FetchMaxWait.TotalMilliseconds;
-                Send(nodeId, node, TargetsOf(node, budget.PartitionBytes(backlogs, node.Window.Bytes)));
+                Send(nodeId, node, budget.PartitionBytes(backlogs, node.Window.Bytes));
             }
         }
     }
@@ -75,16 +75,13 @@ internal sealed class Fetches(
         return node;
     }
 
-    // The response may have no room for all partitions, so the one that has waited longest for records comes first.
-    private Dictionary<TopicPartition, FetchTarget> TargetsOf(FetchNode node, int maxBytes) => node.Wanted
-        .OrderBy(static one => one.State.Buffer.LastFill)
-        .ToDictionary(
-            static one => one.State.Partition,
-            one => new FetchTarget(
-                cluster.View.Topics[one.State.Partition.Topic].Id, one.State.FetchOffset, one.LeaderEpoch, maxBytes));
-
-    private void Send(int nodeId, FetchNode node, Dictionary<TopicPartition, FetchTarget> wanted)
+    private void Send(int nodeId, FetchNode node, int partitionBytes)
     {
+        if (cluster.ChannelTo(nodeId) is not { } channel)
+        {
+            return;
+        }
+
         FetchRequest request = new()
         {
             MaxWaitMs = node.HasFullPartition ? 0 : (int)options.FetchMaxWait.TotalMilliseconds,
@@ -93,31 +90,24 @@ internal sealed class Fetches(
             IsolationLevel = (sbyte)options.IsolationLevel,
             RackId = options.Rack,
         };
-        node.Session.Fill(request, wanted);
-        bool haveIds = wanted.Values.All(target => !target.TopicId.IsZero);
-        IBrokerChannel? channel = cluster.ChannelTo(nodeId);
-        if (channel is null)
-        {
-            return;
-        }
-
+        node.Session.Fill(request, node.Wanted, partitionBytes);
         node.IsBusy = true;
         long sentMs = cluster.Runtime.NowMs;
         node.Window.OnSent(sentMs);
         inbox.Expect(
             channel.SendAsync(
-                request, new VersionRange(4, haveIds ? short.MaxValue : LastVersionWithNames),
+                request, new VersionRange(4, node.Session.HasTopicIds ? short.MaxValue : LastVersionWithNames),
                 options.RequestTimeout + options.FetchMaxWait, endsInline: true),
             response =>
             {
                 ConsumerMetrics.Fetched(options.TelemetryId, channel.Address.Host, cluster.Runtime.NowMs - sentMs);
-                Handle(nodeId, node, wanted, response);
+                Handle(nodeId, node, response);
             });
     }
 
-    private void Handle(
-        int nodeId, FetchNode node, Dictionary<TopicPartition, FetchTarget> wanted, BrokerResponse response)
+    private void Handle(int nodeId, FetchNode node, BrokerResponse response)
     {
+        IReadOnlyDictionary<TopicPartition, FetchTarget> wanted = node.Session.Targets;
         node.IsBusy = false;
         node.Window.OnEnded(response.Message as FetchResponse, response.ArrivedMs);
         if (response.Message is not FetchResponse result)
@@ -145,7 +135,7 @@ internal sealed class Fetches(
         List<FetchedPart> parts = [];
         foreach (FetchResponse.FetchableTopicResponse topic in result.Responses)
         {
-            string? name = topic.TopicId.IsZero ? topic.Topic : NameOf(topic.TopicId, wanted);
+            string? name = topic.TopicId.IsZero ? topic.Topic : node.Session.NameOf(topic.TopicId);
             foreach (FetchResponse.PartitionData part in topic.Partitions)
             {
                 if (name is not null && wanted.TryGetValue(
@@ -296,18 +286,5 @@ internal sealed class Fetches(
                 assignment.BackOff(state, error, reason);
             }
         }
-    }
-
-    private static string? NameOf(Uuid topicId, Dictionary<TopicPartition, FetchTarget> wanted)
-    {
-        foreach ((TopicPartition partition, FetchTarget target) in wanted)
-        {
-            if (target.TopicId == topicId)
-            {
-                return partition.Topic;
-            }
-        }
-
-        return null;
     }
 }

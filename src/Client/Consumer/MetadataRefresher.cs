@@ -13,15 +13,15 @@ internal sealed class MetadataRefresher(ClusterClient cluster)
     public void RequestRefresh() => _isWanted = true;
 
     /// <summary>Returns the view of a partition with a leader. Otherwise requests metadata and returns null.</summary>
-    public PartitionView? LeaderOf(TopicPartition partition)
+    public PartitionView? LeaderOf(TopicPartition partition, ClusterView? metadata = null)
     {
-        if (cluster.View.Find(partition) is { LeaderId: >= 0 } view
-            && cluster.View.Brokers.ContainsKey(view.LeaderId))
+        metadata ??= cluster.View;
+        if (metadata.Find(partition) is { LeaderId: >= 0 } view && metadata.Brokers.ContainsKey(view.LeaderId))
         {
             return view;
         }
 
-        cluster.Waits.NoteNoLeader(partition, cluster.View);
+        cluster.Waits.NoteNoLeader(partition, metadata);
         _isWanted = true;
         return null;
     }

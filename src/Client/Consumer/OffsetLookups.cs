@@ -27,8 +27,13 @@ internal sealed class OffsetLookups(
         Dictionary<(int NodeId, long Timestamp), List<AssignedPartitionState>> unknown = [];
         Dictionary<int, List<AssignedPartitionState>> unvalidated = [];
         List<AssignedPartitionState> uncommitted = [];
-        foreach (AssignedPartitionState state in assignment.States.Where(state => !state.IsLookupInFlight))
+        foreach (AssignedPartitionState state in assignment.States)
         {
+            if (state.IsLookupInFlight)
+            {
+                continue;
+            }
+
             if (state.RetryAtMs > nowMs)
             {
                 nextMs = Math.Min(nextMs, state.RetryAtMs);
@@ -39,12 +44,12 @@ internal sealed class OffsetLookups(
             }
             else if (state.Position < 0)
             {
-                if (TimestampFor(state) is { } timestamp && assignment.LeaderOf(state.Partition) is { } view)
+                if (TimestampFor(state) is { } timestamp && assignment.LeaderOf(state) is { } view)
                 {
                     Group(unknown, (view.LeaderId, timestamp), state);
                 }
             }
-            else if (assignment.LeaderOf(state.Partition) is { } view && NeedsValidation(state, view))
+            else if (assignment.LeaderOf(state) is { } view && NeedsValidation(state, view))
             {
                 Group(unvalidated, view.LeaderId, state);
             }

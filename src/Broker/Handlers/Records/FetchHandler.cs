@@ -72,8 +72,8 @@ internal sealed class FetchHandler(ReplicaManager replicas, ClientQuotas? quotas
             : new(new FetchResponse { ErrorCode = plan.Error });
     }
 
-    /// <summary>Finds the request's session. That of a consumer who asks for none stays with its connection, because the
-    /// next request there usually names the same partitions.</summary>
+    /// <summary>Finds the request's session. That of a consumer who asks for none stays with its connection, because
+    /// the next request there usually names the same partitions.</summary>
     private FetchPlan Plan(RequestContext context, FetchRequest fetch, bool isFollower)
     {
         ConnectionContext connection = context.Connection;

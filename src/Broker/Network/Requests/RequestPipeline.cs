@@ -29,6 +29,7 @@ public sealed class RequestPipeline
     private readonly PipelineThrottle _throttle;
     private FairQueue.Member? _member;
     private ReceivedFrame _next;
+    private DecodedRequest? _decodedNext;
     private bool _hasNext;
     private volatile PendingRequest? _oldest;
     private Lane? _scheduledLane;
@@ -190,7 +191,7 @@ public sealed class RequestPipeline
     // clearing its slots, which would keep every frame in them alive.
     private bool HasNext() => _hasNext = _hasNext || _incoming.TryDequeue(out _next);
 
-    private void ForgetNext() => (_hasNext, _next) = (false, default);
+    private void ForgetNext() => (_hasNext, _next, _decodedNext) = (false, default, null);
 
     /// <summary>Returns the lane in which the next request has to start; null when none can start now.</summary>
     private Lane? StartRequests()
@@ -243,12 +244,13 @@ public sealed class RequestPipeline
         _processor.MayActAsBroker(Connection) ? int.MaxValue : Scheduler!.CountElements();
 
     /// <summary>Starts a request, or returns the lane that it needs. It is decoded again there, so that a waiting
-    /// request holds only its frame.</summary>
+    /// request holds only its frame. A wide fetch is the exception: a consumer sends one for each record, and its
+    /// objects are hardly larger than its frame.</summary>
     private Lane? Start(ReceivedFrame frame)
     {
         Func<int>? unpaced = CountUnpacedElements(frame.Bytes.Span);
         long limit = unpaced is null ? long.MaxValue : LanePolicy.MaxElementBytes(_turn, unpaced);
-        DecodedRequest decoded = _processor.Decode(Connection, frame.Bytes, limit);
+        DecodedRequest decoded = _decodedNext ?? _processor.Decode(Connection, frame.Bytes, limit);
         if (decoded.Entry is null)
         {
             CloseConnection();
@@ -260,6 +262,7 @@ public sealed class RequestPipeline
             : LanePolicy.For(decoded.Body, decoded.Bytes, decoded.ElementBytes, _turn, unpaced);
         if (lane is not null)
         {
+            _decodedNext = lane == Lane.Shared && decoded.Body?.Key == ApiKey.Fetch ? decoded : null;
             return lane;
         }
 

@@ -239,8 +239,8 @@ internal sealed class FetchReader(
         return bytes;
     }
 
-    /// <summary>Marks a partition without news as idle, so that later reads skip it. That is not done while the consumer
-    /// could be sent to a follower, because that can happen although the partition does not change.</summary>
+    /// <summary>Marks a partition without news as idle, so that later reads skip it. That is not done while the
+    /// consumer could be sent to a follower, because that can happen although the partition does not change.</summary>
     private void NoteIfIdle(FetchEntry entry, ReplicaView view, in FetchResult result)
     {
         bool isIdle = !result.IsNewFor(entry) && fetch.Selector?.MaySelect(view) != true;

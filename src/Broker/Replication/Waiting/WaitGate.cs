@@ -2,8 +2,8 @@ namespace KRaftSharp.Broker.Replication.Waiting;
 
 /// <summary>The place where parked requests wait for an event, such as a change of one of a session's partitions. It
 /// is a lock-free stack of waiters.</summary>
-/// <remarks>A waiter reads <see cref="Version"/>, checks its condition, and parks with that version. A signal in between
-/// wakes it immediately, so no signal is lost. Completed waiters are dropped when they reach the top.</remarks>
+/// <remarks>A waiter reads <see cref="Version"/>, checks its condition, and parks with that version. A signal in
+/// between wakes it immediately, so no signal is lost. Completed waiters are dropped when they reach the top.</remarks>
 internal sealed class WaitGate
 {
     private Node? _top;

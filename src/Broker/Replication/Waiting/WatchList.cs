@@ -43,8 +43,8 @@ internal sealed class WatchList
     }
 
     /// <summary>Tells the sessions of a change, and wakes their parked fetches.</summary>
-    /// <remarks>This empties the list, and a session joins again when it reads the partition. So the session of a client
-    /// that was killed costs only one append, although it stays in the cache.</remarks>
+    /// <remarks>This empties the list, and a session joins again when it reads the partition. So the session of a
+    /// client that was killed costs only one append, although it stays in the cache.</remarks>
     public void Wake(WakeScope wakes)
     {
         lock (_lock)

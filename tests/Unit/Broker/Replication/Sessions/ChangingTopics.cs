@@ -105,8 +105,11 @@ internal sealed class ChangingTopics
     private void DeleteRecords(TopicPartition partition)
     {
         DeleteRecordsRequest request = new();
-        request.Topics.Add(
-            new() { Name = partition.Topic, Partitions = [new() { PartitionIndex = partition.Partition, Offset = -1 }] });
+        request.Topics.Add(new()
+        {
+            Name = partition.Topic,
+            Partitions = [new() { PartitionIndex = partition.Partition, Offset = -1 }],
+        });
         Cluster.Connect(LeaderOf(partition)).Send<DeleteRecordsResponse>(request);
     }
 

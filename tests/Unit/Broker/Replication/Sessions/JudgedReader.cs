@@ -56,8 +56,8 @@ internal sealed class JudgedReader
                 Assert.Empty(named.Keys.Except(expected.Select(one => one.Key)));
             }
 
-            Assert.True(expected.SequenceEqual(actual), $"a session differs: {string.Join(", ", actual.Except(expected))}"
-                + $" in place of {string.Join(", ", expected.Except(actual))}");
+            Assert.True(
+                expected.SequenceEqual(actual), $"a session differs: {string.Join(' ', actual.Except(expected))}");
             quiet = Take(response) ? 0 : quiet + 1;
         }
     }
@@ -104,8 +104,12 @@ internal sealed class JudgedReader
         if (_isIncremental)
         {
             IEnumerable<Key> dropped = _inSession.Select(one => one.Key).Except(_positions.Select(one => one.Key));
-            request.ForgottenTopicsData.AddRange(dropped.Where(_ => _epoch > 0).Select(
-                key => new FetchRequest.ForgottenTopic { Topic = key.Topic, TopicId = key.Id, Partitions = [key.Index] }));
+            foreach (Key key in _epoch > 0 ? dropped : [])
+            {
+                request.ForgottenTopicsData.Add(
+                    new() { Topic = key.Topic, TopicId = key.Id, Partitions = [key.Index] });
+            }
+
             (request.SessionId, request.SessionEpoch, _inSession) = (_session, _epoch++, [.. _positions]);
         }
 

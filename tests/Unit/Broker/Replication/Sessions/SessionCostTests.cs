@@ -89,7 +89,8 @@ public sealed class SessionCostTests
     [Fact]
     public void KeptSessions_MemoryLimitReached_KeepsAnotherOnlyAfterOneHasEnded()
     {
-        FetchSession[] sessions = [.. Enumerable.Range(0, 2).Select(_ => Replicas.Sessions.Plan(All(-1), 12, 0).Session)];
+        FetchSession[] sessions =
+            [.. Enumerable.Range(0, 2).Select(_ => Replicas.Sessions.Plan(All(-1), 12, 0).Session)];
         KeptSessions kept = new(maxBytes: 3 * sessions[0].SizeBytes);
         Assert.Equal([true, false], sessions.Select(session => kept.TryKeep(session, nowMs: 0)));
 

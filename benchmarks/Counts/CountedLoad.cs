@@ -10,6 +10,20 @@ internal sealed record CountedLoad(string Name, string Row)
         new("write", "A write on one node"),
         new("replicated", "A write with three replicas") { Brokers = 3 },
         new("consumer", "A write and its waiting consumer") { Consumers = 1 },
+        new("wide", "The same, if the consumer's session has 2,000 partitions")
+        {
+            Consumers = 1,
+            Partitions = 2000,
+            IsWide = true,
+        },
+        new("wide-full", "The same without a session")
+        {
+            Consumers = 1,
+            Partitions = 2000,
+            IsWide = true,
+            HasSession = false,
+            Operations = 20,
+        },
         new("commit", "An offset commit") { IsCommit = true },
 
         // The last of the loads of Traffic.java.
@@ -33,6 +47,12 @@ internal sealed record CountedLoad(string Name, string Row)
     public bool UsesTls { get; private init; }
 
     public int Partitions { get; private init; } = 1;
+
+    /// <summary>True if only the first partition gets records.</summary>
+    public bool IsWide { get; private init; }
+
+    /// <summary>False if each fetch names all partitions, as those of librdkafka do.</summary>
+    public bool HasSession { get; private init; } = true;
 
     /// <summary>The batches in one request, each for another partition.</summary>
     public int Batches { get; private init; } = 1;

@@ -37,7 +37,7 @@ internal sealed class IdempotentWriter(LoadConnection leader, CountedLoad load)
 
     private ProduceRequest.PartitionProduceData NextBatch(int placeInRequest)
     {
-        int partition = _batches++ % load.Partitions;
+        int partition = load.IsWide ? 0 : _batches++ % load.Partitions;
         using RecordBatchBuilder builder = new(new RecordBatchOptions
         {
             Compression = load.UsesTls ? CompressionCodec.Lz4 : CompressionCodec.None,

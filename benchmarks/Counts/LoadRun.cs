@@ -84,8 +84,8 @@ internal sealed class LoadRun(CountedCluster cluster, CountedLoad load) : IDispo
         }
 
         IdempotentWriter writer = new(Connect(), load);
-        List<SessionReader> readers =
-            [.. Enumerable.Range(0, load.Consumers).Select(_ => new SessionReader(Connect(), load))];
+        List<TopicReader> readers =
+            [.. Enumerable.Range(0, load.Consumers).Select(_ => new TopicReader(Connect(), load))];
         readers.ForEach(reader => reader.SendFetch());
         return () =>
         {
@@ -94,7 +94,7 @@ internal sealed class LoadRun(CountedCluster cluster, CountedLoad load) : IDispo
         };
     }
 
-    private void CatchUp(SessionReader reader, long records)
+    private void CatchUp(TopicReader reader, long records)
     {
         while (reader.Records < records)
         {

@@ -5,8 +5,8 @@ using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Benchmarks.Counts;
 
-/// <summary>A consumer of all partitions of a topic, with a fetch session (KIP-227).</summary>
-internal sealed class SessionReader(LoadConnection leader, CountedLoad load)
+/// <summary>A consumer of all partitions of a topic, with a fetch session (KIP-227) or without one.</summary>
+internal sealed class TopicReader(LoadConnection leader, CountedLoad load)
 {
     private readonly long[] _offsets = new long[load.Partitions];
     private readonly List<int> _moved = [.. Enumerable.Range(0, load.Partitions)];
@@ -15,10 +15,12 @@ internal sealed class SessionReader(LoadConnection leader, CountedLoad load)
 
     public long Records => _offsets.Sum();
 
-    /// <summary>Sends a fetch that waits for records. It names only the partitions whose offset has moved.</summary>
+    /// <summary>Sends a fetch that waits for records. In a session, it names only the partitions whose offset has
+    /// moved.</summary>
     public void SendFetch()
     {
-        IEnumerable<FetchRequest.FetchPartition> moved = _moved.Select(index => new FetchRequest.FetchPartition
+        List<int> named = load.HasSession ? _moved : [.. Enumerable.Range(0, load.Partitions)];
+        IEnumerable<FetchRequest.FetchPartition> partitions = named.Select(index => new FetchRequest.FetchPartition
         {
             Partition = index,
             FetchOffset = _offsets[index],
@@ -30,8 +32,8 @@ internal sealed class SessionReader(LoadConnection leader, CountedLoad load)
             MaxWaitMs = 30_000,
             MinBytes = 1,
             SessionId = _session,
-            SessionEpoch = _epoch++,
-            Topics = _moved.Count == 0 ? [] : [new() { Topic = load.Name, Partitions = [.. moved] }],
+            SessionEpoch = load.HasSession ? _epoch++ : -1,
+            Topics = named.Count == 0 ? [] : [new() { Topic = load.Name, Partitions = [.. partitions] }],
         }));
         _moved.Clear();
     }

@@ -1,4 +1,4 @@
-// The parts that least.c and replicated.c share.
+// The parts that the programs of this directory share.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <netinet/tcp.h>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 
 namespace KRaftSharp.Benchmarks.Report;
@@ -15,31 +14,9 @@ internal sealed class ReplicatedFloor(string root, string data)
     public Task<JsonObject> SendAsync(int rate, int seconds) =>
         RunAsync(new WriteShape(1100, 1, 6), $"{rate * seconds * 1100}e-6", $"{rate}", "fsync");
 
-    private static async Task<string> OutputOfAsync(string program, string[] arguments)
-    {
-        using Process process = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-        string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return process.ExitCode == 0 ? output : throw new IOException($"{program} exited with {process.ExitCode}");
-    }
-
-    private async Task<JsonObject> RunAsync(WriteShape shape, params string[] arguments)
-    {
-        string program = Path.Combine(data, $"replicated-{shape.Connections}-{shape.Partitions}");
-        if (!File.Exists(program))
-        {
-            await OutputOfAsync(
-                "cc",
-                [
-                    "-O2", "-march=native", $"-DIN_FLIGHT={InFlight * shape.Connections}",
-                    $"-DPARTITIONS={shape.Partitions / Nodes}", Path.Combine(root, "benchmarks/Least/replicated.c"),
-                    "-o", program,
-                ]);
-        }
-
-        string output =
-            await OutputOfAsync(program, [Path.Combine(data, "pages"), $"{shape.BatchBytes}", .. arguments]);
-        return JsonNode.Parse(output)!.AsObject();
-    }
+    private Task<JsonObject> RunAsync(WriteShape shape, params string[] arguments) => new CProgram(
+            Path.Combine(root, "benchmarks/Least/replicated.c"),
+            Path.Combine(data, $"replicated-{shape.Connections}-{shape.Partitions}"),
+            $"-DIN_FLIGHT={InFlight * shape.Connections}", $"-DPARTITIONS={shape.Partitions / Nodes}")
+        .RunAsync([Path.Combine(data, "pages"), $"{shape.BatchBytes}", .. arguments]);
 }

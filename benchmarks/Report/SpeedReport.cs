@@ -94,6 +94,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
             {
                 "traffic" => [await TrafficFigures.MeasureAsync(sides, turns, options["--traffic-load"])],
                 "partitions" => [await PartitionFigures.MeasureAsync(sides, turns, isQuick)],
+                "wide" => [await new WideFigures([.. sides, .. other], turns, _root, Data).MeasureAsync(isQuick)],
                 "large" =>
                 [
                     await new LargeFigures(Data, Port, turns, isQuick).MeasureAsync(

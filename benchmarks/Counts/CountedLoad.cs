@@ -10,21 +10,20 @@ internal sealed record CountedLoad(string Name, string Row)
         new("write", "A write on one node"),
         new("replicated", "A write with three replicas") { Brokers = 3 },
         new("consumer", "A write and its waiting consumer") { Consumers = 1 },
-        new("wide", "The same, if the consumer's session has 2,000 partitions")
+        new("commit", "An offset commit") { IsCommit = true },
+        new("wide", "A write and a consumer of 200 partitions")
         {
             Consumers = 1,
-            Partitions = 2000,
+            Partitions = 200,
             IsWide = true,
         },
-        new("wide-full", "The same without a session")
+        new("wide-full", "The same without a fetch session")
         {
             Consumers = 1,
-            Partitions = 2000,
+            Partitions = 200,
             IsWide = true,
             HasSession = false,
-            Operations = 20,
         },
-        new("commit", "An offset commit") { IsCommit = true },
 
         // The last of the loads of Traffic.java.
         new("tls", "30 small batches with TLS, 200 partitions and two consumers")

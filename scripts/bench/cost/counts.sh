@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Counts the instructions, system calls, wake-ups and allocated bytes of small operations on the native binary.
 # The counts hardly depend on the machine's speed. Needs Linux, valgrind and strace.
-#   bench.sh cost counts [--loads write,replicated,consumer,wide,wide-full,commit,tls] [--rounds 5]
+#   bench.sh cost counts [--loads write,replicated,consumer,commit,wide,wide-full,tls] [--rounds 5]
 #     --binary FILE     the native binary to measure (default: that of this checkout, which is built with symbols)
 #     --against OTHER   also measures another native binary, or builds and measures a commit. Exits with 1 if a count
 #                       is higher than the other's by more than twice the spread of the other's rounds
@@ -13,9 +13,9 @@
 #     write             an idempotent write of 100 bytes with acks=all, on one broker
 #     replicated        the same with three replicas; the leader and a follower have a row each
 #     consumer          a write, the response to a waiting consumer, and its next fetch
-#     wide              the same, while the consumer's fetch session has 2,000 partitions, of which the others are quiet
-#     wide-full         the same without a session, so each fetch and its response have all partitions
 #     commit            an offset commit of a member of a consumer group
+#     wide              as consumer, but its fetch session has 200 partitions, of which the others are quiet
+#     wide-full         the same without a session, so each fetch and its response have all partitions
 #     tls               with TLS, a request with 45 records in 30 lz4 batches to 200 partitions; two consumers read them
 # Environment: as for bench.sh broker.
 set -euo pipefail

@@ -19,9 +19,10 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
 {
     private const int TopicsPerRequest = 500;
 
+    // The client must not write to standard error, because a write there blocks while the log's reader does.
     private readonly KafkaAdmin _admin = KafkaAdmin.Create(
         options.Client with { ApiTimeout = timeout ?? options.Client.ApiTimeout },
-        options.Runtime ?? SocketRuntime.Create(options.Client));
+        options.Runtime ?? SocketRuntime.Create(options.Client) with { WriteError = null });
 
     // The groups whose offsets were asked for earlier. They are asked for again even if the source's next list lacks
     // them, because a group can commit for the first time as it stops.

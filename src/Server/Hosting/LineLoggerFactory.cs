@@ -5,13 +5,28 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Writes log messages as lines of text or JSON. No reflection, no thread.</summary>
-public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeProvider time) : ILoggerFactory
+/// <summary>Writes log messages as lines of text or JSON, without reflection.</summary>
+/// <remarks>Unless the level is DEBUG, it replaces two kinds of lines by counts, so that they do not hide the others:
+/// those that clients cause again and again (<see cref="RepeatedLines"/>), and routine ones that come in bursts, such
+/// as one for each of a thousand partitions (<see cref="LineBurst"/>).</remarks>
+public sealed class LineLoggerFactory : ILoggerFactory
 {
-    private readonly Lock _lock = new();
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<int, LineBurst> _bursts = new();
     private readonly ConcurrentDictionary<int, RepeatedLines> _repeats = new();
-    private long _lostLines;
+    private readonly LogLevels _levels;
+    private readonly TimeProvider _time;
+    private readonly LineWriter _writer;
+    private readonly LineQueue? _queue;
+
+    /// <param name="isQueued">True to write through a <see cref="LineQueue"/>, as a server's process does. Otherwise
+    /// the thread that logs a line also writes it.</param>
+    public LineLoggerFactory(TextWriter output, LogLevels levels, TimeProvider time, bool isQueued = false)
+    {
+        (_levels, _time, _writer) = (levels, time, new LineWriter(output, DescribeLoss));
+        _queue = isQueued ? new LineQueue(_writer) : null;
+    }
 
     public LogFormat Format { get; init; }
 
@@ -19,7 +34,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
 
     internal bool IsForJournal { get; init; }
 
-    public ILogger CreateLogger(string categoryName) => new LineLogger(this, categoryName, levels.For(categoryName));
+    public ILogger CreateLogger(string categoryName) => new LineLogger(this, categoryName, _levels.For(categoryName));
 
     public void AddProvider(ILoggerProvider provider) =>
         throw new NotSupportedException("LineLoggerFactory does not support additional providers");
@@ -31,12 +46,16 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
             lines.WriteCounts();
         }
 
-        // The writer is neither flushed nor closed here: each line has been flushed, and the caller owns the writer.
         foreach (LineBurst burst in _bursts.Values)
         {
             burst.End();
         }
+
+        Drain();
     }
+
+    /// <summary>Gives the queued lines a short time to be written, before the process ends.</summary>
+    internal void Drain() => _queue?.Drain(DrainTimeout);
 
     /// <summary>Reads a value of kraftsharp.logging.format. An invalid one is reported as text.</summary>
     internal static LogFormat FormatOf(string? value) => value?.Trim().ToLowerInvariant() switch
@@ -47,7 +66,7 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
     };
 
     private LineBurst BurstOf(EventId id, string category) => _bursts.GetOrAdd(
-        id.Id, _ => new LineBurst(time, summary => Write(LogLevel.Information, category, id, summary)));
+        id.Id, _ => new LineBurst(_time, summary => Write(LogLevel.Information, category, id, summary)));
 
     private string Print(LogLine line)
     {
@@ -64,35 +83,23 @@ public sealed class LineLoggerFactory(TextWriter output, LogLevels levels, TimeP
         LogLevel level, string category, EventId id, string message, Exception? error = null,
         IReadOnlyList<KeyValuePair<string, object?>>? values = null)
     {
-        string line = Print(new LogLine(time.GetLocalNow(), level, category, id.Id, message, error, values));
-        lock (_lock)
+        string line = Print(new LogLine(_time.GetLocalNow(), level, category, id.Id, message, error, values));
+        if (_queue is not null)
         {
-            try
-            {
-                if (_lostLines > 0)
-                {
-                    // Begin with a line break, because the failed write can have left a part of its line.
-                    output.WriteLine();
-                    output.WriteLine(Print(new LogLine(
-                        time.GetLocalNow(), LogLevel.Warning, ServerRun.LoggerName, 0,
-                        $"{_lostLines} log messages were lost: the server log could not be written")));
-                }
-
-                output.WriteLine(line);
-                output.Flush();
-                _lostLines = 0;
-            }
-            catch (Exception failure) when (
-                failure is IOException or UnauthorizedAccessException or ArgumentException)
-            {
-                // A full disk, a closed descriptor or a file size limit must not fail the code that logs.
-                _lostLines++;
-            }
+            _queue.Add(line);
+        }
+        else
+        {
+            _writer.Write(line);
         }
     }
 
+    private string DescribeLoss(long count) => Print(new LogLine(
+        _time.GetLocalNow(), LogLevel.Warning, ServerRun.LoggerName, 0,
+        $"{count} log messages were lost: the server log could not be written"));
+
     private RepeatedLines RepeatsOf(EventId id, string category) => _repeats.GetOrAdd(
-        id.Id, _ => new RepeatedLines(time, count => Write(LogLevel.Warning, category, id, count)));
+        id.Id, _ => new RepeatedLines(_time, count => Write(LogLevel.Warning, category, id, count)));
 
     private sealed class LineLogger(LineLoggerFactory factory, string category, LogThreshold threshold) : ILogger
     {

@@ -35,13 +35,14 @@ public static class ServerRun
         // Writes block when the page cache has too many dirty pages. Spare threads keep other work running.
         RaiseMinThreads(Math.Max(MinThreads, 2 * Environment.ProcessorCount));
         using ThreadWatch threads = new();
-        TextWriter output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Utf8));
+        StreamWriter output = new(Console.OpenStandardOutput(), Utf8);
         LogLevels levels = new(level);
-        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System)
+        using LineLoggerFactory loggers = new(output, levels, TimeProvider.System, isQueued: true)
         {
             Format = LineLoggerFactory.FormatOf(config.GetString(OwnConfigs.LoggingFormat)),
             IsForJournal = Journal.Reads(1),
         };
+        AppDomain.CurrentDomain.UnhandledException += (_, _) => loggers.Drain();
         ILogger logger = loggers.CreateLogger(LoggerName);
         if (!OperatingSystem.IsWindows() && threads.WhyNotInline is { } reason)
         {
@@ -58,7 +59,7 @@ public static class ServerRun
             ServerServices services = DevFaults.AddTo(
                 ServerServices.None with { Stores = stores ?? new(), ReadConfig = readConfig }, config, configFile,
                 () => server!.Node.Image);
-            server = new(config, loggers, error => ExitOnFatalError(logger, config.NodeId, error), levels, services)
+            server = new(config, loggers, error => ExitOnFatalError(loggers, config.NodeId, error), levels, services)
             {
                 UsesBothLoopbacks = usesBothLoopbacks,
             };
@@ -138,18 +139,22 @@ public static class ServerRun
     private static async Task CloseAfterFailedStartAsync(KafkaServer server) =>
         await Task.WhenAny(server.DisposeAsync().AsTask(), Task.Delay(TimeSpan.FromSeconds(30)));
 
-    /// <summary>Exits immediately after a fatal error, so that the node serves no wrong data.</summary>
-    private static void ExitOnFatalError(ILogger logger, int nodeId, Exception error)
+    /// <summary>Exits after a fatal error, so that the node serves no wrong data. It waits only for the last lines of
+    /// the server log.</summary>
+    private static void ExitOnFatalError(LineLoggerFactory loggers, int nodeId, Exception error)
     {
+        ILogger logger = loggers.CreateLogger(LoggerName);
         if (IsRefusal(error))
         {
             BrokerLogMessages.ServerExiting(logger, nodeId, error.Message);
+            loggers.Drain();
             Environment.Exit(Failed);
         }
 
         BrokerLogMessages.FatalError(logger, nodeId, error.GetType().Name, error);
         BrokerLogMessages.ServerExiting(
             logger, nodeId, error is InvariantViolationException ? error.Message : error.ToString());
+        loggers.Drain();
         Environment.Exit(Faulted);
     }
 }

@@ -123,7 +123,7 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
         }
     }
 
-    private void Record(PeerEndpoint peer, RpcResult result)
+    private void Record(PeerEndpoint peer, IApiMessage request, RpcResult result)
     {
         lock (_lock)
         {
@@ -142,7 +142,11 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
                 // A broker listener serves Fetch too, but does not know the metadata log.
                 status = partition.ErrorCode == ErrorCode.UnknownTopicId ? RpcStatus.UnsupportedVersion : status;
                 _leaderHasOwnId = partition.CurrentLeader.LeaderId == config.NodeId;
-                _hasLaterEpoch = partition.ErrorCode == ErrorCode.UnknownLeaderEpoch;
+
+                // During an election, a broker can learn an epoch that the next controller does not know yet. That says
+                // nothing about lost data unless this controller has a leader, and the broker has metadata.
+                _hasLaterEpoch = partition is { ErrorCode: ErrorCode.UnknownLeaderEpoch, CurrentLeader.LeaderId: >= 0 }
+                    && request is FetchRequest { Topics: [{ Partitions: [{ FetchOffset: > 0 }] }] };
             }
 
             _peers[address] = (status, isForeign);
@@ -202,7 +206,7 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
         public void Send(IApiMessage request, short maxVersion, TimeSpan timeout, Action<RpcResult> completion) =>
             inner.Send(request, maxVersion, timeout,
                 !monitor._isStopped && request is FetchRequest or VoteRequest or BrokerRegistrationRequest
-                    ? Recording(completion)
+                    ? Recording(request, completion)
                     : completion);
 
         public void Disconnect() => inner.Disconnect();
@@ -210,9 +214,9 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
         public void Dispose() => inner.Dispose();
 
         // A separate method, so that Send allocates no closure after the start.
-        private Action<RpcResult> Recording(Action<RpcResult> completion) => result =>
+        private Action<RpcResult> Recording(IApiMessage request, Action<RpcResult> completion) => result =>
         {
-            monitor.Record(Target, result);
+            monitor.Record(Target, request, result);
             completion(result);
         };
     }

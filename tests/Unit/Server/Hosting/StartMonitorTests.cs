@@ -32,15 +32,17 @@ public sealed class StartMonitorTests
     [Theory]
     [InlineData(ErrorCode.FencedLeaderEpoch, 5, "node.id 5 is taken by the active controller")]
     [InlineData(ErrorCode.UnknownTopicId, -1, "c1:9093 is not a controller listener")]
-    [InlineData(ErrorCode.UnknownLeaderEpoch, -1, "the controllers lack metadata")]
-    public void Broker_MetadataFetchFails_NamesTheCause(ErrorCode error, int leader, string cause)
+    [InlineData(ErrorCode.UnknownLeaderEpoch, 1, "the controllers lack metadata", 70)]
+    [InlineData(ErrorCode.UnknownLeaderEpoch, -1, "no active controller is reachable", 70)]
+    [InlineData(ErrorCode.UnknownLeaderEpoch, 1, "no active controller is reachable", 0)]
+    public void Broker_MetadataFetchFails_NamesTheCause(ErrorCode error, int leader, string cause, long ownEnd = 0)
     {
         StartMonitor monitor = Create(TestConfigs.BrokerOnly);
         Respond(monitor, 1, new FetchResponse
         {
             Responses =
                 [new() { Partitions = [new() { ErrorCode = error, CurrentLeader = new() { LeaderId = leader } }] }],
-        });
+        }, ownEnd);
         Assert.Contains(cause, Assert.Throws<NodeConfigException>(() => monitor.Check(60_000)).Message);
     }
 
@@ -88,9 +90,10 @@ public sealed class StartMonitorTests
 
     private StartMonitor Create(string changes) => new(TestConfigs.Parse(changes), _transport, _log);
 
-    private void Respond(StartMonitor monitor, int id, IApiMessage? response)
+    private void Respond(StartMonitor monitor, int id, IApiMessage? response, long ownEnd = 0)
     {
-        monitor.Open(new PeerEndpoint(id, $"c{id}", 9093), "test").Send(new FetchRequest(), 0, default, _ => { });
+        FetchRequest fetch = new() { Topics = [new() { Partitions = [new() { FetchOffset = ownEnd }] }] };
+        monitor.Open(new PeerEndpoint(id, $"c{id}", 9093), "test").Send(fetch, 0, default, _ => { });
         _transport.Sent[^1].Complete(new(response is null ? RpcStatus.Refused : RpcStatus.Ok, response, 0, null));
     }
 }

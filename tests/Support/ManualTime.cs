@@ -12,6 +12,12 @@ internal sealed class ManualTime(long nowMs = 1_000_000) : TimeProvider, IExpiry
     /// <summary>False for a clock that no majority confirms.</summary>
     public bool IsConfirmed { get; set; } = true;
 
+    /// <summary>True to reject the timers that the system's clock rejects, and to fail if timers fire without end.
+    /// </summary>
+    public bool IsStrict { get; set; }
+
+    public long FiredCount { get; private set; }
+
     public long ExpiryMs => IsConfirmed ? NowMs : TimeExtensions.NothingExpiresMs;
 
     public override long TimestampFrequency => 1000;
@@ -31,8 +37,13 @@ internal sealed class ManualTime(long nowMs = 1_000_000) : TimeProvider, IExpiry
     public void Advance(long ms)
     {
         long end = NowMs + ms;
-        while (FirstDueBy(end) is { } next)
+        for (long before = FiredCount; FirstDueBy(end) is { } next; FiredCount++)
         {
+            if (IsStrict && FiredCount - before > 1000 * ms)
+            {
+                throw new InvalidOperationException("The timers are in a busy loop");
+            }
+
             NowMs = Math.Max(NowMs, next.DueMs);
             next.Fire();
         }
@@ -63,6 +74,11 @@ internal sealed class ManualTime(long nowMs = 1_000_000) : TimeProvider, IExpiry
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
+            if (time.IsStrict && !(IsInRange(dueTime) && IsInRange(period)))
+            {
+                throw new ArgumentOutOfRangeException(nameof(dueTime), $"No timer takes {dueTime} and {period}");
+            }
+
             _periodMs = (long)period.TotalMilliseconds;
             DueMs = dueTime == Timeout.InfiniteTimeSpan
                 ? long.MaxValue
@@ -83,5 +99,7 @@ internal sealed class ManualTime(long nowMs = 1_000_000) : TimeProvider, IExpiry
             Dispose();
             return ValueTask.CompletedTask;
         }
+
+        private static bool IsInRange(TimeSpan delay) => (long)delay.TotalMilliseconds is >= -1 and < uint.MaxValue;
     }
 }

@@ -19,10 +19,10 @@ internal sealed class ShardTimers(TimeProvider time, Action<Func<CoordinatorDeci
     {
         Cancel(key);
         Entry entry = new(retryOnFailure ? () => operation() with { Failed = _ => Retry(key, operation) } : operation);
-        entry.DueMs = time.MonotonicMs() + delayMs;
+        entry.DueMs = TimeExtensions.After(time.MonotonicMs(), delayMs);
         _timers[key] = entry;
         entry.Timer = time.CreateTimer(
-            _ => run(() => Due(key, entry)), null, TimeSpan.FromMilliseconds(Math.Max(0, delayMs)),
+            _ => run(() => Due(key, entry)), null, TimeExtensions.TimerDelay(Math.Max(0, delayMs)),
             Timeout.InfiniteTimeSpan);
     }
 
@@ -31,7 +31,7 @@ internal sealed class ShardTimers(TimeProvider time, Action<Func<CoordinatorDeci
     /// <returns>False if there is no such timer, or if it fires after that time.</returns>
     public bool TryPostpone(string key, long delayMs)
     {
-        long dueMs = time.MonotonicMs() + delayMs;
+        long dueMs = TimeExtensions.After(time.MonotonicMs(), delayMs);
         if (!_timers.TryGetValue(key, out Entry? entry) || dueMs < entry.DueMs)
         {
             return false;

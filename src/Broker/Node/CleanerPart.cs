@@ -70,7 +70,7 @@ internal sealed class CleanerPart : IBrokerPart, IMetadataSubscriber
             LoadFactor = Number("log.cleaner.io.buffer.load.factor"),
             IoBufferBytes = (int)Number("log.cleaner.io.buffer.size"),
             MaxBytesPerSecond = Number("log.cleaner.io.max.bytes.per.second"),
-            BackoffMs = long.Parse(Text("log.cleaner.backoff.ms"), CultureInfo.InvariantCulture),
+            BackoffMs = Math.Max(1, long.Parse(Text("log.cleaner.backoff.ms"), CultureInfo.InvariantCulture)),
         };
     }
 }

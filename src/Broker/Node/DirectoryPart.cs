@@ -118,7 +118,7 @@ internal sealed class DirectoryPart : IMetadataSubscriber, IReportedDirectories,
         {
             BrokerLogMessages.DirectoryFailed(_core.Logger, _core.Config.NodeId, directory.Path, storage);
             _deadline.Change(
-                TimeSpan.FromMilliseconds(_core.Config.GetLong("log.dir.failure.timeout.ms")),
+                TimeExtensions.TimerDelay(_core.Config.GetLong("log.dir.failure.timeout.ms")),
                 Timeout.InfiniteTimeSpan);
             Failed?.Invoke(directory);
             Changed?.Invoke();

@@ -27,7 +27,7 @@ internal static class NodeOptionsFactory
         AutoJoin = config.GetBool("controller.quorum.auto.join.enable"),
         ControllerListenerName = config.ControllerListenerNames[0],
         ElectionTimeoutMs = config.GetInt("controller.quorum.election.timeout.ms"),
-        FetchTimeoutMs = config.GetInt("controller.quorum.fetch.timeout.ms"),
+        FetchTimeoutMs = AtLeastOne(config, "controller.quorum.fetch.timeout.ms"),
         ElectionBackoffMaxMs = config.GetInt("controller.quorum.election.backoff.max.ms"),
         RequestTimeoutMs = config.GetInt("controller.quorum.request.timeout.ms"),
         RetryBackoffMs = config.GetInt("controller.quorum.retry.backoff.ms"),
@@ -49,7 +49,7 @@ internal static class NodeOptionsFactory
             StaticConfigs = config.Properties,
             BrokerSessionTimeoutMs = config.GetInt("broker.session.timeout.ms"),
             AutoLeaderRebalance = config.GetBool("auto.leader.rebalance.enable"),
-            LeaderImbalanceCheckIntervalSeconds = config.GetInt("leader.imbalance.check.interval.seconds"),
+            LeaderImbalanceCheckIntervalSeconds = config.GetLong("leader.imbalance.check.interval.seconds"),
             MaxIdleIntervalMs = config.GetInt("metadata.max.idle.interval.ms"),
             UncleanElectionIntervalMs = config.GetLong("unclean.leader.election.interval.ms"),
             InterBrokerListenerName = config.InterBrokerListener,
@@ -83,11 +83,11 @@ internal static class NodeOptionsFactory
         BrokerId = config.NodeId,
         InterBrokerListener = config.InterBrokerListener,
         ReplicaLagTimeMaxMs = config.GetLong("replica.lag.time.max.ms"),
-        ReplicaFetchWaitMaxMs = config.GetInt("replica.fetch.wait.max.ms"),
-        ReplicaFetchMinBytes = config.GetInt("replica.fetch.min.bytes"),
+        ReplicaFetchWaitMaxMs = AtLeastOne(config, "replica.fetch.wait.max.ms"),
+        ReplicaFetchMinBytes = AtLeastOne(config, "replica.fetch.min.bytes"),
         ReplicaFetchMaxBytes = config.GetInt("replica.fetch.max.bytes"),
         HasFixedFetchSize = config.IsSet("replica.fetch.max.bytes"),
-        ReplicaFetchResponseMaxBytes = config.GetInt("replica.fetch.response.max.bytes"),
+        ReplicaFetchResponseMaxBytes = AtLeastOne(config, "replica.fetch.response.max.bytes"),
         ReplicaFetchBackoffMs = config.GetInt("replica.fetch.backoff.ms"),
         ReplicaSocketTimeoutMs = config.GetInt("replica.socket.timeout.ms"),
         CheckpointIntervalMs = config.GetLong("replica.high.watermark.checkpoint.interval.ms"),
@@ -118,4 +118,8 @@ internal static class NodeOptionsFactory
     /// <summary>Reads the windows of the quotas for clients and connections.</summary>
     public static QuotaWindows ClientWindows(NodeConfig config) =>
         QuotaWindows.OfSeconds(config.GetInt("quota.window.num"), config.GetInt("quota.window.size.seconds"));
+
+    /// <summary>Reads a limit of a fetch between nodes. With 0 or less, each fetch would return at once, and an idle
+    /// follower would fetch in a busy loop.</summary>
+    private static int AtLeastOne(NodeConfig config, string key) => Math.Max(1, config.GetInt(key));
 }

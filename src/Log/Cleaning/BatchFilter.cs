@@ -57,7 +57,9 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
             && round.NowMs != TimeExtensions.NothingExpiresMs;
         return kept == count && !needsHorizon
             ? batch.Bytes
-            : WithKept(batch, needsHorizon ? round.NowMs + round.DeleteRetentionMs : batch.DeleteHorizonMs);
+            : WithKept(
+                batch,
+                needsHorizon ? TimeExtensions.After(round.NowMs, round.DeleteRetentionMs) : batch.DeleteHorizonMs);
     }
 
     /// <summary>Notes that obsolete records stay. Later tombstones must then stay too.</summary>
@@ -71,7 +73,8 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
         // A follower can get a batch whose delete horizon the leader has set, before it has cleaned the batch itself.
         // So the batch must also lie below the dirty part. There an earlier round has removed what the tombstone
         // deletes, and a replica that begins to copy during this round does not need it.
-        if (batch.DeleteHorizonMs is not { } horizonMs || horizonMs > round.NowMs
+        // A negative horizon is endless: it is a sum that has overflowed, in Kafka or in release 0.7.
+        if (batch.DeleteHorizonMs is not (>= 0 and long horizonMs) || horizonMs > round.NowMs
             || batch.NextOffset > round.FirstDirtyOffset)
         {
             return false;

@@ -32,6 +32,11 @@ public static class TimeExtensions
         await elapsed.Task;
     }
 
+    /// <summary>Adds a duration to a time. Users write the largest long for "for ever", and a plain sum would then
+    /// overflow into the past. This one ends at the largest long, which no clock reaches.</summary>
+    public static long After(long timeMs, long durationMs) =>
+        timeMs > 0 && durationMs > long.MaxValue - timeMs ? long.MaxValue : timeMs + durationMs;
+
     /// <summary>Caps a configured delay at the timer limit of 49 days.</summary>
     public static TimeSpan TimerDelay(long ms) => TimeSpan.FromMilliseconds(Math.Min(ms, MaxTimerMs));
 }

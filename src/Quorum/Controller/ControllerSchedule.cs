@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Controller.State;
 
 namespace KRaftSharp.Quorum.Controller;
@@ -17,13 +18,14 @@ internal sealed class ControllerSchedule(ControllerOptions options)
 
     private long TokenIntervalMs => Math.Min(options.Tokens.ExpiryCheckIntervalMs, int.MaxValue);
 
+    private long RebalanceIntervalMs =>
+        Math.Min(options.LeaderImbalanceCheckIntervalSeconds, long.MaxValue / 1000) * 1000;
+
     public void Activate(long nowMs)
     {
         Appended(nowMs);
-        _rebalanceMs = options.AutoLeaderRebalance
-            ? nowMs + (options.LeaderImbalanceCheckIntervalSeconds * 1000L)
-            : long.MaxValue;
-        _uncleanMs = nowMs + options.UncleanElectionIntervalMs;
+        _rebalanceMs = options.AutoLeaderRebalance ? TimeExtensions.After(nowMs, RebalanceIntervalMs) : long.MaxValue;
+        _uncleanMs = TimeExtensions.After(nowMs, options.UncleanElectionIntervalMs);
         _tokensMs = nowMs + TokenIntervalMs;
     }
 
@@ -37,7 +39,7 @@ internal sealed class ControllerSchedule(ControllerOptions options)
     public bool TakeRebalance(long nowMs)
     {
         bool isDue = nowMs >= _rebalanceMs;
-        _rebalanceMs = isDue ? nowMs + (options.LeaderImbalanceCheckIntervalSeconds * 1000L) : _rebalanceMs;
+        _rebalanceMs = isDue ? TimeExtensions.After(nowMs, RebalanceIntervalMs) : _rebalanceMs;
         return isDue;
     }
 
@@ -48,7 +50,7 @@ internal sealed class ControllerSchedule(ControllerOptions options)
     public bool TakeUncleanElection(long nowMs)
     {
         bool isDue = nowMs >= _uncleanMs;
-        _uncleanMs = isDue ? nowMs + options.UncleanElectionIntervalMs : _uncleanMs;
+        _uncleanMs = isDue ? TimeExtensions.After(nowMs, options.UncleanElectionIntervalMs) : _uncleanMs;
         return isDue;
     }
 

@@ -2,6 +2,7 @@ using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Remote;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Tiering.Catalog;
 using KRaftSharp.Tiering.Rules;
 
@@ -168,7 +169,7 @@ internal sealed class StoreTenure(TenureServices services)
         }
 
         (_lastName, _lastToken, _isHeld) = (NameOf(token), token ?? _lastToken, IsHeldBy(token));
-        _quietMs = isNew ? 0 : _quietMs + services.IntervalMs();
+        _quietMs = isNew ? 0 : TimeExtensions.After(_quietMs, services.IntervalMs());
         Recollection past = await services.File.ReadAsync();
         Standing standing = await JudgeAsync(token, broker, past);
         await RequireCopiesAsync(standing);

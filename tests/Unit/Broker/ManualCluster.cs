@@ -21,6 +21,8 @@ namespace KRaftSharp.Tests.Unit.Broker;
 /// <see cref="AdvanceUntil"/>, so "no response yet" is a fact and not a race.</remarks>
 internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.ISimulatedContext
 {
+    public const string GaveUp = "The condition did not become true in simulated time";
+
     private const int StepMs = 10;
     private const int MaxWaitMs = 120_000;
 
@@ -44,19 +46,21 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
     /// </param>
     public ManualCluster(
         ILoggerFactory loggers, string[] configs, Action<Action>? offload = null,
-        Func<IApiMessage, short, IApiMessage?>? asKafka34 = null, int cores = 1)
+        Func<IApiMessage, short, IApiMessage?>? asKafka34 = null, int cores = 1, bool hasStrictTimers = false)
     {
+        _time.IsStrict = hasStrictTimers;
         _cores = cores;
         _asKafka34 = asKafka34;
         _offload = offload;
         Store = new MemoryStore(_time);
-        Task started = Task.CompletedTask;
+        Task[] starts = [];
         Run(() =>
         {
             Nodes.AddRange(Enumerable.Range(0, Disks.Count).Select(id => CreateNode(id, configs, loggers)));
-            started = Task.WhenAll(Nodes.Select(node => node.StartAsync()));
+            starts = [.. Nodes.Select(node => node.StartAsync())];
         });
-        AdvanceUntil(() => started.IsCompletedSuccessfully);
+        AdvanceUntil(() => starts.All(start => start.IsCompleted) || starts.Any(start => start.IsFaulted));
+        Array.Find(starts, start => start.IsFaulted)?.GetAwaiter().GetResult();
     }
 
     public List<KafkaNode> Nodes { get; } = [];
@@ -73,6 +77,8 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
     public Func<int, string, bool>? IsHidden { get; set; }
 
     public TimeProvider Time => _time;
+
+    public long FiredTimers => _time.FiredCount;
 
     /// <summary>The error of each node's wall clock.</summary>
     public TimeSpan[] ClockErrors { get; } = new TimeSpan[4];
@@ -127,7 +133,7 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
     {
         for (int waitedMs = 0; !condition(); waitedMs += StepMs)
         {
-            Assert.True(waitedMs < MaxWaitMs, "The condition did not become true in simulated time");
+            Assert.True(waitedMs < MaxWaitMs, GaveUp);
             Advance(StepMs);
         }
     }
@@ -151,7 +157,7 @@ internal sealed class ManualCluster : SynchronizationContext, KRaftSharp.Client.
             SetSynchronizationContext(outer);
         }
 
-        Assert.Null(_fault);
+        Assert.True(_fault is null, _fault?.ToString());
     }
 
     public override void Post(SendOrPostCallback d, object? state) => _work.Enqueue(() => d(state));

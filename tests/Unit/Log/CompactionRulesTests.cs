@@ -65,6 +65,29 @@ public sealed class CompactionRulesTests : IDisposable
     }
 
     [Theory]
+    [InlineData(null)]
+    [InlineData(long.MinValue + 1_000_000)]
+    public async Task Tombstone_WithAnEndlessOrOverflowedHorizon_Stays(long? storedHorizon)
+    {
+        _log.UpdateOptions(Compacted with { DeleteRetentionMs = long.MaxValue });
+        long writtenMs = _fixture.Clock.NowMs;
+        using RecordBatchBuilder builder = new(new() { PartitionLeaderEpoch = 1, DeleteHorizonMs = storedHorizon });
+        builder.Append(writtenMs, "a"u8.ToArray(), default(ReadOnlyMemory<byte>?));
+        Assert.True(_log.AppendAsFollower(builder.Build().ToArray()).IsSuccess);
+
+        for (int round = 0; round < 3; round++)
+        {
+            Append("b", $"{round}");
+            await CleanAsync();
+            _fixture.Clock.Advance(1000);
+        }
+
+        Assert.Contains(("a", null), Records());
+        Assert.Equal(storedHorizon ?? long.MaxValue, Horizons()[0]);
+        Walk(batch => Assert.True(batch.BaseOffset > 0 || batch.MaxTimestamp == writtenMs));
+    }
+
+    [Theory]
     [InlineData(true, long.MaxValue, 0, false)]
     [InlineData(false, long.MaxValue, CleanerTarget.MaxWaitMs - 1, true)]
     [InlineData(false, long.MaxValue, CleanerTarget.MaxWaitMs, false)]

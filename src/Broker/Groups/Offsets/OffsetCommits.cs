@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Coordination;
 using KRaftSharp.Broker.Groups.Core;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Groups.Offsets;
 
@@ -38,7 +39,7 @@ internal sealed class OffsetCommits(GroupServices services)
                 LeaderEpoch = commit.LeaderEpoch,
                 Metadata = commit.Metadata,
                 CommitTimestamp = now,
-                ExpireTimestamp = retentionMs >= 0 ? now + retentionMs : -1,
+                ExpireTimestamp = retentionMs >= 0 ? TimeExtensions.After(now, retentionMs) : -1,
                 TopicId = commit.TopicId,
                 UnknownTags = isCopy ? OwnMessages.OffsetCopy.ToFields(true) : null,
             }));

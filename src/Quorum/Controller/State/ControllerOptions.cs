@@ -24,7 +24,7 @@ public sealed record ControllerOptions
     public bool AutoLeaderRebalance { get; init; } = true;
 
     /// <summary>leader.imbalance.check.interval.seconds.</summary>
-    public int LeaderImbalanceCheckIntervalSeconds { get; init; } = 300;
+    public long LeaderImbalanceCheckIntervalSeconds { get; init; } = 300;
 
     /// <summary>metadata.max.idle.interval.ms: the idle time before a NoOpRecord is written; 0 disables it.</summary>
     public int MaxIdleIntervalMs { get; init; } = 500;

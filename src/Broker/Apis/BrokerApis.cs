@@ -84,7 +84,7 @@ internal sealed class BrokerApis(
     }
 
     public void AddLogDirectories(LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned) => Table
-        .Add(ApiKey.DescribeLogDirs, new DescribeLogDirsHandler(logs, storage, isCordoned))
+        .Add(ApiKey.DescribeLogDirs, new DescribeLogDirsHandler(logs, storage, isCordoned, replicas.MovesInto))
         .Add(ApiKey.AlterReplicaLogDirs, new AlterReplicaLogDirsHandler(logs, replicas));
 
     public void AddGroups(GroupCoordinator coordinator, GroupAdmin admin, GroupConfigReader configs)

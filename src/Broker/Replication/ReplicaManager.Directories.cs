@@ -36,6 +36,9 @@ public sealed partial class ReplicaManager
         ? _moves.Start(partition, target)
         : MissingPartitionError(name.Topic, name.Partition);
 
+    /// <inheritdoc cref="ReplicaMoves.Into"/>
+    internal IEnumerable<TopicPartition> MovesInto(LogDirectory target) => _moves.Into(target);
+
     /// <summary>Stops serving a replica and keeps its log and its waiting writes. Returns false if it was already
     /// removed.</summary>
     internal Task<bool> DetachAsync(Partition partition)
@@ -67,7 +70,7 @@ public sealed partial class ReplicaManager
         kept.FailBelow(lostEnd);
         try
         {
-            if (!_isClosed && !ServeIfAssigned(name))
+            if (!_isClosed && !ServeIfAssigned(name, kept))
             {
                 _managerServices.Logs.Delete(name);
             }
@@ -95,7 +98,7 @@ public sealed partial class ReplicaManager
         }
     });
 
-    private bool ServeIfAssigned(TopicPartition name)
+    private bool ServeIfAssigned(TopicPartition name, KeptWrites? kept = null)
     {
         if (!_image.Topics.TryGet(name.Topic, out TopicImage? topic)
             || !topic.Partitions.TryGetValue(name.Partition, out PartitionRegistration? now)
@@ -104,11 +107,13 @@ public sealed partial class ReplicaManager
             return false;
         }
 
-        Serve(name, topic.Id, now, OptionsOf(name.Topic, _image));
+        Serve(name, topic.Id, now, OptionsOf(name.Topic, _image), kept);
         return true;
     }
 
-    private void Serve(TopicPartition name, Uuid topicId, PartitionRegistration now, TopicReplicaOptions options)
+    private void Serve(
+        TopicPartition name, Uuid topicId, PartitionRegistration now, TopicReplicaOptions options,
+        KeptWrites? kept = null)
     {
         if (_detached.ContainsKey(name))
         {
@@ -117,9 +122,17 @@ public sealed partial class ReplicaManager
 
         if (GetOrCreate(name, topicId, options, now.DirectoryOf(Options.BrokerId)) is { } partition)
         {
-            partition.Assign(
-                new PartitionAssignment(now.Leader, now.LeaderEpoch, now.PartitionEpoch, now.Replicas, now.Isr),
-                options.MinInsyncReplicas);
+            PartitionAssignment assignment = new(
+                now.Leader, now.LeaderEpoch, now.PartitionEpoch, now.Replicas, now.Isr, now.UncountedReplicas);
+            if (kept is { Known: { } known } && kept.TopicId == topicId)
+            {
+                partition.Resume(known, kept.Pending, assignment, options.MinInsyncReplicas);
+            }
+            else
+            {
+                partition.Assign(assignment, options.MinInsyncReplicas);
+            }
+
             _reporter.OnAssigned(topicId, name.Partition, now);
             if (_managerServices.Logs.TakeInterruptedMove(name) is { IsOnline: true } target)
             {

@@ -11,9 +11,10 @@ namespace KRaftSharp.Broker.Replication;
 /// <summary>Copies a replica's log to another log directory while it stays online, then swaps the logs
 /// (KIP-113).</summary>
 /// <remarks>The copy, which Kafka calls the future log, grows in slices of 1 MiB, outside any strand, while the replica
-/// goes on serving. When about one slice is left, the replica is detached, the rest is copied, and the copy takes the
-/// log's place. So clients wait only for that last step. If the source is truncated meanwhile, the copy starts again.
-/// See "Moves between directories" in docs/internals/log.md.</remarks>
+/// goes on serving. When about one slice is left, the move waits for its turn (<see cref="MoveTurns"/>). Only then is
+/// the replica detached, the rest is copied, and the copy takes the log's place. During that swap, the broker rejects
+/// requests with NOT_LEADER_OR_FOLLOWER, and clients retry. If the source is truncated during the move, the copy starts
+/// again. See "Moves between directories" in docs/internals/log.md.</remarks>
 internal sealed class ReplicaMove(
     Partition partition, LogDirectory target, LogManager logs, ReplicaMoves moves, SlicePacer pacer)
 {
@@ -21,6 +22,7 @@ internal sealed class ReplicaMove(
 
     private readonly PartitionLog _source = partition.Log;
     private int _truncations = partition.Log.Truncations;
+    private PartitionLog? _future;
 
     public LogDirectory Target => target;
 
@@ -30,50 +32,70 @@ internal sealed class ReplicaMove(
 
     public async Task RunAsync()
     {
-        PartitionLog? future = null;
         try
         {
-            await pacer.NextSliceAsync(0);
-            if (pacer.IsStopped)
+            await InTurnAsync(() =>
             {
-                return;
-            }
-
-            future = logs.CreateFuture(_source, target);
-            long caughtUpAtBytes;
-            do
+                _future = logs.CreateFuture(_source, target);
+                return Task.FromResult(true);
+            });
+            bool hasEnded = false;
+            while (!hasEnded && !pacer.IsStopped && _future is { } future)
             {
                 int lastBytes = await CatchUpAsync(future);
 
                 // Measure the source's growth from its own size. The size of the copy would not do, because the copy
                 // lacks the batches that the source still has below its log start.
-                caughtUpAtBytes = _source.SizeBytes;
+                long caughtUpAtBytes = _source.SizeBytes;
                 await moves.Throttle.WaitOutAsync(pacer, lastBytes);
                 await future.FlushAsync();
-                await pacer.NextSliceAsync(0);
+                hasEnded = await InTurnAsync(() => TrySwapAsync(future, caughtUpAtBytes));
             }
-            while (!pacer.IsStopped && future.LogEndOffset + 1 < _source.LogEndOffset
-                && _source.SizeBytes - caughtUpAtBytes > SliceBytes);
-
-            if (!pacer.IsStopped && await moves.DetachAsync(partition))
-            {
-                await pacer.NextSliceAsync(0);
-                await FinishAsync(future);
-                return;
-            }
-
-            logs.DropFuture(future);
         }
         catch (StorageException error)
         {
-            logs.DropFuture(future);
             moves.Failed(error);
         }
         finally
         {
+            logs.DropFuture(_future); // does nothing if the copy has taken the log's place
             moves.Ended(this);
             pacer.Dispose();
         }
+    }
+
+    /// <summary>Runs a step while no other move runs one. Returns false if the move is cancelled first.</summary>
+    private async Task<bool> InTurnAsync(Func<Task<bool>> step)
+    {
+        await moves.Turns.WaitAsync();
+        try
+        {
+            await pacer.NextSliceAsync(0); // leaves the thread of the request, or of the previous turn
+            return !pacer.IsStopped && await step();
+        }
+        finally
+        {
+            moves.Turns.End();
+        }
+    }
+
+    /// <summary>Ends the move, unless more than a slice is left to copy. That happens if the source has grown or was
+    /// truncated while the move waited for its turn. The replica then goes on serving.</summary>
+    private async Task<bool> TrySwapAsync(PartitionLog future, long caughtUpAtBytes)
+    {
+        if (_source.Truncations != _truncations || (future.LogEndOffset + 1 < _source.LogEndOffset
+            && _source.SizeBytes - caughtUpAtBytes > SliceBytes))
+        {
+            return false;
+        }
+
+        if (await moves.DetachAsync(partition))
+        {
+            await pacer.NextSliceAsync(0);
+            await FinishAsync(future);
+        }
+
+        return true;
     }
 
     /// <summary>Copies until a slice reaches the end of the source. Returns the bytes of that slice.</summary>

@@ -15,6 +15,12 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
 
     public MoveThrottle Throttle { get; } = new(options.Time, options.MoveBytesPerSecond);
 
+    public MoveTurns Turns { get; } = new();
+
+    /// <summary>Returns the replicas that are moving into a directory. Thread-safe.</summary>
+    public IEnumerable<TopicPartition> Into(LogDirectory target) =>
+        _moves.Where(move => move.Value.Target == target).Select(move => move.Key).Order();
+
     /// <summary>Starts a move unless the replica is already in the target. Cancels a move to any other
     /// directory.</summary>
     public ErrorCode Start(Partition partition, LogDirectory target)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using KRaftSharp.Cli.Partitions;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
@@ -70,6 +71,9 @@ internal sealed class BalanceCommand
         long rate = throttle ?? options.ThrottleBytes;
         bool hasWork = report.Plan.Moves.Count > 0 || drained.Length > 0 || record.Head is not null;
         BalanceOutput.Show(context, report, rate);
+        await MoveWarning.ShowAsync(context, admin, report.Plan.Moves.ToDictionary(
+            move => new TopicPartition(move.Partition.Topic, move.Partition.Partition), move => move.Replicas),
+            cancellation);
         await (hasWork ? new PlanChecks(admin, cancellation).RequireAlterClusterAsync() : Task.CompletedTask);
         if (context.Value(_execute))
         {

@@ -155,13 +155,13 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
         }
     }
 
-    /// <summary>Returns false if there was nothing to request.</summary>
+    /// <summary>Returns true if the broker has accepted a move.</summary>
     private async Task<bool> RequestAsync(
         List<(LogDirReplica Replica, string To)> moves, CancellationToken cancellation)
     {
         foreach (TopicPartition partition in moves.Select(move => move.Replica.Partition))
         {
-            if ((_requests[partition] = _requests.GetValueOrDefault(partition) + 1) > MaxRequestsPerReplica)
+            if (_requests.GetValueOrDefault(partition) >= MaxRequestsPerReplica)
             {
                 throw new ToolException(
                     $"broker {broker} does not move {partition}",
@@ -183,6 +183,14 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
                     + "again");
             }
 
+            // The broker does not serve a replica while it swaps or repairs its log. The next round looks again.
+            if (result.Error == ErrorCode.NotLeaderOrFollower)
+            {
+                continue;
+            }
+
+            _requests[replica.Partition] = _requests.GetValueOrDefault(replica.Partition) + 1;
+
             // A replica that is not available has been deleted or reassigned since the plan.
             if (!result.IsOk && result.Error != ErrorCode.ReplicaNotAvailable)
             {
@@ -190,7 +198,7 @@ internal sealed class EmptyDirCommand(ToolContext context, KafkaAdmin admin, int
             }
         }
 
-        return moves.Count > 0;
+        return results.Values.Any(result => result.IsOk);
     }
 
     private async Task<(LogDirDescription Source, IReadOnlyList<LogDirDescription> Dirs)> DescribeAsync(

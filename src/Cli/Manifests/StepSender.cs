@@ -66,7 +66,7 @@ internal sealed class StepSender(KafkaAdmin admin, List<Step> steps, bool valida
             batch.ToDictionary(ResourceOf, IReadOnlyCollection<ConfigChange> (step) => step.Changes), validateOnly,
             cancellation));
         await SendAsync(steps.OfType<Step.AddPartitions>(), step => step.Name, batch =>
-            admin.Topics.CreatePartitionsAsync(
+            admin.Topics.CreatePartitionsWithConsentAsync(
                 batch.Select(step => new NewPartitions(step.Name, step.Topic.Partitions!.Value)), validateOnly,
                 cancellation));
 

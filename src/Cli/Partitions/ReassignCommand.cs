@@ -65,6 +65,8 @@ internal sealed class ReassignCommand(ClusterOptions options)
             pair => !pair.Value.SequenceEqual(current[pair.Key])).ToDictionary(
             pair => pair.Key, IReadOnlyList<int>? (pair) => pair.Value);
         context.Screen.Show(ReassignmentPlan.Show(plan, current));
+        await MoveWarning.ShowAsync(
+            context, admin, changes.ToDictionary(pair => pair.Key, pair => pair.Value!), cancellation);
         if (!context.Value(_execute))
         {
             if (changes.Count > 0)

@@ -71,7 +71,7 @@ internal static class TopicsAlterCommand
             {
                 if (count is { } grown)
                 {
-                    (await admin.Topics.CreatePartitionsAsync(
+                    (await admin.Topics.CreatePartitionsWithConsentAsync(
                         [new NewPartitions(topic, grown)], validateOnly, cancellation))[topic].ThrowIfFailed();
                 }
             }

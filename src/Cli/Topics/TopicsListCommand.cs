@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Operations;
@@ -52,6 +53,9 @@ internal static class TopicsListCommand
                 ? await admin.Configs.DescribeAsync(
                     topics.Select(topic => ConfigResource.Topic(topic.Name)), new ConfigDetail(), cancellation)
                 : null;
+            var adding = configs is not null && topics.Any(topic => Behind(topic) > 0)
+                ? await AddingAsync(admin, topics, cancellation)
+                : [];
             TopicView[] shown = [.. topics.Where(topic => !isFiltered || Matches(topic))];
             context.Screen.Show(await ReportAsync(
                 context, shown, all is [] ? "there are no topics" : "no topic matches the filters",
@@ -59,7 +63,8 @@ internal static class TopicsListCommand
 
             bool Matches(TopicView topic)
             {
-                int[] spare = configs is null ? [] : SpareReplicas(topic, configs[ConfigResource.Topic(topic.Name)]);
+                int[] spare =
+                    configs is null ? [] : SpareReplicas(topic, configs[ConfigResource.Topic(topic.Name)], adding);
                 return (context.Value(underReplicated) && Behind(topic) + Leaderless(topic) > 0)
                     || (context.Value(underMinIsr) && spare.Any(count => count < 0))
                     || (context.Value(atMinIsr) && spare.Contains(0))
@@ -116,11 +121,40 @@ internal static class TopicsListCommand
         return report;
     }
 
-    /// <summary>
-    /// Returns for each partition how many in-sync replicas it has above min.insync.replicas. That minimum is capped at
-    /// the partition's number of replicas.
-    /// </summary>
-    private static int[] SpareReplicas(TopicView topic, Outcome<IReadOnlyList<ConfigEntry>> configs)
+    /// <summary>Returns for each moving partition how many new replicas its leader leaves out of the minimum. The
+    /// result is empty if the caller lacks the permission to list moves, or no controller is active.</summary>
+    private static async Task<Dictionary<TopicPartition, int>> AddingAsync(
+        KafkaAdmin admin, TopicView[] topics, CancellationToken cancellation)
+    {
+        Dictionary<TopicPartition, int> adding = [];
+        try
+        {
+            var moves = await admin.Partitions.ListReassignmentsAsync(partitions: null, cancellation);
+            foreach (var led in
+                from topic in topics
+                from partition in topic.Partitions
+                let name = new TopicPartition(topic.Name, partition.Index)
+                where partition.LeaderId >= 0 && moves.ContainsKey(name)
+                group name by partition.LeaderId)
+            {
+                bool isOlder = await OlderLeader.CountsNewReplicasAsync(admin, led.Key, cancellation);
+                foreach (TopicPartition name in led)
+                {
+                    adding[name] = isOlder ? 0 : moves[name].Adding.Count;
+                }
+            }
+
+            return adding;
+        }
+        catch (KafkaException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns for each partition how many in-sync replicas it has above its minimum.</summary>
+    private static int[] SpareReplicas(
+        TopicView topic, Outcome<IReadOnlyList<ConfigEntry>> configs, Dictionary<TopicPartition, int> adding)
     {
         if (configs.Error == ErrorCode.UnknownTopicOrPartition)
         {
@@ -131,8 +165,9 @@ internal static class TopicsListCommand
         int minIsr = int.Parse(text ?? "1", CultureInfo.InvariantCulture);
         return
         [
-            .. topic.Partitions.Select(partition =>
-                (partition.LeaderId < 0 ? 0 : partition.Isr.Count) - Math.Min(minIsr, partition.Replicas.Count)),
+            .. topic.Partitions.Select(partition => (partition.LeaderId < 0 ? 0 : partition.Isr.Count)
+                - Quorum.Metadata.IsrRules.MinIsr(
+                    minIsr, partition.Replicas.Count, adding.GetValueOrDefault(new(topic.Name, partition.Index)))),
         ];
     }
 }

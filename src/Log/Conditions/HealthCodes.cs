@@ -32,7 +32,7 @@ public static class HealthCodes
     public static readonly ConditionKind UnderMinIsr = new(
         "under-min-isr",
         "A partition has fewer in-sync replicas than min.insync.replicas, which is capped at its number of "
-        + "replicas. Writes with acks=all fail.",
+        + "replicas. A replica that is still being added does not raise that cap. Writes with acks=all fail.",
         CatchUp)
     { IsRed = true };
 

@@ -14,10 +14,6 @@ public sealed partial class LogManager
     /// <summary>Returns the future log of a move in progress, or null. Any thread.</summary>
     public PartitionLog? Future(TopicPartition partition) => _futures.GetValueOrDefault(partition);
 
-    /// <summary>Returns the future logs in a directory.</summary>
-    public IEnumerable<PartitionLog> FuturesOf(LogDirectory directory) =>
-        _futures.Values.Where(log => DirectoryOf(log.Directory) == directory).OrderBy(log => log.TopicPartition);
-
     /// <summary>Removes and returns the target of a move that a restart interrupted, or null.</summary>
     public LogDirectory? TakeInterruptedMove(TopicPartition partition) =>
         _interrupted.TryRemove(partition, out LogDirectory? directory) ? directory : null;

@@ -123,6 +123,12 @@ public static class OwnMessages
     public static readonly OwnMessage<VerifyData, VerifyResultData> Verify =
         new(ApiKey.DescribeLogDirs, 10_100, OwnRight.Alter, Schema<VerifyData>(), Schema<VerifyResultData>());
 
+    public static readonly OwnMessage<bool?, bool?> WritesDuringMoves =
+        new(ApiKey.DescribeLogDirs, 10_102, OwnRight.Describe, Flag, Flag);
+
+    public static readonly OwnMessage<bool?> GrowthConsent =
+        new(ApiKey.CreatePartitions, 10_000, OwnRight.OfCarrier, Flag);
+
     public static readonly OwnMessage<OfflinePartitionsData> OfflinePartitions =
         new(ApiKey.ListPartitionReassignments, 10_100, OwnRight.Describe, Schema<OfflinePartitionsData>());
 
@@ -147,7 +153,7 @@ public static class OwnMessages
 
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
-        AcceptLoss, TierIncarnation, Founding, StopNotice,
+        AcceptLoss, TierIncarnation, Founding, StopNotice, WritesDuringMoves, GrowthConsent,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

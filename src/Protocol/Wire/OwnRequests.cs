@@ -21,6 +21,9 @@ public static class OwnRequests
     public static DescribeLogDirsRequest AcceptLoss(AcceptLossData request) =>
         new() { Topics = [], UnknownTags = OwnMessages.AcceptLoss.ToFields(request) };
 
+    public static DescribeLogDirsRequest WritesDuringMoves() =>
+        new() { Topics = [], UnknownTags = OwnMessages.WritesDuringMoves.ToFields(true) };
+
     public static ListPartitionReassignmentsRequest OfflinePartitions(int timeoutMs, int maxPartitions) => new()
     {
         TimeoutMs = timeoutMs,

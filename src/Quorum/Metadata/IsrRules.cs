@@ -3,10 +3,18 @@ namespace KRaftSharp.Quorum.Metadata;
 /// <summary>The rules about an ISR that brokers and the controller share.</summary>
 public static class IsrRules
 {
+    /// <summary>Returns how many in-sync replicas a commit needs: min.insync.replicas, capped at the number of replicas
+    /// without those that a reassignment is still adding.</summary>
+    /// <remarks>Say the setting is 2, and a partition's only replica moves from broker 1 to broker 2. Kafka counts both
+    /// brokers, and so rejects writes until the copy ends. Here the minimum stays 1. A higher minimum begins only with
+    /// the record that completes a reassignment, and in that record all new replicas are in sync.</remarks>
+    public static int MinIsr(int configured, int replicaCount, int addingCount) =>
+        Math.Min(configured, replicaCount - addingCount);
+
     /// <summary>True if these members accept writes with acks=all without one replica.</summary>
     /// <param name="members">Replicas that are in sync. They may include the one in question.</param>
     /// <param name="replica">The replica in question.</param>
-    /// <param name="minIsr">min.insync.replicas, at most the number of replicas.</param>
+    /// <param name="minIsr">See <see cref="MinIsr"/>.</param>
     public static bool CanSpare(IEnumerable<int> members, int replica, int minIsr) =>
         members.Count(member => member != replica) >= minIsr;
 

@@ -47,6 +47,16 @@ public sealed record PartitionRegistration
 
     public bool IsReassigning => RemovingReplicas.Length > 0 || AddingReplicas.Length > 0;
 
+    /// <summary>The number of replicas that the leader leaves out when it caps min.insync.replicas. Normally these are
+    /// all that are being added.</summary>
+    /// <remarks>A controller of Kafka or of release 0.7 counts those replicas. It can therefore list a replica as
+    /// eligible, in the belief that nothing is committed without it. While such a list exists, the leader counts as
+    /// that controller does, or an election from the list would lose records.</remarks>
+    public int UncountedReplicas => Elr.Length == 0 && LastKnownElr.Length == 0 ? AddingReplicas.Length : 0;
+
+    /// <summary>Returns the minimum that the leader applies; see <see cref="IsrRules.MinIsr"/>.</summary>
+    public int EffectiveMinIsr(int configured) => IsrRules.MinIsr(configured, Replicas.Length, UncountedReplicas);
+
     /// <summary>The directory of a replica; unassigned when it is not known.</summary>
     public Uuid DirectoryOf(int brokerId)
     {

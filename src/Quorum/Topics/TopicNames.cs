@@ -19,6 +19,10 @@ public static class TopicNames
 
     public static bool IsInternal(string name) => name is ConsumerOffsets or TransactionState or ShareGroupState;
 
+    /// <summary>True for the topics in which the nodes look for a key in the partition that its hash selects. After a
+    /// change of the number of partitions, they would look in the wrong one.</summary>
+    public static bool IsKeyedByPartitionCount(string name) => IsInternal(name) || name == RemoteLogMetadata;
+
     /// <summary>Returns false for the topics that stay on the nodes' disks, whatever their configs say.</summary>
     public static bool CanBeTiered(string name) => !IsInternal(name) && name != RemoteLogMetadata;
 

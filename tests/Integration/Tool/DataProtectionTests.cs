@@ -362,6 +362,15 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.Contains("All schemas are lost", (await RunAsync($"{command} --yes")).Error);
     }
 
+    [Fact]
+    public async Task OffsetsTopic_GrowsOnlyWithConsent()
+    {
+        await RunAsync("topics create __consumer_offsets -p 1 -r 1");
+
+        Assert.Equal(1, (await RunAsync("topics alter __consumer_offsets -p 2")).Code);
+        Assert.Equal(0, (await RunAsync("topics alter __consumer_offsets -p 2 --yes")).Code);
+    }
+
     [Theory]
     [InlineData("groups reset-offsets busy t --to-earliest", " --execute")]
     [InlineData("dead-letters replay t --progress-group busy", "")]

@@ -67,15 +67,15 @@ internal sealed class MetadataRules
             isLast || partition.Isr.All(image.Cluster.IsActive), $"no unfit broker in ISR: {partition}");
     }
 
-    /// <summary>Returns the effective min ISR of this partition. The controller uses partition 0, which can lose
-    /// replicas without an update of the other partitions' ELRs.</summary>
+    /// <summary>Returns the minimum ISR of this partition, for which a replica that is being added does not count.
+    /// </summary>
     private static int MinIsr(MetadataImage image, TopicImage topic, PartitionRegistration partition)
     {
         int configured = image.Configs.For(ConfigResource.Topic(topic.Name)).TryGetValue(
             "min.insync.replicas", out string? value)
             ? int.Parse(value, System.Globalization.CultureInfo.InvariantCulture)
             : 1;
-        return Math.Min(configured, partition.Replicas.Length);
+        return Math.Min(configured, partition.Replicas.Except(partition.AddingReplicas).Count());
     }
 
     private static void CheckStep(PartitionRegistration? before, PartitionRegistration now)

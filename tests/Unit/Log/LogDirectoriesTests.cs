@@ -102,7 +102,7 @@ public sealed class LogDirectoriesTests : IDisposable
         PartitionLog log = Fill(manager, First);
         PartitionLog future = manager.CreateFuture(log, manager.Directories[1]);
         Assert.EndsWith("-future", future.Directory, StringComparison.Ordinal);
-        Assert.Equal([future], manager.FuturesOf(manager.Directories[1]));
+        Assert.Same(future, manager.Future(log.TopicPartition));
         Copy(log, future);
 
         await manager.PromoteFutureAsync(log.TopicPartition);
@@ -111,7 +111,7 @@ public sealed class LogDirectoriesTests : IDisposable
         Assert.Equal($"{Second}/t-0", moved.Directory);
         Assert.Equal((10, 7), (moved.LogEndOffset, moved.HighWatermark));
         Assert.Equal(10, LogFixture.AllOffsets(moved).Count);
-        Assert.Empty(manager.FuturesOf(manager.Directories[1]));
+        Assert.Null(manager.Future(log.TopicPartition));
         Assert.DoesNotContain("t-0", Directory.GetDirectories(First).Select(Path.GetFileName));
     }
 

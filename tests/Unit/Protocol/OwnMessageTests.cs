@@ -69,13 +69,10 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.AcceptLoss, new() { Topic = "t", Executes = true }, "10101:00000274010100");
         Pin(OwnMessages.AcceptLoss.Response, new() { IsBusy = true }, "10101:0000010100");
         Pin(OwnMessages.UserLogins, new() { User = "u" }, "10100:0000027500000000000000000000000000000000000000000100");
-        Pin(OwnMessages.OffsetReset, true, "10000:01");
-        Pin(OwnMessages.OffsetCopy, true, "10001:01");
-        Pin(OwnMessages.CopiesOnly, true, "10002:01");
-        Pin(OwnMessages.CommitActivity, true, "10000:01");
-        Pin(
-            OwnMessages.CommitActivity.Response, new OffsetActivity(1, 2, 3),
-            "10000:000000000000000100000000000000020000000000000003");
+        Pin(OwnMessages.GrowthConsent, true, "10000:01");
+        Pin(OwnMessages.WritesDuringMoves, true, "10102:01");
+        Pin(OwnMessages.WritesDuringMoves.Response, true, "10102:01");
+        PinThoseOfOffsets();
 
         Assert.Empty(OwnMessages.All.Except(_pinned));
     }
@@ -116,6 +113,17 @@ public sealed class OwnMessageTests
 
     private static string TextOf(TaggedFields fields) =>
         string.Join(' ', fields.Select(field => $"{field.Tag}:{Convert.ToHexString(field.Data.Span)}"));
+
+    private void PinThoseOfOffsets()
+    {
+        Pin(OwnMessages.OffsetReset, true, "10000:01");
+        Pin(OwnMessages.OffsetCopy, true, "10001:01");
+        Pin(OwnMessages.CopiesOnly, true, "10002:01");
+        Pin(OwnMessages.CommitActivity, true, "10000:01");
+        Pin(
+            OwnMessages.CommitActivity.Response, new OffsetActivity(1, 2, 3),
+            "10000:000000000000000100000000000000020000000000000003");
+    }
 
     private void PinOrigins()
     {

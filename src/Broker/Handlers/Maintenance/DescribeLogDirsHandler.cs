@@ -10,8 +10,9 @@ namespace KRaftSharp.Broker.Handlers.Maintenance;
 
 /// <summary>DescribeLogDirs v1-5 (KIP-113): the replicas in this node's log directories.</summary>
 /// <remarks>New in v3: top-level error; v4: total and usable bytes (KIP-827); v5: cordoned flag (KIP-1066).</remarks>
-internal sealed class DescribeLogDirsHandler(LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned)
-    : IRequestHandler
+internal sealed class DescribeLogDirsHandler(
+    LogManager logs, IStorage storage, Func<LogDirectory, bool> isCordoned,
+    Func<LogDirectory, IEnumerable<TopicPartition>> movesInto) : IRequestHandler
 {
     public ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
@@ -21,6 +22,11 @@ internal sealed class DescribeLogDirsHandler(LogManager logs, IStorage storage, 
             : null;
         bool wantsStrays = OwnMessages.StrayBytes.Read(request.UnknownTags) is not null;
         var response = new DescribeLogDirsResponse();
+        if (OwnMessages.WritesDuringMoves.IsIn(request.UnknownTags))
+        {
+            response.UnknownTags = OwnMessages.WritesDuringMoves.Response.ToFields(true);
+        }
+
         foreach (LogDirectory directory in logs.Directories)
         {
             response.Results.Add(Describe(directory, wanted, wantsStrays));
@@ -54,15 +60,19 @@ internal sealed class DescribeLogDirsHandler(LogManager logs, IStorage storage, 
         }
 
         result.UnknownTags = wantsStrays ? OwnMessages.StrayBytes.ToFields(StrayBytesOf(directory)) : null;
-        IEnumerable<(PartitionLog Log, bool IsFuture)> here = logs.LogsOf(directory).Select(log => (log, false))
-            .Concat(logs.FuturesOf(directory).Select(log => (log, true)))
-            .Where(entry => wanted is null || wanted.Contains(entry.log.TopicPartition));
-        foreach (var topic in here.GroupBy(static entry => entry.Log.TopicPartition.Topic))
+
+        // A move has no future log before its first turn, and none at the end of its swap. It is listed all the same,
+        // or a tool would take it for a move that has failed.
+        var here = logs.LogsOf(directory).Select(log => (Name: log.TopicPartition, Data: Describe(log)))
+            .UnionBy(
+                movesInto(directory).Select(name => (Name: name, Data: DescribeMove(name))), static entry => entry.Name)
+            .Where(entry => wanted is null || wanted.Contains(entry.Name));
+        foreach (var topic in here.GroupBy(static entry => entry.Name.Topic))
         {
             result.Topics.Add(new DescribeLogDirsResponse.DescribeLogDirsTopic
             {
                 Name = topic.Key,
-                Partitions = [.. topic.Select(entry => Describe(entry.Log, entry.IsFuture))],
+                Partitions = [.. topic.Select(static entry => entry.Data)],
             });
         }
 
@@ -81,13 +91,22 @@ internal sealed class DescribeLogDirsHandler(LogManager logs, IStorage storage, 
         }
     }
 
-    private DescribeLogDirsResponse.DescribeLogDirsPartition Describe(PartitionLog log, bool isFuture) => new()
+    private static DescribeLogDirsResponse.DescribeLogDirsPartition Describe(PartitionLog log) => new()
     {
         PartitionIndex = log.TopicPartition.Partition,
         PartitionSize = log.SizeBytes,
-        OffsetLag = Math.Max(0, isFuture
-            ? (logs.Get(log.TopicPartition)?.LogEndOffset ?? 0) - log.LogEndOffset
-            : log.HighWatermark - log.LogEndOffset),
-        IsFutureKey = isFuture,
+        OffsetLag = Math.Max(0, log.HighWatermark - log.LogEndOffset),
     };
+
+    private DescribeLogDirsResponse.DescribeLogDirsPartition DescribeMove(TopicPartition name)
+    {
+        PartitionLog? future = logs.Future(name);
+        return new()
+        {
+            PartitionIndex = name.Partition,
+            PartitionSize = future?.SizeBytes ?? 0,
+            OffsetLag = Math.Max(0, (logs.Get(name)?.LogEndOffset ?? 0) - (future?.LogEndOffset ?? 0)),
+            IsFutureKey = true,
+        };
+    }
 }

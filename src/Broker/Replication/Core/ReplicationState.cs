@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Replication.Core;
 
@@ -8,7 +9,8 @@ namespace KRaftSharp.Broker.Replication.Core;
 /// <remarks>
 /// <para>The high watermark is the lowest log end in the ISR. If the leader's log ends at 10, and its two in-sync
 /// followers have fetched from 9 and 8, it is 8, and the records below 8 are committed. It stands still while the ISR
-/// has fewer members than min.insync.replicas.</para>
+/// has fewer members than min.insync.replicas, which is capped at the number of replicas that are not being added
+/// (<see cref="IsrRules.MinIsr"/>).</para>
 /// <para>The rule: every replica that the controller could elect has all committed records. So while a change of the
 /// ISR is pending, the high watermark waits for the larger of the old and the new set, because the controller may have
 /// committed either. It also waits for a caught-up replica that is about to join, which otherwise might never reach a
@@ -24,6 +26,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     private int[] _replicas = [];
     private int[] _isr = [];
     private int[] _maximalIsr = [];
+    private int _uncountedReplicas;
 
     public PartitionRole Role { get; private set; }
 
@@ -60,8 +63,12 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
     public IsrProposal? Pending { get; private set; }
 
-    /// <summary>min.insync.replicas, capped at the number of replicas.</summary>
-    public int EffectiveMinIsr => Math.Min(MinIsr, _replicas.Length);
+    /// <summary>The newest state of the partition that this replica knows. The controller's response to a proposal can
+    /// have made it newer than the broker's metadata.</summary>
+    public PartitionAssignment Known => new(LeaderId, LeaderEpoch, PartitionEpoch, _replicas, _isr, _uncountedReplicas);
+
+    /// <summary>The number of in-sync replicas that a commit needs.</summary>
+    public int EffectiveMinIsr => IsrRules.MinIsr(MinIsr, _replicas.Length, _uncountedReplicas);
 
     /// <summary>The offset up to which appends with acks=all may be acknowledged.</summary>
     public long AcknowledgedEnd => HighWatermark;
@@ -117,6 +124,17 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         bool isNewEpoch = Role != PartitionRole.Follower || assignment.LeaderEpoch > LeaderEpoch;
         Adopt(assignment, PartitionRole.Follower);
         return isNewEpoch;
+    }
+
+    /// <summary>Takes over what the previous instance for this log knew, before the first assignment.</summary>
+    /// <remarks>A replica gets a new instance after a move to another disk or a repair, in the same leader epoch. The
+    /// controller can still commit that epoch's pending proposal. If the new instance forgot it, it would commit
+    /// records without a follower that can become the leader.</remarks>
+    public void Inherit(PartitionAssignment known, IsrProposal? pending)
+    {
+        Adopt(known, PartitionRole.None);
+        Pending = pending;
+        _maximalIsr = pending is { IsExpansion: true } ? [.. pending.NewIsr.Select(one => one.BrokerId)] : _isr;
     }
 
     /// <summary>Clears the role when the replica is removed from this node.</summary>
@@ -249,6 +267,13 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
                     return IsrChangeResult.Stale;
                 }
 
+                if (!proposal.IsExpansion && response.PartitionEpoch > PartitionEpoch)
+                {
+                    // The response does not say if the controller keeps the removed replica as an eligible leader. So
+                    // all replicas count until the metadata of this change arrives.
+                    _uncountedReplicas = 0;
+                }
+
                 PartitionEpoch = response.PartitionEpoch;
                 Commit([.. response.Isr]);
                 highWatermarkMoved = AdvanceHighWatermark(nowMs);
@@ -328,6 +353,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         LeaderEpoch = assignment.LeaderEpoch;
         PartitionEpoch = assignment.PartitionEpoch;
         _replicas = [.. assignment.Replicas];
+        _uncountedReplicas = assignment.UncountedReplicas;
         if (isNewer || Pending is null)
         {
             Commit([.. assignment.Isr]);

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Protocol;
 
@@ -15,6 +16,13 @@ internal sealed class KeptWrites(Uuid topicId)
 
     /// <summary>The end of the log when it was closed.</summary>
     public long EndOffset { get; set; }
+
+    /// <summary>The state of the partition when the log was closed; see <see cref="ReplicationState.Inherit"/>.
+    /// </summary>
+    public PartitionAssignment? Known { get; set; }
+
+    /// <summary>The change of the ISR that was pending then.</summary>
+    public IsrProposal? Pending { get; set; }
 
     public List<PartitionAppend> Appends { get; } = [];
 

@@ -107,7 +107,7 @@ public sealed partial class Partition
     {
         if (kept is not null)
         {
-            kept.EndOffset = Log.LogEndOffset;
+            (kept.EndOffset, kept.Known, kept.Pending) = (Log.LogEndOffset, _state.Known, _state.Pending);
             _acks.MoveTo(kept.Appends);
             _leaderAcks?.MoveTo(kept.Appends);
         }
@@ -120,6 +120,16 @@ public sealed partial class Partition
         Log.Release();
         afterwards();
     });
+
+    /// <summary>Gives a replica whose log was opened again its first assignment, on top of what the instance before it
+    /// knew. A pending proposal is sent again, because the first response goes to that instance.</summary>
+    internal void Resume(PartitionAssignment known, IsrProposal? pending, PartitionAssignment assignment, int minIsr) =>
+        _strand.Post(() =>
+        {
+            _state.Inherit(known, pending);
+            OnAssigned(_state.IsStale(assignment) ? known : assignment, minIsr);
+            SubmitProposal(_state.Pending);
+        });
 
     /// <summary>Takes over the waiting writes of the instance that served this log before. They fail unless this
     /// replica has begun to lead with the same records.</summary>

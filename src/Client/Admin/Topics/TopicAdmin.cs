@@ -37,12 +37,19 @@ public sealed class TopicAdmin
     /// <exception cref="KafkaException">The count is not an increase, the topic does not exist, or no broker
     /// responded.</exception>
     public Task CreatePartitionsAsync(string name, int count, CancellationToken cancellation = default) =>
-        CreatePartitionsEachAsync([new NewPartitions(name, count)], false, cancellation).SingleValueAsync();
+        CreatePartitionsEachAsync([new NewPartitions(name, count)], false, null, cancellation).SingleValueAsync();
 
     /// <summary>Increases partition counts. Returns a result for each topic name.</summary>
     public Task<IReadOnlyDictionary<string, Outcome>> CreatePartitionsAsync(
         IEnumerable<NewPartitions> topics, bool validateOnly = false, CancellationToken cancellation = default) =>
-        CreatePartitionsEachAsync(topics, validateOnly, cancellation).WithoutValuesAsync();
+        CreatePartitionsEachAsync(topics, validateOnly, null, cancellation).WithoutValuesAsync();
+
+    /// <summary>Increases partition counts, also of the internal topics, for which the controller otherwise rejects
+    /// that. It is for a tool that asks its user for consent.</summary>
+    internal Task<IReadOnlyDictionary<string, Outcome>> CreatePartitionsWithConsentAsync(
+        IEnumerable<NewPartitions> topics, bool validateOnly, CancellationToken cancellation) =>
+        CreatePartitionsEachAsync(topics, validateOnly, OwnMessages.GrowthConsent.ToFields(true), cancellation)
+            .WithoutValuesAsync();
 
     /// <summary>Lists the topics, sorted by name. Internal topics are excluded by default.</summary>
     public Task<IReadOnlyList<TopicView>> ListAsync(
@@ -163,7 +170,7 @@ public sealed class TopicAdmin
             cancellation);
 
     private Task<IReadOnlyDictionary<string, Outcome<bool>>> CreatePartitionsEachAsync(
-        IEnumerable<NewPartitions> topics, bool validateOnly, CancellationToken cancellation)
+        IEnumerable<NewPartitions> topics, bool validateOnly, TaggedFields? consent, CancellationToken cancellation)
     {
         Dictionary<string, NewPartitions> wanted = topics.ToDictionary(topic => topic.Topic);
         return _calls.EachAsync(
@@ -175,6 +182,7 @@ public sealed class TopicAdmin
                     TimeoutMs = _calls.TimeoutMs,
                     ValidateOnly = validateOnly,
                     Topics = [.. names.Select(name => TopicRequests.Growth(wanted[name]))],
+                    UnknownTags = consent,
                 },
                 (response, _) => response.Results.Select(
                     topic => (topic.Name, Items.Done(topic.ErrorCode, topic.ErrorMessage)))),

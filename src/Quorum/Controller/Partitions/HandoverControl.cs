@@ -35,7 +35,7 @@ internal sealed class HandoverControl(ControllerState state)
         }
 
         int[] isr = request.IsReclaim ? partition.Isr : [.. partition.Isr.Where(member => member != brokerId)];
-        int minIsr = MinIsr(topic, partition);
+        int minIsr = partition.EffectiveMinIsr(state.Configs.MinInsyncReplicas(state.Image.Configs, topic.Name));
 
         // A replica that gives up its copy will empty its log and fetch it again, so it must also leave the ELR. That
         // is granted only while enough other replicas are in sync.
@@ -74,7 +74,4 @@ internal sealed class HandoverControl(ControllerState state)
             ? (ErrorCode.IneligibleReplica, null)
             : (ErrorCode.None, change);
     }
-
-    private int MinIsr(TopicImage topic, PartitionRegistration partition) =>
-        Math.Min(state.Configs.MinInsyncReplicas(state.Image.Configs, topic.Name), partition.Replicas.Length);
 }

@@ -51,6 +51,8 @@ internal sealed class PartitionChangeBuilder(
     /// a damaged copy. The controller forgets that this replica was once in sync.</summary>
     public int? Replaced { get; init; }
 
+    private int MinIsr => IsrRules.MinIsr(context.MinIsr, _replicas.Count, _adding.Count);
+
     /// <summary>Returns the change record, or null if nothing changes.</summary>
     public VersionedRecord? Build()
     {
@@ -132,7 +134,7 @@ internal sealed class PartitionChangeBuilder(
         }
     }
 
-    private List<int> TargetElr() => !context.HasElr || _isr.Count >= context.MinIsr
+    private List<int> TargetElr() => !context.HasElr || _isr.Count >= MinIsr
         ? []
         :
         [
@@ -256,7 +258,7 @@ internal sealed class PartitionChangeBuilder(
     /// <see cref="LogRanking"/> needs them all.</summary>
     private List<int> LastKnownElr(PartitionChangeRecord record, LeaderChoice choice)
     {
-        if (!context.HasElr || _isr.Count >= context.MinIsr || choice == LeaderChoice.Lossy)
+        if (!context.HasElr || _isr.Count >= MinIsr || choice == LeaderChoice.Lossy)
         {
             return [];
         }

@@ -163,8 +163,15 @@ internal sealed class ReassignmentControl(ControllerState state, ReplicaAssignme
             return error;
         }
 
-        // Replicas that an earlier reassignment is still adding stay in the adding set.
-        int[] removing = [.. partition.Replicas.Except(target).Order()];
+        // Replicas that an earlier reassignment is still adding stay in the adding set. If the new target lacks one
+        // that is not in sync, Kafka keeps it as one that is being removed. That would raise the minimum of in-sync
+        // replicas and stop the writes, so it goes at once. But it stays if the partition takes no writes anyway,
+        // because its part of the log may then be all that is left.
+        int minIsr = partition.EffectiveMinIsr(state.Configs.MinInsyncReplicas(state.Image.Configs, topic.Name));
+        int[] abandoned = partition.HasLeader && partition.Isr.Length >= minIsr
+            ? [.. partition.AddingReplicas.Except([.. target, .. partition.Isr])]
+            : [];
+        int[] removing = [.. partition.Replicas.Except([.. target, .. abandoned]).Order()];
         int[] adding = [.. target.Except(partition.Replicas.Except(partition.AddingReplicas)).Order()];
         record = Builder(topic, id, partition, [.. target, .. removing], partition.Isr, removing, adding).Build();
         return ApiError.None;

@@ -60,16 +60,12 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>The rules for changes of a topic's partitions.</summary>
     public PartitionContext ContextOf(TopicImage topic) => new(
         topic.Id, MetadataVersion, Configs.IsUncleanElectionEnabled(Image.Configs, topic.Name), HasElr,
-        HasElr ? MinIsrOf(topic, Image) : 1, DefaultDirectoryOf)
+        HasElr ? Configs.MinInsyncReplicas(Image.Configs, topic.Name) : 1, DefaultDirectoryOf)
     {
         Reports = Reports,
         Recovered = (index, found, mayLose) => Recovered(topic.Name, index, found, mayLose),
         Emptied = (index, leader) => Emptied(topic, index, leader),
     };
-
-    /// <summary>Returns a topic's min.insync.replicas in an image, capped at its number of replicas.</summary>
-    public int MinIsrOf(TopicImage topic, MetadataImage image) =>
-        Math.Min(Configs.MinInsyncReplicas(image.Configs, topic.Name), FactorOf(topic));
 
     /// <summary>Returns a predicate for the replicas that may lead: the broker is eligible and the log directory is
     /// online (KIP-858).</summary>
@@ -85,9 +81,6 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
         [var only] => only,
         _ => DirectoryIds.Unassigned,
     };
-
-    private static int FactorOf(TopicImage topic) =>
-        topic.Partitions.Values.FirstOrDefault()?.Replicas.Length ?? 1;
 
     /// <summary>The effective configs of this node.</summary>
     public EffectiveConfigs Configs { get; } = new(options.StaticConfigs, options.NodeId);

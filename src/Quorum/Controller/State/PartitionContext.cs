@@ -6,7 +6,7 @@ namespace KRaftSharp.Quorum.Controller.State;
 /// <summary>The rules that apply to all partition changes of one topic.</summary>
 /// <param name="AllowsUnclean">unclean.leader.election.enable.</param>
 /// <param name="HasElr">True when eligible leader replicas are kept (KIP-966).</param>
-/// <param name="MinIsr">min.insync.replicas, capped at the replication factor. Used only with ELR.</param>
+/// <param name="MinIsr">min.insync.replicas as configured. Used only with ELR.</param>
 /// <param name="DefaultDirectory">Returns the log directory for a new replica on a broker.</param>
 internal sealed record PartitionContext(
     Uuid TopicId, MetadataVersion Version, bool AllowsUnclean, bool HasElr, int MinIsr,

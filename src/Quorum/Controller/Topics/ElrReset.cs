@@ -48,12 +48,13 @@ internal static class ElrReset
         TopicDelta cleared, MetadataImage after, ControllerState state)
     {
         TopicImage topic = state.Image.Topics.ById[cleared.Id];
-        int minIsr = state.MinIsrOf(topic, after);
+        int configured = state.Configs.MinInsyncReplicas(after.Configs, topic.Name);
         foreach (int index in cleared.Partitions.Keys)
         {
             // An ISR that now reaches the minimum commits records without the other replicas. That these were once in
             // sync then says nothing about their logs, so the list stays empty.
             PartitionRegistration before = topic.Partitions[index];
+            int minIsr = IsrRules.MinIsr(configured, before.Replicas.Length, before.AddingReplicas.Length);
             if (before.Isr.Length < minIsr && state.Reports.AreSentByAll(before.Replicas))
             {
                 PartitionChangeRecord record = new()

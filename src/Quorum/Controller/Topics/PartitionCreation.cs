@@ -6,6 +6,7 @@ using KRaftSharp.Quorum.Controller.Partitions;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Quorum.Controller.Topics;
 
@@ -19,6 +20,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
         CreatePartitionsResponse response = new();
         List<VersionedRecord> records = [];
         PartitionBudget budget = new(state.Image);
+        bool hasConsent = OwnMessages.GrowthConsent.Read(request.UnknownTags) == true;
         HashSet<string> seen = [];
         HashSet<string> duplicates =
             [.. request.Topics.Where(topic => !seen.Add(topic.Name)).Select(topic => topic.Name)];
@@ -34,7 +36,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
         {
             ApiError error = duplicates.Contains(topic.Name)
                 ? new ApiError(ErrorCode.InvalidRequest, "Duplicate topic name.")
-                : Grow(topic, quota, isForCopy, budget, records);
+                : Grow(topic, quota, isForCopy, hasConsent, budget, records);
             response.Results.Add(new CreatePartitionsResponse.CreatePartitionsTopicResult
             {
                 Name = topic.Name,
@@ -54,7 +56,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
             : 0;
 
     private ApiError Grow(
-        CreatePartitionsRequest.CreatePartitionsTopic wanted, MutationQuota quota, bool isForCopy,
+        CreatePartitionsRequest.CreatePartitionsTopic wanted, MutationQuota quota, bool isForCopy, bool hasConsent,
         PartitionBudget budget, List<VersionedRecord> records)
     {
         if (!state.Image.Topics.TryGet(wanted.Name, out TopicImage? topic))
@@ -79,6 +81,15 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
                 ErrorCode.InvalidPartitions,
                 $"The topic {wanted.Name} currently has {existing} partition(s); {wanted.Count} would not be an "
                 + "increase.");
+        }
+
+        if (TopicNames.IsKeyedByPartitionCount(topic.Name) && !hasConsent)
+        {
+            return new(
+                ErrorCode.PolicyViolation,
+                $"The number of partitions of {topic.Name} decides where the cluster finds its state, so with more "
+                + "partitions it would lose that state. If you accept the loss, use 'kraftsharp topics alter' of "
+                + "release 0.8 or later.");
         }
 
         int additional = wanted.Count - existing;

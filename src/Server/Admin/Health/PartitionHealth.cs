@@ -5,10 +5,6 @@ namespace KRaftSharp.Server.Admin.Health;
 /// <summary>Kafka's definitions of an unhealthy partition, shared by routes and metrics.</summary>
 internal static class PartitionHealth
 {
-    /// <summary>Returns min.insync.replicas capped at the number of replicas, as the leader applies it.</summary>
-    public static int EffectiveMinIsr(this PartitionRegistration partition, int minIsr) =>
-        Math.Min(minIsr, partition.Replicas.Length);
-
     public static bool IsUnderMinIsr(this PartitionRegistration partition, int minIsr) =>
         partition.Isr.Length < partition.EffectiveMinIsr(minIsr);
 

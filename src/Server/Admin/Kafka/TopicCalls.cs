@@ -34,6 +34,7 @@ internal sealed class TopicCalls(KafkaGateway kafka)
             (response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage), isDryRun);
     }
 
+    /// <summary>Adds partitions, also to an internal topic. So the caller must first review the effects.</summary>
     /// <param name="count">The new number of partitions.</param>
     public async Task GrowAsync(string topic, int count, bool validateOnly)
     {
@@ -45,6 +46,7 @@ internal sealed class TopicCalls(KafkaGateway kafka)
             ],
             TimeoutMs = TimeoutMs,
             ValidateOnly = validateOnly,
+            UnknownTags = OwnMessages.GrowthConsent.ToFields(true),
         };
         await kafka.ChangeAsync(request, (CreatePartitionsResponse response) =>
             (response.Results[0].ErrorCode, response.Results[0].ErrorMessage));

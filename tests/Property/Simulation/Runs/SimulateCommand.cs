@@ -15,6 +15,7 @@ using KRaftSharp.Tests.Property.Simulation.OwnClients;
 using KRaftSharp.Tests.Property.Simulation.Quorum;
 using KRaftSharp.Tests.Property.Simulation.Recovery;
 using KRaftSharp.Tests.Property.Simulation.Registries;
+using KRaftSharp.Tests.Property.Simulation.Routine;
 using KRaftSharp.Tests.Property.Simulation.Setups;
 using KRaftSharp.Tests.Property.Simulation.Shares;
 using KRaftSharp.Tests.Property.Simulation.Silence;
@@ -53,6 +54,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new ClusterSimulation { Reassigns = true },
         new OperationSimulation(),
         new TrimSimulation(),
+        new RoutineSimulation(),
         new SetupSimulation(),
         new AccessSimulation(),
         new CoordinatorSimulation(),

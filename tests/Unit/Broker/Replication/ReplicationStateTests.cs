@@ -63,6 +63,20 @@ public sealed class ReplicationStateTests
     }
 
     [Fact]
+    public void Shrink_WhileReplicasAreAdded_CommitsAloneOnlyOnceTheMetadataAllowsIt()
+    {
+        _state.MinIsr = 2;
+        _state.BecomeLeader(ReplicaFacts.Assignment(1, 0, 0, 1, 2) with { UncountedReplicas = 2 }, 0, 0, 0);
+        _state.Appended(10, 0);
+
+        _state.HandleIsrResponse(_state.ProposeShrink(2 * Lag)!, Committed(partitionEpoch: 1, 1), 2 * Lag, out _);
+        Assert.Equal(0, _state.HighWatermark);
+
+        _state.BecomeLeader(ReplicaFacts.Assignment(1, 0, 1, 1) with { UncountedReplicas = 2 }, 10, 0, 2 * Lag);
+        Assert.Equal(10, _state.HighWatermark);
+    }
+
+    [Fact]
     public void MinIsr_BeyondTheReplicas_MeansAllOfThem()
     {
         _state.MinIsr = 5;

@@ -86,10 +86,34 @@ public sealed class ReassignmentTests
         Reassign([3, 1, 2]);
         Assert.Equal(ErrorCode.None, Reassign([4, 1, 2]));
         Assert.Equal([4], Partition.AddingReplicas);
-        Assert.Equal([0, 3], Partition.RemovingReplicas);
+        Assert.Equal([0], Partition.RemovingReplicas);
+        Assert.Equal([4, 1, 2, 0], Partition.Replicas);
         Assert.Equal(ErrorCode.None, Reassign([0, 1, 2]));
         Assert.False(Partition.IsReassigning);
         Assert.Equal([0, 1, 2], Partition.Replicas);
+    }
+
+    [Fact]
+    public void Reassign_AnotherTarget_KeepsAnAddedReplicaThatIsInSync()
+    {
+        Reassign([3, 4, 2]);
+        _bench.AlterIsr("t", 0, 0, 3);
+
+        Assert.Equal(ErrorCode.None, Reassign([4, 1, 2]));
+
+        Assert.Equal([0, 3], Partition.RemovingReplicas);
+        Assert.Equal([0, 3], Partition.Isr);
+    }
+
+    [Fact]
+    public void Reassign_AnotherTargetWithoutALeader_KeepsThePartialCopy()
+    {
+        Reassign([3]);
+        Array.ForEach([0, 1, 2], broker => _bench.Heartbeat(broker, wantFence: true));
+
+        Assert.Equal(ErrorCode.None, Reassign([4]));
+
+        Assert.Contains(3, Partition.Replicas);
     }
 
     [Fact]

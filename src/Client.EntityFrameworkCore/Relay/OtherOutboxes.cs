@@ -101,9 +101,12 @@ internal sealed class OtherOutboxes(ContextSource contexts, TimeSpan leaseDurati
             await GuardAsync($"ROLLBACK TO SAVEPOINT {Savepoint}; RELEASE SAVEPOINT {Savepoint}").NoContext();
         }
 
-        Task GuardAsync(string sql) => !isGuarded ? Task.CompletedTask
-            : isAsync ? db.Database.ExecuteSqlRawAsync(sql, CancellationToken.None)
-            : Task.FromResult(db.Database.ExecuteSqlRaw(sql));
+        Task GuardAsync(string sql) => (isGuarded, isAsync) switch
+        {
+            (false, _) => Task.CompletedTask,
+            (true, true) => db.Database.ExecuteSqlRawAsync(sql, CancellationToken.None),
+            (true, false) => Task.FromResult(db.Database.ExecuteSqlRaw(sql)),
+        };
     }
 
     private static string NameOf(DbContext db) => SqlTable.DialectOf(db) == SqlDialect.Sqlite

@@ -46,10 +46,10 @@ internal sealed class BatchResultHandler(
             {
                 Finish(batch, new BatchResult(ErrorCode.None, null, part.BaseOffset, part.LogAppendTimeMs));
             }
-            else if (part.ErrorCode == ErrorCode.InvalidRecord
+            else if (!ErrorCodes.IsRetriable(part.ErrorCode)
                 && InvalidRecordsOf(batch, part) is { Count: > 0 } invalid)
             {
-                OnInvalidRecords(batch, invalid, MessageOf(part));
+                OnInvalidRecords(batch, invalid, part.ErrorCode, MessageOf(part));
             }
             else
             {
@@ -188,21 +188,21 @@ internal sealed class BatchResultHandler(
 
     /// <summary>Fails the records that the broker has named, and sends the others again. In a transaction, which must
     /// abort now, the others fail too.</summary>
-    private void OnInvalidRecords(ProducerBatch batch, Dictionary<int, BatchResult> invalid, string? message)
+    private void OnInvalidRecords(
+        ProducerBatch batch, Dictionary<int, BatchResult> invalid, ErrorCode error, string? message)
     {
-        const ErrorCode Error = ErrorCode.InvalidRecord;
         batch.Queue.HasRefusedRecords = true;
         if (transaction is not null || invalid.Count == batch.Count)
         {
-            BatchResult other = new(Error, $"another record of its batch was refused: {message}", -1, -1);
-            Fail(batch, Error, message, [.. Enumerable.Range(0, batch.Count).Select(
+            BatchResult other = new(error, $"another record of its batch was refused: {message}", -1, -1);
+            Fail(batch, error, message, [.. Enumerable.Range(0, batch.Count).Select(
                 index => invalid.GetValueOrDefault(index, other))]);
             return;
         }
 
         ClientLogMessages.BatchFailed(
-            _logger, invalid.Count, batch.Queue.Partition, Error, message ?? ErrorCodes.Message(Error));
-        Count(batch, invalid.Count, Error);
+            _logger, invalid.Count, batch.Queue.Partition, error, message ?? ErrorCodes.Message(error));
+        Count(batch, invalid.Count, error);
         accumulator.Drop(batch, invalid);
     }
 

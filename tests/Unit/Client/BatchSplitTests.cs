@@ -60,6 +60,7 @@ public sealed class BatchSplitTests
     {
         ModelCluster cluster =
             new(seed, 1, faulty: true) { InvalidMark = '!', MaxMessageBytes = 500 * (1 + (seed % 8)) };
+        cluster.InvalidError = seed % 2 == 0 ? ErrorCode.InvalidRecord : ErrorCode.InvalidTimestamp;
         Random random = new(seed);
         string[] values = Array.ConvertAll(Values(random, 200, () => 50), one => random.Next(9) == 0 ? $"!{one}" : one);
         await using KafkaProducer producer = KafkaProducer.Create(Quick, cluster.Runtime);

@@ -39,6 +39,8 @@ internal sealed class ModelCluster : IConnector
     /// <summary>The first byte of the values that make a batch invalid, or null.</summary>
     public char? InvalidMark { get; set; }
 
+    public ErrorCode InvalidError { get; set; } = ErrorCode.InvalidRecord;
+
     /// <summary>The number of coming requests that break their connection.</summary>
     public int LostRequests { get; set; }
 
@@ -211,7 +213,7 @@ internal sealed class ModelCluster : IConnector
         response.RecordErrors.AddRange(InvalidMark is { } mark ? ModelPartition.Marked(data.Records!.Value, mark) : []);
         if (response.RecordErrors.Count > 0)
         {
-            response.ErrorCode = ErrorCode.InvalidRecord;
+            response.ErrorCode = InvalidError;
             return response;
         }
 

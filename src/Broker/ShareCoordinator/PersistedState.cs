@@ -19,6 +19,10 @@ internal sealed record PersistedState
     /// <summary>The epoch of the last leader that read the state.</summary>
     public int LeaderEpoch { get; init; }
 
+    /// <summary>The epoch of the last leader that wrote the state, whose log the offsets refer to. Null after a reset,
+    /// and if Apache Kafka or an older release has stored the state.</summary>
+    public int? WriterEpoch { get; init; }
+
     /// <summary>The offset of the first incomplete record, or <see cref="NoOffset"/>.</summary>
     public long StartOffset { get; init; } = NoOffset;
 
@@ -32,4 +36,25 @@ internal sealed record PersistedState
     public long CreateTimestampMs { get; init; }
 
     public long WriteTimestampMs { get; init; }
+
+    /// <summary>The offset after the last one that the state tells about.</summary>
+    public long EndOffset => Batches is [.., var last] ? last.LastOffset + 1 : StartOffset;
+
+    /// <summary>Returns the state without what it tells about this offset and the later ones.</summary>
+    public PersistedState TruncatedTo(long end)
+    {
+        StateBatch[] kept =
+        [
+            .. Batches.Where(batch => batch.FirstOffset < end)
+                .Select(batch => batch with { LastOffset = Math.Min(batch.LastOffset, end - 1) }),
+        ];
+        return this with
+        {
+            StartOffset = Math.Min(StartOffset, end),
+            Batches = kept,
+            DeliveryCompleteCount = (int)kept
+                .Where(batch => batch.State is RecordState.Acknowledged or RecordState.Archived)
+                .Sum(batch => batch.LastOffset - batch.FirstOffset + 1),
+        };
+    }
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.ShareCoordinator;
@@ -36,6 +37,7 @@ internal static class ShareStateMessages
             LeaderEpoch = write.LeaderEpoch,
             StartOffset = write.StartOffset,
             DeliveryCompleteCount = write.DeliveryCompleteCount,
+            UnknownTags = write.TruncatesTo is { } end ? OwnMessages.ShareTruncation.ToFields(end) : null,
             StateBatches = [.. write.Batches.Select(batch => new WriteShareGroupStateRequest.StateBatch
             {
                 FirstOffset = batch.FirstOffset,
@@ -77,6 +79,7 @@ internal static class ShareStateMessages
             ? new(part.ErrorCode, part.ErrorMessage, new PersistedState
             {
                 StateEpoch = part.StateEpoch,
+                WriterEpoch = ShareStateRecords.WriterEpochOf(part.UnknownTags),
                 StartOffset = part.StartOffset,
                 Batches = [.. part.StateBatches.Select(batch => new StateBatch(
                     batch.FirstOffset, batch.LastOffset, (RecordState)batch.DeliveryState, batch.DeliveryCount))],

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Coordination;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Broker.ShareCoordinator;
@@ -17,6 +18,7 @@ internal static class ShareStateRecords
             DeliveryCompleteCount = state.DeliveryCompleteCount,
             CreateTimestamp = state.CreateTimestampMs,
             WriteTimestamp = state.WriteTimestampMs,
+            UnknownTags = TagsOf(state),
             StateBatches = [.. state.Batches.Select(batch => new ShareSnapshotValue.StateBatch
             {
                 FirstOffset = batch.FirstOffset,
@@ -35,6 +37,7 @@ internal static class ShareStateRecords
             LeaderEpoch = change.LeaderEpoch,
             StartOffset = change.StartOffset,
             DeliveryCompleteCount = change.DeliveryCompleteCount,
+            UnknownTags = TagsOf(change),
             StateBatches = [.. change.Batches.Select(batch => new ShareUpdateValue.StateBatch
             {
                 FirstOffset = batch.FirstOffset,
@@ -52,6 +55,7 @@ internal static class ShareStateRecords
         SnapshotEpoch = value.SnapshotEpoch,
         StateEpoch = value.StateEpoch,
         LeaderEpoch = value.LeaderEpoch,
+        WriterEpoch = WriterEpochOf(value.UnknownTags),
         StartOffset = value.StartOffset,
         DeliveryCompleteCount = value.DeliveryCompleteCount,
         CreateTimestampMs = value.CreateTimestamp,
@@ -69,11 +73,18 @@ internal static class ShareStateRecords
         return before with
         {
             LeaderEpoch = update.LeaderEpoch == -1 ? before.LeaderEpoch : update.LeaderEpoch,
+            WriterEpoch = WriterEpochOf(update.UnknownTags),
             StartOffset = start,
             DeliveryCompleteCount = update.DeliveryCompleteCount,
             Batches = StateBatches.Merge(before.Batches, changed, start),
         };
     }
+
+    /// <summary>Returns the fields that carry <see cref="PersistedState.WriterEpoch"/>, which Kafka lacks.</summary>
+    public static TaggedFields? TagsOf(PersistedState? state) =>
+        state?.WriterEpoch is { } epoch ? OwnMessages.ShareWriter.ToFields(epoch) : null;
+
+    public static int? WriterEpochOf(TaggedFields? tags) => (int?)OwnMessages.ShareWriter.Read(tags);
 
     private static ShareSnapshotKey SnapshotKey(SharePartitionKey key) =>
         new() { GroupId = key.GroupId, TopicId = key.TopicId, Partition = key.Partition };

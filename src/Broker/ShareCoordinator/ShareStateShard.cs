@@ -116,8 +116,16 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
             return deferred.AfterPendingWrites(error);
         }
 
+        PersistedState before = known!.State with { WriterEpoch = write.LeaderEpoch };
+        if (write.TruncatesTo is { } end)
+        {
+            // A repeated request must not erase what the same leader has stored since the first one.
+            return known.State.WriterEpoch < write.LeaderEpoch
+                ? deferred.After([NextSnapshot(key, before.TruncatedTo(end))], ShareStateResult.Done)
+                : deferred.AfterPendingWrites(ShareStateResult.Done);
+        }
+
         // A leader's writes may be reordered. Keep the highest start offset and the count that belongs to it.
-        PersistedState before = known!.State;
         int count = write.StartOffset.CompareTo(before.StartOffset) switch
         {
             < 0 => before.DeliveryCompleteCount,
@@ -207,14 +215,17 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
                 key, after with { Batches = StateBatches.Merge([], batches, after.StartOffset) });
         }
 
-        return ShareStateRecords.Snapshot(key, after with
+        return NextSnapshot(
+            key, after with { Batches = StateBatches.Merge(after.Batches, batches, after.StartOffset) });
+    }
+
+    private CoordinatorRecord NextSnapshot(SharePartitionKey key, PersistedState state) =>
+        ShareStateRecords.Snapshot(key, state with
         {
-            SnapshotEpoch = after.SnapshotEpoch + 1,
-            Batches = StateBatches.Merge(after.Batches, batches, after.StartOffset),
+            SnapshotEpoch = state.SnapshotEpoch + 1,
             CreateTimestampMs = services.NowMs,
             WriteTimestampMs = services.NowMs,
         });
-    }
 
     private void ReplaySnapshot(SharePartitionKey key, ShareSnapshotValue? value, long offset)
     {

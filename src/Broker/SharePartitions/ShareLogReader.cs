@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Broker.Replication.Remote;
+using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions.Core;
 using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log;
@@ -48,6 +49,18 @@ internal static class ShareLogReader
             ? (ErrorCode.OffsetNotAvailable, -1)
             : (ErrorCode.None, reader.EndOffset);
     }
+
+    /// <summary>Returns the offset from which a stored state tells about records that the log has lost, or null.
+    /// </summary>
+    /// <remarks>Say a group has finished 1,300 records under the leader of epoch 4, and an unclean election then makes
+    /// a replica with 300 records the leader. In its log, epoch 4 ends at 300, and the records from there on are new.
+    /// After a clean election, the epoch ends behind all records that were delivered in it.</remarks>
+    public static long? FindDivergence(Partition partition, PersistedState stored, int leaderEpoch) =>
+        stored.WriterEpoch is { } epoch && epoch < leaderEpoch
+        && partition.Log.EndOffsetForEpoch(epoch).EndOffset is >= 0 and long end && end < stored.EndOffset
+        && partition.View is { IsLeader: true } view && view.LeaderEpoch == leaderEpoch
+            ? end
+            : null;
 
     /// <summary>Returns the state of the read for a partition whose next offset is only in tiered storage.</summary>
     public static RemoteFetch ReadRemote(

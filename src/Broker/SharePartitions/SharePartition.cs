@@ -131,7 +131,25 @@ internal sealed class SharePartition : PartitionWatch, IDisposable
         // has already stored its result, so the read shows that result.
         _inherited = Services.RunningDeadLetters.Of(Key);
         ShareStateResult response = await Services.State.ReadAsync(Key, LeaderEpoch);
+        if (response.State is { } stored && ShareLogReader.FindDivergence(Partition, stored, LeaderEpoch) is { } end)
+        {
+            response = await TruncateAsync(stored, end);
+        }
+
         _group.Post(() => OnRead(response));
+    }
+
+    /// <summary>Forgets the state of records that this log does not have, so that the new records at their offsets are
+    /// delivered. It is read again, because only the coordinator knows whether it has applied that.</summary>
+    private async Task<ShareStateResult> TruncateAsync(PersistedState stored, long end)
+    {
+        SharePartitionLogMessages.Truncated(Services.Logger, Key, stored.EndOffset, end);
+        StateWrite write = new(stored.StateEpoch, LeaderEpoch, stored.StartOffset, PersistedState.NoCount, [])
+        {
+            TruncatesTo = end,
+        };
+        ShareStateResult written = await Services.State.WriteAsync(Key, write);
+        return written.Error == ErrorCode.None ? await Services.State.ReadAsync(Key, LeaderEpoch) : written;
     }
 
     private void OnRead(ShareStateResult response)

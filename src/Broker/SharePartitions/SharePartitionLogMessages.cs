@@ -28,4 +28,8 @@ internal static partial class SharePartitionLogMessages
         "{Partition}: the dead letters from offset {Offset} have no copy of their records: {Reason}")]
     public static partial void DeadLetterUnreadable(
         ILogger logger, SharePartitionKey partition, long offset, string reason);
+
+    [LoggerMessage(4507, LogLevel.Warning, "{Partition}: the group had reached offset {Reached}, but the log has lost "
+        + "its records from offset {Offset} on, as in an unclean election. The group goes back there")]
+    public static partial void Truncated(ILogger logger, SharePartitionKey partition, long reached, long offset);
 }

@@ -11,4 +11,7 @@ internal readonly record struct AckRun(long First, long Last, sbyte Type, bool I
 
     /// <summary>True if the lock has ended, so that the broker will probably refuse this acknowledgement.</summary>
     public bool IsLate { get; init; }
+
+    /// <summary>For the application's acknowledgement, the leader epoch in which its record was written.</summary>
+    public int LeaderEpoch { get; init; }
 }

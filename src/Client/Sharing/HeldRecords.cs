@@ -36,7 +36,8 @@ internal sealed class HeldRecords
     public void Acquire(SharedPartition partition, ConsumerRecord record, int nodeId, long lockedUntilMs)
     {
         var key = (partition.Name, record.Offset);
-        if (_held.TryGetValue(key, out HeldRecord? held) && held.Partition == partition)
+        if (_held.TryGetValue(key, out HeldRecord? held) && held.Partition == partition
+            && held.Record.LeaderEpoch == record.LeaderEpoch)
         {
             if (held.State == HeldState.Ready)
             {
@@ -47,7 +48,7 @@ internal sealed class HeldRecords
         {
             if (held is not null)
             {
-                Drop(held); // belongs to a deleted topic
+                Drop(held); // belongs to a deleted topic, or to a log that an unclean election has truncated
             }
 
             held = new HeldRecord(partition, record);

@@ -70,7 +70,11 @@ internal sealed class ShareExchange
         node.StagedSinceMs = node.Staged.IsEmpty ? nowMs : node.StagedSinceMs;
         node.Staged.Add(
             held.Partition,
-            new AckRun(offset, offset, (sbyte)type, IsFromApplication: true) { IsLate = nowMs >= held.LockedUntilMs });
+            new AckRun(offset, offset, (sbyte)type, IsFromApplication: true)
+            {
+                IsLate = nowMs >= held.LockedUntilMs,
+                LeaderEpoch = held.Record.LeaderEpoch,
+            });
     }
 
     /// <summary>Sends renewals, fetches and acknowledgements to the brokers that have no request in flight.</summary>

@@ -278,8 +278,9 @@ internal sealed class ShareResponseHandler
             _held.LoseLocks(node.Id, partition);
             LearnLeader(partition.Name, part, response);
         }
-        else if (!ErrorRules.RepeatsRead(part.ErrorCode))
+        else if (!ErrorRules.RepeatsRead(part.ErrorCode) && part.ErrorCode != ErrorCode.OffsetOutOfRange)
         {
+            // The broker keeps the offsets of a share group, so a member can only wait if they are beyond the log.
             _failure ??= new KafkaException(
                 part.ErrorCode, $"{partition.Name}: {part.ErrorMessage ?? ErrorCodes.Message(part.ErrorCode)}");
         }
@@ -302,6 +303,9 @@ internal sealed class ShareResponseHandler
         {
             // An unsent acknowledgement still applies after the record is reacquired, even from another leader.
             AckRun? acks = _takeStaged(partition, record.Offset);
+
+            // After an unclean election, the offset can belong to a new record, which that acknowledgement would skip.
+            acks = acks?.LeaderEpoch == record.LeaderEpoch ? acks : null;
             if (acks is { } run)
             {
                 node.Staged.Add(partition, run with { IsLate = false });

@@ -151,9 +151,16 @@ public static class OwnMessages
     public static readonly OwnMessage<bool?> CopiesOnly =
         new(ApiKey.OffsetFetch, 10_002, OwnRight.OfCarrier, Flag);
 
+    public static readonly OwnMessage<long?> ShareWriter =
+        new(ApiKey.ReadShareGroupState, 10_000, OwnRight.OfCarrier, Number);
+
+    public static readonly OwnMessage<long?> ShareTruncation =
+        new(ApiKey.WriteShareGroupState, 10_000, OwnRight.OfCarrier, Number);
+
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
         AcceptLoss, TierIncarnation, Founding, StopNotice, WritesDuringMoves, GrowthConsent,
+        ShareWriter, ShareTruncation,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

@@ -42,6 +42,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.Compare, new() { BrokerId = 7 }, "10300:000000000007" + new string('0', 118));
         Pin(OwnMessages.Compare.Response, new(), "10300:000001" + new string('0', 90) + "0100");
         PinOrigins();
+        PinShares();
         Pin(OwnMessages.Restore, new() { RestoreId = "r" }, "10201:000000027200004E20010100");
         Pin(OwnMessages.Restore.Response, new() { ErrorMessage = "e" }, "10201:000000000265010100");
         Pin(OwnMessages.Outage, [], "10000:01");
@@ -123,6 +124,12 @@ public sealed class OwnMessageTests
         Pin(
             OwnMessages.CommitActivity.Response, new OffsetActivity(1, 2, 3),
             "10000:000000000000000100000000000000020000000000000003");
+    }
+
+    private void PinShares()
+    {
+        Pin(OwnMessages.ShareWriter, 258, "10000:0000000000000102");
+        Pin(OwnMessages.ShareTruncation, 258, "10000:0000000000000102");
     }
 
     private void PinOrigins()

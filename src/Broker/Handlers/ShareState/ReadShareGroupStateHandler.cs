@@ -24,6 +24,7 @@ internal sealed class ReadShareGroupStateHandler(ShareStateCoordinator coordinat
                 StateEpoch = result.State?.StateEpoch ?? 0,
                 StartOffset = result.State?.StartOffset ?? 0,
                 StateBatches = BatchesOf(result.State),
+                UnknownTags = ShareStateRecords.TagsOf(result.State),
             });
         ReadShareGroupStateResponse response = new();
         topics.ForEach(topic => response.Results.Add(new() { TopicId = topic.Id, Partitions = topic.Results }));

@@ -29,5 +29,8 @@ internal sealed class WriteShareGroupStateHandler(ShareStateCoordinator coordina
     private static StateWrite WriteOf(WriteShareGroupStateRequest.PartitionData partition) => new(
         partition.StateEpoch, partition.LeaderEpoch, partition.StartOffset, partition.DeliveryCompleteCount,
         [.. partition.StateBatches.Select(batch => new StateBatch(
-            batch.FirstOffset, batch.LastOffset, (RecordState)batch.DeliveryState, batch.DeliveryCount))]);
+            batch.FirstOffset, batch.LastOffset, (RecordState)batch.DeliveryState, batch.DeliveryCount))])
+    {
+        TruncatesTo = OwnMessages.ShareTruncation.Read(partition.UnknownTags),
+    };
 }

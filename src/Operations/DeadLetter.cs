@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
@@ -14,12 +16,41 @@ namespace KRaftSharp.Operations;
 /// <param name="Origin">The partition of the record that failed.</param>
 internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool IsReference)
 {
+    /// <summary>The warning for a copy that <see cref="Complete"/> cannot complete.</summary>
+    public const string HeadersLost = "the broker's copy has no headers, and its original is gone or may not be read";
+
+    /// <summary>True for a broker's copy, which has the key and the value of its record, but not its headers.</summary>
+    public bool LacksHeaders { get; init; }
+
     /// <summary>Returns null if the headers name no topic, partition and offset.</summary>
-    public static DeadLetter? Parse(ConsumerRecord record) =>
-        DeadLetterHeaders.Read(record, DeadLetterHeaders.Topic) is { Length: > 0 and < 250 } topic
-        && int.TryParse(DeadLetterHeaders.Read(record, DeadLetterHeaders.Partition), out int index) && index >= 0
-        && long.TryParse(DeadLetterHeaders.Read(record, DeadLetterHeaders.Offset), out long offset) && offset >= 0
-            ? new DeadLetter(new TopicPartition(topic, index), offset, record is { Key: null, Value: null })
+    public static DeadLetter? Parse(ConsumerRecord record)
+    {
+        if (DeadLetterHeaders.Original(record) is not { } original)
+        {
+            return null;
+        }
+
+        // Only a worker notes the record's time, and a broker keeps no header but the ids of schemas.
+        bool isReference = record is { Key: null, Value: null };
+        return new(original.TopicPartition, original.Offset, isReference)
+        {
+            LacksHeaders = !isReference && DeadLetterHeaders.ReadTimestamp(record) is null
+                && original.Headers.All(header => header.Key.Span.EndsWith("_schema_id"u8)),
+        };
+    }
+
+    /// <summary>Returns a broker's copy with the headers and the time of its original. Returns null if the original is
+    /// gone, or if its offset has another record now, as in a topic that was created again.</summary>
+    public static ConsumerRecord? Complete(ConsumerRecord copy, ConsumerRecord? original) =>
+        original is not null && AreEqual(copy.Key, original.Key) && AreEqual(copy.Value, original.Value)
+            ? new(
+                copy.Topic, copy.Partition, copy.Offset, copy.Key, copy.Value,
+                [
+                    .. DeadLetterHeaders.Strip(original, keepsOrigin: false),
+                    .. copy.Headers.Except(DeadLetterHeaders.Strip(copy, keepsOrigin: false)),
+                    new(DeadLetterHeaders.Timestamp, Encoding.UTF8.GetBytes(
+                        original.TimestampMs.ToString(CultureInfo.InvariantCulture))),
+                ])
             : null;
 
     /// <summary>True if writing this record would fail again with the same error, even on its own. The replay skips
@@ -64,6 +95,9 @@ internal sealed record DeadLetter(TopicPartition Origin, long OriginOffset, bool
 
     private long? OriginalTime(ConsumerRecord content) => DeadLetterHeaders.ReadTimestamp(content)
         ?? (IsReference && content.TimestampMs >= 0 ? content.TimestampMs : null);
+
+    private static bool AreEqual(ReadOnlyMemory<byte>? one, ReadOnlyMemory<byte>? other) =>
+        one.HasValue == other.HasValue && one.GetValueOrDefault().Span.SequenceEqual(other.GetValueOrDefault().Span);
 
     private static bool IsTooLarge(ErrorCode error) =>
         error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;

@@ -226,6 +226,7 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
             return Skip(record, $"it holds no copy, and '{origin}' no longer has offset {offset}");
         }
 
+        content = letter.LacksHeaders ? await CompleteAsync(record, letter, cancellation) : content;
         ProducerRecord copy = letter.Restore(content, _options.Target, _options.RestoresTime);
         int partitions = (await _producer.TopicAsync(copy.Topic, cancellation)).Partitions.Count;
         if (_options.IsDryRun && _checkedTargets.Add(copy.Topic))
@@ -234,6 +235,31 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
         }
 
         return _options.Partitioner is null ? letter.Place(copy, partitions) : copy;
+    }
+
+    private async Task<ConsumerRecord> CompleteAsync(
+        ConsumerRecord copy, DeadLetter letter, CancellationToken cancellation)
+    {
+        ConsumerRecord? original = null;
+        try
+        {
+            if (letter.Origin.Partition < await CountPartitionsAsync(letter.Origin.Topic, cancellation))
+            {
+                original = await ReadAsync(letter.Origin, letter.OriginOffset, cancellation);
+            }
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.TopicAuthorizationFailed)
+        {
+            // The copy can be replayed without the right to read its original.
+        }
+
+        if (DeadLetter.Complete(copy, original) is { } complete)
+        {
+            return complete;
+        }
+
+        _context.Warn($"{copy.TopicPartition} offset {copy.Offset} is incomplete: {DeadLetter.HeadersLost}");
+        return copy;
     }
 
     private async Task<int> CountPartitionsAsync(string topic, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Client.Consumer;
@@ -38,6 +39,20 @@ public static class DeadLetterHeaders
     public static long? ReadTimestamp(ConsumerRecord record) =>
         long.TryParse(Read(record, Timestamp), NumberStyles.None, CultureInfo.InvariantCulture, out long time)
             ? time
+            : null;
+
+    /// <summary>Returns a copy as the record that has failed: with the topic, partition, offset and timestamp that its
+    /// headers name, and without those headers. Returns null if they name no origin.</summary>
+    public static ConsumerRecord? Original(ConsumerRecord copy) =>
+        Read(copy, Topic) is { Length: > 0 and < 250 } topic
+        && int.TryParse(Read(copy, Partition), CultureInfo.InvariantCulture, out int partition) && partition >= 0
+        && long.TryParse(Read(copy, Offset), CultureInfo.InvariantCulture, out long offset) && offset >= 0
+            ? new(
+                topic, partition, offset, copy.Key, copy.Value, [.. Strip(copy, keepsOrigin: false)],
+                ReadTimestamp(copy) ?? copy.TimestampMs)
+            {
+                TopicId = Uuid.TryParse(Read(copy, TopicId), out Uuid id) ? id : copy.TopicId,
+            }
             : null;
 
     /// <summary>Returns the headers of a record without those that describe its failure.</summary>

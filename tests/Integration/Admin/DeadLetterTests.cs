@@ -109,6 +109,34 @@ public sealed class DeadLetterTests(AdminFixture admin) : IClassFixture<AdminFix
         Assert.Equal(["null=" + value], await ReadAsync(topic, 0));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Replay_BrokersCopy_GetsTheHeadersOfItsOriginalOrAWarning(bool byTool)
+    {
+        string topic = $"bare-{byTool}";
+        await admin.CreateTopicAsync(topic);
+        await admin.CreateTopicAsync(topic + ".dlq");
+        await using KafkaProducer producer = KafkaProducer.Create(new() { BootstrapServers = admin.Bootstrap });
+        await producer.SendAsync(new() { Topic = topic, Value = Bytes("sent"), Headers = [new("own", null)] });
+        foreach ((string value, string offset) in new[] { ("sent", "0"), ("replaced", "0"), ("gone", "99") })
+        {
+            RecordHeader[] headers =
+            [
+                new(DeadLetterHeaders.Topic, Bytes(topic)), new(DeadLetterHeaders.Partition, Bytes("0")),
+                new(DeadLetterHeaders.Offset, Bytes(offset)),
+            ];
+            await producer.SendAsync(new() { Topic = topic + ".dlq", Value = Bytes(value), Headers = headers });
+        }
+
+        string report = byTool
+            ? (await ToolCluster.RunAsync(["dead-letters", "replay", topic + ".dlq"], admin.Bootstrap, "", null)).Error
+            : (await admin.PostAsync($"/v1/topics/{topic}.dlq/dead-letters:replay", "")).ToJsonString();
+
+        Assert.Equal(["null=sent own", "null=sent own", "null=replaced", "null=gone"], await ReadAsync(topic, 0));
+        Assert.Equal(2, report.Split("copy has no headers").Length - 1);
+    }
+
     [Fact]
     public async Task Route_OneOffset_LeavesTheProgressAndRejectsBadQueries()
     {

@@ -7,4 +7,6 @@ internal sealed record ReplayResult(int Replayed, int Skipped, long Remaining, I
 /// <param name="Reason">The failure that made the record a dead letter.</param>
 /// <param name="To">The target topic.</param>
 /// <param name="Error">The cause if the dead letter was skipped, otherwise null.</param>
-internal sealed record ReplayedLetter(int Partition, long Offset, string? Reason, string? To, string? Error);
+/// <param name="Warning">Set if the record was written without its headers.</param>
+internal sealed record ReplayedLetter(
+    int Partition, long Offset, string? Reason, string? To, string? Error, string? Warning = null);

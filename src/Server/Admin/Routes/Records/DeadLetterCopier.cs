@@ -38,11 +38,16 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
         try
         {
             using MemoryLease memory = call.Budget.NewLease();
-            ProducerRecord copy = letter.Restore(
-                letter.IsReference ? await ReadAsync(origin, letter.OriginOffset, memory) : record, target);
+            ConsumerRecord? content = letter switch
+            {
+                { IsReference: true } => await ReadAsync(origin, letter.OriginOffset, memory),
+                { LacksHeaders: true } => DeadLetter.Complete(record, await TryReadOriginalAsync(letter, memory)),
+                _ => record,
+            };
+            ProducerRecord copy = letter.Restore(content ?? record, target);
             int partitions = services.Image.Topics.TryGet(copy.Topic, out var topic) ? topic.Partitions.Count : 0;
             await WriteAsync(letter.Place(copy, partitions), CompressionCodec.None);
-            return result;
+            return content is null ? result with { Warning = $"Incomplete: {DeadLetter.HeadersLost}" } : result;
         }
         catch (AdminHttpException error) when (IsPermanent(error, letter))
         {
@@ -84,6 +89,20 @@ internal sealed class DeadLetterCopier(AdminServices services, string? target, A
 
             records.Add(new ConsumerRecord(from, record, leaderEpoch));
             return true;
+        }
+    }
+
+    private async Task<ConsumerRecord?> TryReadOriginalAsync(DeadLetter letter, MemoryLease memory)
+    {
+        try
+        {
+            return call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, letter.Origin.Topic)
+                ? await ReadAsync(letter.Origin, letter.OriginOffset, memory)
+                : null;
+        }
+        catch (AdminHttpException error) when (IsPermanent(error, letter with { IsReference = true }))
+        {
+            return null;
         }
     }
 

@@ -119,7 +119,7 @@ function replay(topic, record, retryTopic) {
       return [note('', `This replays ${plural(replayed, 'record')}${more}.`), table('Dead letters', [
         ['Partition', row => row.partition, 'num.partition'], ['Offset', row => row.offset, 'num.offset'],
         ['Reason', row => messageFirst(row.reason), 'grow'],
-        ['Target', row => row.to ?? `Skipped: ${row.error}`, 'wrap'],
+        ['Target', row => row.warning ? `${row.to}. ${row.warning}` : row.to ?? `Skipped: ${row.error}`, 'wrap'],
       ], letters)];
     },
     run: async (values, signal, show) => {

@@ -3,6 +3,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Network;
+using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
 using KRaftSharp.Client.Sharing;
 using Microsoft.Extensions.Hosting;
@@ -10,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>The background service of a queue worker: a member of a share group that calls a handler.</summary>
-internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerService
+internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerService, IHealthSource
 {
     private readonly ServiceClock _consumerClock = new();
     private readonly ScopedHandler<TKey, TValue> _handler;
@@ -19,6 +20,7 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
     private readonly QueueWorkerOptions _options;
     private readonly ShareConsumerOptions _member;
     private TimeProvider _time = TimeProvider.System;
+    private QueueSetup? _setup;
 
     /// <exception cref="KafkaConfigException">The options are invalid, or a type has no serde.</exception>
     public QueueService(Type handler, QueueWorkerOptions options, IInbox? inbox, IServiceProvider provider)
@@ -39,6 +41,8 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
 
     public WorkerPlan Plan => new(_member.BootstrapServers, _member.GroupId, _options.Topics, _options.DrainTimeout);
 
+    public IEnumerable<string> Problems => _setup?.Refusal is { } refusal ? [$"{Handler.Name} {refusal}"] : [];
+
     public void UseClock(TimeProvider time) => _time = time;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -53,22 +57,34 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
         using CancellationTokenSource stop = State.LinkStop(stoppingToken);
         using StarvationGuard guard = new(_options.MaxConcurrency);
         await using KafkaAdmin admin = KafkaAdmin.Create(_member);
-        QueuePump pump = new(_consumer, _options, new(ProcessAsync, _handler.OnErrorAsync, admin, _time, State));
-        await ServiceLoop.RunAsync(
-            pump, (_, stopping) => pump.SubscribeAsync(stopping), pump.StepAsync, JobScheduler.RetryPause, State,
-            stop.Token);
+        State.Producer = KafkaProducer.Create(ProducerOptions.FromClient(_member));
+        try
+        {
+            _setup = new(admin, _member, _options, State);
+            await using RecordCopier copier = new(_setup.Topics, State.Producer, _time, State);
+            QueuePump pump =
+                new(_consumer, _options, new(ProcessAsync, _handler.OnErrorAsync, admin, _setup, copier, _time, State));
+            await ServiceLoop.RunAsync(
+                pump, (_, stopping) => pump.SubscribeAsync(stopping), pump.StepAsync, JobRunner.RetryPause, State,
+                stop.Token);
+        }
+        finally
+        {
+            await State.Producer.CloseAsync(TimeSpan.Zero); // the job of a pending copy is not acknowledged
+        }
     }
 
-    private async ValueTask<bool> ProcessAsync(ConsumerRecord record, CancellationToken aborted)
+    private async ValueTask ProcessAsync(ConsumerRecord record, CancellationToken aborted)
     {
         using Activity? span = _consumer.StartProcess(record);
         try
         {
-            return await _handler.HandleIfNewAsync(await _typed.DeserializeAsync(record, aborted), aborted);
+            await _handler.HandleAsync(await _typed.DeserializeAsync(record, aborted), aborted);
         }
         catch (Exception error) when (span is not null && !aborted.IsCancellationRequested)
         {
             ProcessSpans.MarkFailed(span, error);
+            RecordTraces.NoteFailure(record, span);
             throw;
         }
     }

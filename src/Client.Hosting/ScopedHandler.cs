@@ -25,26 +25,6 @@ internal sealed class ScopedHandler<TKey, TValue>(Type type, IInbox? inbox, Inbo
     public ValueTask HandleAsync(TypedRecord<TKey, TValue> record, CancellationToken stopping) =>
         inbox is null ? HandleInScopeAsync(record, stopping) : HandleBatchAsync([record], stopping);
 
-    /// <returns>False if the inbox has skipped the record, so that the handler was not called.</returns>
-    public async ValueTask<bool> HandleIfNewAsync(TypedRecord<TKey, TValue> record, CancellationToken stopping)
-    {
-        if (inbox is null)
-        {
-            await HandleInScopeAsync(record, stopping);
-            return true;
-        }
-
-        bool isNew = false;
-        await inbox.HandleOnceAsync([record], group, CallNewAsync, stopping);
-        return isNew;
-
-        ValueTask CallNewAsync(AsyncServiceScope scope, IReadOnlyList<TypedRecord<TKey, TValue>> fresh)
-        {
-            isNew = true;
-            return CallAsync(scope, fresh, stopping);
-        }
-    }
-
     public async ValueTask HandleBatchAsync(IReadOnlyList<TypedRecord<TKey, TValue>> batch, CancellationToken stopping)
     {
         if (inbox is not null)

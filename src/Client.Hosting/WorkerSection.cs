@@ -20,7 +20,7 @@ internal static class WorkerSection
     [
         ClientSections.ShareConsumer, nameof(QueueWorkerOptions.Topics), nameof(QueueWorkerOptions.MaxConcurrency),
         nameof(QueueWorkerOptions.DrainTimeout), nameof(QueueWorkerOptions.OutageGracePeriod),
-        nameof(QueueWorkerOptions.RetryDelays),
+        nameof(QueueWorkerOptions.RetryDelays), nameof(QueueWorkerOptions.RetryFor),
     ];
 
     /// <param name="group">The group, unless the section names another.</param>
@@ -62,6 +62,7 @@ internal static class WorkerSection
             ShareConsumer = ReadClient(provider, section, ClientSections.ShareConsumer, group).ToShareConsumer(),
             Topics = Value(section, nameof(defaults.Topics), topics, SectionValues.List),
             RetryDelays = Value(section, nameof(defaults.RetryDelays), defaults.RetryDelays, Durations),
+            RetryFor = Value(section, nameof(defaults.RetryFor), defaults.RetryFor, it => Duration(it)),
             MaxConcurrency = Value(section, nameof(defaults.MaxConcurrency), defaults.MaxConcurrency, Count),
             DrainTimeout = Value(section, nameof(defaults.DrainTimeout), defaults.DrainTimeout, Duration),
             OutageGracePeriod =

@@ -5,7 +5,7 @@ namespace KRaftSharp.Client.Hosting;
 /// <remarks>A record is chosen only when a loop is free, so a backlog needs no tasks. Callers hold <see cref="Lock"/>.
 /// </remarks>
 /// <param name="time">The clock that measures how long a call has run.</param>
-internal sealed class Dispatcher(RecordRunner runner, int concurrency, TimeProvider time)
+internal sealed class Dispatcher(LaneRunner runner, int concurrency, TimeProvider time)
 {
     private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(5);
 
@@ -15,7 +15,7 @@ internal sealed class Dispatcher(RecordRunner runner, int concurrency, TimeProvi
     /// <summary>Guards this object, and all its partitions and their lanes.</summary>
     public Lock Lock { get; } = new();
 
-    public RecordRunner Runner => runner;
+    public LaneRunner Runner => runner;
 
     public TimeProvider Time => time;
 

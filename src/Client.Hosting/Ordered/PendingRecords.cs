@@ -48,7 +48,7 @@ internal sealed class PendingRecords : IDisposable
     {
         (_dispatcher, Stage, _options, _lock) = (dispatcher, stage, options, dispatcher.Lock);
         _closed = CancellationTokenSource.CreateLinkedTokenSource(Runner.Halted);
-        _hasOneLane = options.MaxConcurrency == 1 || Runner.Batching is not null;
+        _hasOneLane = Runner.KeepsOrder && (options.MaxConcurrency == 1 || Runner.Batching is not null);
 
         // A record of a retry topic has failed before and is due at its own time, so it is never put into a batch.
         _batchSize = stage.Delay is null ? Runner.Batching?.MaxSize ?? 1 : 1;
@@ -100,7 +100,7 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    private RecordRunner Runner => _dispatcher.Runner;
+    private LaneRunner Runner => _dispatcher.Runner;
 
     public bool IsFull(long maxBytes) =>
         Volatile.Read(ref _count) >= Math.Max(_options.MaxPendingRecords, _batchSize) || Bytes >= maxBytes;
@@ -347,7 +347,7 @@ internal sealed class PendingRecords : IDisposable
             return 0;
         }
 
-        if (record.Key is not { } key)
+        if (record.Key is not { } key || !Runner.KeepsOrder)
         {
             return record.Offset.GetHashCode();
         }

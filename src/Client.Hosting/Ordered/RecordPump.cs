@@ -7,7 +7,7 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>The poll loop of a resilient service: hands out records, pauses full partitions and commits.</summary>
 /// <remarks>It continues to poll while handlers are slow or paused, so the member stays in its group.</remarks>
 internal sealed class RecordPump(
-    KafkaConsumer source, RetryTopics topics, StartOffsets starts, RecordRunner runner, TimeSpan retryPause,
+    KafkaConsumer source, RetryTopics topics, StartOffsets starts, LaneRunner runner, TimeSpan retryPause,
     TimeProvider time, ServiceState state) : IRebalanceListener
 {
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(200);

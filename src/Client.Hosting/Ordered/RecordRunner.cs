@@ -8,90 +8,42 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>Makes the attempts for each record and applies the action after an error. Thread-safe.</summary>
 /// <remarks>A record holds one of the concurrency slots of the <c>CallGate</c> only while the application's code runs,
 /// never while it waits or is copied to another topic. <c>OutageJudge</c> explains suspects and witnesses.</remarks>
-internal sealed class RecordRunner : IDisposable
+internal sealed class RecordRunner : LaneRunner
 {
     private readonly RecordRunnerServices _services;
     private readonly TimeSpan _retryPause;
     private readonly OutageJudge _judge;
     private readonly CallGate _gate;
     private readonly CallWatch _watch;
-    private readonly WorkerMetrics _metrics;
-    private readonly CancellationTokenSource _halt;
 
     // The table is weak, so an entry vanishes with its record, and needs no cleanup when the partition is revoked.
     private readonly ConditionalWeakTable<ConsumerRecord, Suspect> _suspects = [];
-    private ExceptionDispatchInfo? _failure;
 
     public RecordRunner(
         ResilientConsumerOptions options, RecordRunnerServices services, TimeSpan retryPause,
         CancellationToken stopping)
+        : base(services.State, new(options.Consumer, options.Consumer.GroupId), stopping)
     {
         (_services, _retryPause) = (services, retryPause);
         _judge = new(options.OutageGracePeriod, services.Time);
         _gate = new(options.MaxConcurrency, _judge, retryPause, services.Time, Logger);
-        _metrics = new(options.Consumer, options.Consumer.GroupId);
 
         // The watch uses the system's clock, so that a test which advances the host's clock does not make a call look
         // slow.
         _watch = new(options.Consumer.MaxPollInterval, TimeProvider.System, services.State);
-        _halt = CancellationTokenSource.CreateLinkedTokenSource(stopping);
     }
-
-    /// <summary>Cancelled when the service stops or fails.</summary>
-    public CancellationToken Halted => _halt.Token;
-
-    /// <summary>Null for a handler of single records.</summary>
-    public Batching? Batching { get; init; }
-
-    public ServiceState State => _services.State;
 
     private ILogger Logger => State.Logger;
 
-    public void ThrowIfFailed() => Volatile.Read(ref _failure)?.Throw();
-
-    /// <summary>Returns true if all current records of a lane are finished. Never throws.</summary>
-    public async Task<bool> RunAsync(KeyLane lane)
+    public override void Dispose()
     {
-        ConsumerRecord[] records = lane.Records;
-        try
-        {
-            await (records.Length == 1 ? FinishAsync(records, lane) : FinishBatchAsync(records, lane));
-            return true;
-        }
-        catch (Exception error)
-        {
-            if (lane.Running is { } running)
-            {
-                _metrics.Count(WorkerMetrics.Abandoned, running[0], running.Count);
-            }
-
-            lane.Running = null;
-            if (!IsInterruption(error, lane))
-            {
-                Interlocked.CompareExchange(ref _failure, ExceptionDispatchInfo.Capture(error), null);
-                await _halt.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-
-            return false;
-        }
-    }
-
-    public void Dispose()
-    {
-        _halt.Dispose();
+        base.Dispose();
         _gate.Dispose();
         _watch.Dispose();
     }
 
-    private static bool IsInterruption(Exception error, KeyLane lane) => lane.Aborted.IsCancellationRequested
-        || (error is OperationCanceledException && lane.Closed.IsCancellationRequested);
-
-    private static void Release(ArraySegment<ConsumerRecord> part, KeyLane lane)
-    {
-        lane.Aborted.ThrowIfCancellationRequested();
-        lane.Partition.Release(lane, part);
-        lane.Running = null;
-    }
+    protected override ValueTask FinishAsync(KeyLane lane) =>
+        lane.Records.Length == 1 ? FinishAsync(lane.Records, lane) : FinishBatchAsync(lane.Records, lane);
 
     private bool IsHandled(ConsumerRecord record) =>
         _suspects.TryGetValue(record, out Suspect? suspect) && suspect.IsHandled;
@@ -233,7 +185,7 @@ internal sealed class RecordRunner : IDisposable
         }
         catch (Exception error) when (!IsInterruption(error, lane))
         {
-            _metrics.RecordCall(watched, error);
+            Metrics.RecordCall(watched, error);
             return error;
         }
         finally
@@ -257,7 +209,7 @@ internal sealed class RecordRunner : IDisposable
         }
         catch (Exception error) when (!lane.Aborted.IsCancellationRequested)
         {
-            _metrics.RecordCall(watched, error);
+            Metrics.RecordCall(watched, error);
             return new(error, await _services.OnError(record, error, attempt, lane.Aborted), call);
         }
     }
@@ -265,8 +217,8 @@ internal sealed class RecordRunner : IDisposable
     private void Succeed(OutageJudge.Call call, CallWatch.Entry watched, int records)
     {
         _judge.Succeed(call);
-        _metrics.RecordCall(watched);
-        _metrics.Count(WorkerMetrics.Handled, watched.Record!, records);
+        Metrics.RecordCall(watched);
+        Metrics.Count(WorkerMetrics.Handled, watched.Record!, records);
     }
 
     /// <summary>Logs and counts a failure whose action does not move the record to another topic. For the action Stop,
@@ -284,7 +236,7 @@ internal sealed class RecordRunner : IDisposable
         }
         else if (action == RecordErrorAction.Skip)
         {
-            _metrics.Count(WorkerMetrics.Skipped, record);
+            Metrics.Count(WorkerMetrics.Skipped, record);
         }
 
         if (!(isPaused && action == RecordErrorAction.Pause))
@@ -388,7 +340,7 @@ internal sealed class RecordRunner : IDisposable
     private void ShowWait(ConsumerRecord record, KeyLane lane, Exception error)
     {
         lane.IsStuck = true;
-        _metrics.Count(WorkerMetrics.RetriedInPlace, record);
+        Metrics.Count(WorkerMetrics.RetriedInPlace, record);
         _services.State.BeginWait(record, record, error);
     }
 
@@ -411,13 +363,13 @@ internal sealed class RecordRunner : IDisposable
         }
 
         string topic = failure.Action == RecordErrorAction.DeadLetter ? stage.DeadLetters : stage.Next;
-        if (await _services.Move(record, topic, failure.Error, attempt, aborted) is { Delay: { } delay } skipped)
+        if (await _services.Move(record, topic, new(failure.Error, attempt), aborted) is { Delay: { } delay } skipped)
         {
-            _metrics.Count(WorkerMetrics.RetriedInPlace, record);
+            Metrics.Count(WorkerMetrics.RetriedInPlace, record);
             return (skipped, delay);
         }
 
-        _metrics.Count(topic == stage.DeadLetters ? WorkerMetrics.DeadLetter : WorkerMetrics.RetriedLater, record);
+        Metrics.Count(topic == stage.DeadLetters ? WorkerMetrics.DeadLetter : WorkerMetrics.RetriedLater, record);
         return null;
     }
 

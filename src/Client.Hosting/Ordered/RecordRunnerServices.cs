@@ -7,5 +7,5 @@ namespace KRaftSharp.Client.Hosting;
 internal sealed record RecordRunnerServices(
     Func<ConsumerRecord, CancellationToken, ValueTask> Handle,
     Func<ConsumerRecord, Exception, int, CancellationToken, ValueTask<RecordErrorAction>> OnError,
-    Func<ConsumerRecord, string, Exception, int, CancellationToken, Task<RetryStage?>> Move,
+    Func<ConsumerRecord, string, FailureNote, CancellationToken, Task<RetryStage?>> Move,
     TimeProvider Time, ServiceState State);

@@ -1,48 +1,39 @@
 using KRaftSharp.Client.Consumer;
-using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>One delivery of a record to a queue worker, from its arrival to its acknowledgement.</summary>
-internal sealed class Job(ConsumerRecord record)
+/// <summary>One arrival of a job at a queue worker, from the share group or from a retry topic. It ends when the job is
+/// handled, copied to another topic, or given back.</summary>
+/// <param name="record">The job as it was sent, with the number of this attempt as its delivery count.</param>
+/// <param name="stepAside">Tells the job's reader that the job has failed, so that it takes another one.</param>
+internal sealed class Job(ConsumerRecord record, Action<Job> stepAside)
 {
     public ConsumerRecord Record => record;
 
-    /// <summary>The broker's count of deliveries. Further calls during this delivery do not raise it.</summary>
-    public int Attempt => record.DeliveryCount ?? 1;
+    public int Attempt { get; set; } = record.DeliveryCount ?? 1;
 
-    /// <summary>Identifies the record across its deliveries.</summary>
-    public (Uuid, TopicPartition, long) Place => (record.TopicId, record.TopicPartition, record.Offset);
+    public bool IsFromRetryTopic { get; init; }
 
-    public long Bytes => (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
+    /// <summary>The time of the job's first failure, in Unix milliseconds.</summary>
+    public long? FailingSinceMs { get; set; }
 
-    public int Calls { get; set; }
+    /// <summary>The number of calls that have failed since this arrival.</summary>
+    public int Failures { get; set; }
 
-    /// <summary>The position of its latest call among all calls of the worker.</summary>
-    public long CallNumber { get; set; }
+    /// <summary>True for a job from the share group that has not failed yet.</summary>
+    public bool IsNew => !IsFromRetryTopic && Failures == 0;
 
-    /// <summary>True for a job that the broker has not delivered, and that <see cref="LookAhead"/> has read.</summary>
-    public bool IsLookAhead { get; init; }
+    /// <summary>Ends the waits of a job that is not new.</summary>
+    public required CancellationToken Closed { get; init; }
 
-    /// <summary>True if an inbox has skipped it. That success says nothing about the handler's server.</summary>
-    public bool IsDuplicate { get; set; }
+    /// <summary>Cancels the job's call.</summary>
+    public required CancellationToken Aborted { get; init; }
 
-    /// <summary>True if it belongs to the current streak of failures, and so is called again in its rounds.</summary>
-    public bool IsInStreak { get; set; }
+    /// <summary>Cancels the write of the job's copy.</summary>
+    public required CancellationToken Expired { get; init; }
 
-    /// <summary>True once it was kept during an outage, and has got another call in the same attempt.</summary>
-    public bool IsKept { get; set; }
+    /// <summary>Returns true if the broker has taken the job back, so that it comes again anyway.</summary>
+    public Predicate<ConsumerRecord>? IsLost { get; init; }
 
-    public Exception? Error { get; set; }
-
-    /// <summary>True if its last exception is typical of an outage, such as a timeout.</summary>
-    public bool HasErrorOfOutage { get; set; }
-
-    public Type ErrorType => Error?.GetType() ?? typeof(Exception);
-
-    /// <summary>The action after its last failure.</summary>
-    public RecordErrorAction Action { get; set; }
-
-    /// <summary>The end of the delay after its last failure.</summary>
-    public TimeSpan DueAt { get; set; }
+    public void StepAside() => stepAside(this);
 }

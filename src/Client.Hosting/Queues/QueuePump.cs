@@ -4,74 +4,104 @@ using KRaftSharp.Client.Sharing;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>The poll loop of a queue worker. It acquires, calls and acknowledges jobs as its
-/// <see cref="JobScheduler"/> decides.</summary>
+/// <summary>The poll loop of a queue worker. It acquires as many jobs as there are free slots, gives them to the
+/// <see cref="JobRunner"/>, and acknowledges them. It also starts and ends the worker's other loops.</summary>
 internal sealed class QueuePump : IAsyncDisposable
 {
-    // Delays have no timers of their own: each step ends those that are over.
+    private const int MaxFailedJobs = 2000;
+    private const long MaxFailedBytes = 64 * 1024 * 1024;
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan FirstCheckTimeout = TimeSpan.FromSeconds(5);
+
+    // The time for the copies of interrupted jobs. HostStart keeps five seconds of the host's stop for the close.
+    private static readonly TimeSpan PutBackTimeout = TimeSpan.FromSeconds(3);
 
     private readonly KafkaShareConsumer _consumer;
     private readonly QueueWorkerOptions _options;
     private readonly QueueServices _services;
-    private readonly ServiceState _state;
+    private readonly JobSlots _slots;
+    private readonly JobRunner _runner;
     private readonly ProgressMonitor _monitor;
-    private readonly WorkerMetrics _metrics;
-    private readonly CallWatch _watch;
-    private readonly LookAhead _lookAhead;
-    private readonly long _began;
-    private readonly CancellationTokenSource _closing = new();
-    private readonly CancellationTokenSource _aborted = new();
-    private Task _monitoring = Task.CompletedTask;
 
-    // Calls end on any thread. The lock guards the fields below.
+    // The three steps of a stop, as the tokens of a Job describe them.
+    private readonly CancellationTokenSource _closed = new();
+    private readonly CancellationTokenSource _aborted = new();
+    private readonly CancellationTokenSource _expired = new();
+    private Task _checks = Task.CompletedTask;
+    private Task _monitoring = Task.CompletedTask;
+    private Task _retries = Task.CompletedTask;
+
+    // Jobs end on any thread. The lock guards the fields below.
     private readonly Lock _lock = new();
-    private readonly JobScheduler _jobs;
+    private readonly HashSet<Job> _fresh = [];
+    private readonly HashSet<Job> _failed = [];
+    private readonly LateJobs _late;
+    private readonly ProgressHistory _progress = new();
+    private long _failedBytes;
     private (int Limit, CancellationTokenSource Interruption)? _poll;
-    private Task _lookingAhead = Task.CompletedTask;
     private TaskCompletionSource? _drained;
     private ExceptionDispatchInfo? _failure;
 
     public QueuePump(KafkaShareConsumer consumer, QueueWorkerOptions options, QueueServices services)
     {
-        (_consumer, _options, _services, _state) = (consumer, options, services, services.State);
-        (_jobs, _began) = (new(options), services.Time.GetTimestamp());
-        _monitor = new(consumer, services.Admin, options, _state);
-        _metrics = new(options.ShareConsumer, options.ShareConsumer.GroupId);
-        _watch = new(options.ShareConsumer.MaxPollInterval, TimeProvider.System, _state);
-        _lookAhead = new(options.ShareConsumer, _state.Logger);
+        (_consumer, _options, _services) = (consumer, options, services);
+        (_slots, _late) = (new(options.MaxConcurrency, TimeProvider.System), new(options, services.Time));
+        _runner = new(options, services, _slots);
+        _monitor = new(consumer, options, services);
         consumer.OnAcknowledged = _monitor.OnAcknowledged;
     }
 
-    private TimeSpan Now => _services.Time.GetElapsedTime(_began);
+    private ServiceState State => _services.State;
+
+    private int Held => _fresh.Count + _failed.Count;
+
+    /// <summary>The most unacknowledged jobs that the worker may have, including the present ones; zero if it must not
+    /// acquire any, even after an acknowledgement.</summary>
+    private int Limit =>
+        _slots.ForNewJobs is > 0 and int slots && _failure is null && !_late.Any
+        && _failed.Count < MaxFailedJobs && _failedBytes < MaxFailedBytes
+            ? int.CreateSaturating(
+                (long)_failed.Count + (_late.AreExpected ? Math.Min(slots, _fresh.Count + 1) : slots))
+            : 0;
 
     public async ValueTask SubscribeAsync(CancellationToken stopping)
     {
-        await _monitor.PrepareAsync(stopping);
+        // The first check runs before the worker joins, while it can still see that the group is new.
+        _checks = _services.Setup.RunAsync(_expired.Token);
+        await _services.Setup.FirstCheck.WaitAsync(FirstCheckTimeout, stopping)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stopping.ThrowIfCancellationRequested();
         _consumer.Subscribe(_options.Topics);
-        QueueLogMessages.Subscribed(_state.Logger, _options.Topics, _options.ShareConsumer.GroupId);
-        _monitoring = _monitor.RunAsync(Review, _closing.Token);
+        QueueLogMessages.Subscribed(State.Logger, _options.Topics, _options.ShareConsumer.GroupId);
+        _monitoring = _monitor.RunAsync(Review, _closed.Token);
+        _retries = RetryReader.RunAsync(_runner, _services, _closed.Token);
     }
 
     public async Task StepAsync(CancellationToken stopping)
     {
+        if (_retries.IsFaulted || _checks.IsFaulted)
+        {
+            await (_retries.IsFaulted ? _retries : _checks);
+        }
+
         using var interruption = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         IReadOnlyList<ConsumerRecord> acquired = [];
         int limit;
         lock (_lock)
         {
             _failure?.Throw();
-            ShowObstacle();
-            _poll = (limit = _jobs.Limit, interruption);
+            _poll = (limit = Limit, interruption);
         }
 
         try
         {
             acquired = await _consumer.AcquireAsync(limit, StepTime, interruption.Token);
+            _slots.OnPolled(hasBacklog: acquired.Count > 0 || limit <= Held);
         }
-        catch (KafkaException error) when (_state.Outlasts(error))
+        catch (KafkaException error) when (State.Outlasts(error))
         {
-            await _state.BackOffAfterPollAsync(error, JobScheduler.RetryPause, stopping);
+            _slots.OnPolled(hasBacklog: false);
+            await State.BackOffAfterPollAsync(error, JobRunner.RetryPause, stopping);
         }
         catch (OperationCanceledException)
         {
@@ -87,313 +117,159 @@ internal sealed class QueuePump : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs the jobs that are acquired or on their way, and closes the consumer, which releases the rest.
-    /// </summary>
+    /// <summary>Runs the jobs that are acquired or on their way, puts back those that outlast the drain, and closes the
+    /// consumer.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _closing.CancelAsync();
+        await _closed.CancelAsync();
         Task finishing = FinishJobsAsync();
-        await _state.DrainAsync(finishing, _options.DrainTimeout);
+        await State.DrainAsync(finishing, _options.DrainTimeout);
+        _expired.CancelAfter(PutBackTimeout);
         await Task.WhenAll(_aborted.CancelAsync(), finishing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        lock (_lock)
-        {
-            foreach (Job job in _jobs.Waiting)
-            {
-                GiveBack(job, AcknowledgeType.Release);
-            }
-
-            foreach (ConsumerRecord record in _jobs.Running.Select(job => job.Record))
-            {
-                _metrics.Count(WorkerMetrics.Abandoned, record);
-                ServiceLogMessages.WorkAbandoned(
-                    _state.Logger, record.TopicPartition, record.Offset, record.Offset, _options.DrainTimeout);
-            }
-        }
-
+        await _expired.CancelAsync();
         await _consumer.DisposeAsync();
-        await Task.WhenAll(_monitoring, _lookingAhead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _watch.Dispose();
-        _closing.Dispose();
+        await Task.WhenAll(_checks, _monitoring, _retries).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _runner.Dispose();
+        _closed.Dispose();
         _aborted.Dispose();
+        _expired.Dispose();
     }
 
     private async Task FinishJobsAsync()
     {
-        lock (_lock)
-        {
-            _jobs.BeginDrain();
-        }
-
         IReadOnlyList<ConsumerRecord> remaining = [];
         try
         {
-            remaining = await _consumer.AcquireRemainingAsync(_aborted.Token);
+            remaining = await _consumer.AcquireRemainingAsync(_expired.Token);
         }
-        catch (KafkaException error)
+        catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
-            ServiceLogMessages.PollFailed(_state.Logger, error.Message);
+            ServiceLogMessages.PollFailed(State.Logger, error.Message);
         }
 
         lock (_lock)
         {
-            _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
             Add(remaining);
+            _drained = Held == 0 ? null : new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
-        await _drained.Task.WaitAsync(_aborted.Token);
+        await (_drained?.Task ?? Task.CompletedTask);
     }
 
     private ProgressHistory Review(List<ShareProgress> progress)
     {
         lock (_lock)
         {
-            _jobs.Review(progress);
-            return _jobs.Progress;
+            // A new group has no offset before its first acknowledgement. This worker's oldest job stands in for it.
+            _progress.Update(
+                [.. progress.Select(it => it.Start >= 0 ? it : it with { Start = OldestIn(it.Partition) ?? it.End })],
+                _services.Setup.Group.Window, hasRoom: Limit > Held);
+            return _progress;
         }
+
+        long? OldestIn(TopicPartition partition) => _fresh.Concat(_failed)
+            .Where(job => job.Record.TopicPartition == partition).Min(job => (long?)job.Record.Offset);
     }
 
     private void Add(IReadOnlyList<ConsumerRecord> records)
     {
-        _jobs.Group = _monitor.Settings;
         foreach (ConsumerRecord record in records)
         {
-            Job job = new(record);
-            if (_lookAhead.TakeHandled(job))
+            Job job = new(record, StepAside)
             {
-                GiveBack(job, AcknowledgeType.Accept);
-            }
-            else
+                Closed = _closed.Token,
+                Aborted = _aborted.Token,
+                Expired = _expired.Token,
+                IsLost = _consumer.ForgetIfLost,
+            };
+            _fresh.Add(job);
+            _progress.OnNewJob(record.TopicPartition);
+            if (!_late.TryAdd(job, _services.Setup.Group))
             {
-                _jobs.Add(job);
+                _ = RunAsync(job);
             }
         }
 
         Advance();
     }
 
-    private async Task LookAheadAsync(UndeliveredJobs jobs)
-    {
-        Job? job = await _lookAhead.ReadAsync(jobs, _closing.Token);
-        lock (_lock)
-        {
-            if (job is not null && _jobs.IsOutage(Now) && !_closing.IsCancellationRequested)
-            {
-                _jobs.Add(job);
-                Advance();
-            }
-        }
-    }
-
-    /// <summary>Does all that the scheduler wants now. The caller holds the lock.</summary>
+    /// <summary>Follows a change of the jobs. The caller holds the lock.</summary>
     private void Advance()
     {
-        if (_aborted.IsCancellationRequested)
+        if (_late.StartNext() is { } late)
         {
-            return;
+            _ = RunAsync(late);
         }
 
-        TimeSpan now = Now;
-        IReadOnlyList<Job> released = _jobs.EndWaits(now);
-        while (_jobs.StartNext(now) is { } job)
-        {
-            // A job that was kept through a change of leader comes again, and would otherwise be handled twice.
-            if (job.Calls > 1 && _consumer.ForgetIfLost(job.Record))
-            {
-                _jobs.Remove(job);
-                continue;
-            }
-
-            CancellationToken aborted = _aborted.Token;
-            _ = Task.Run(() => CallAsync(job, aborted), CancellationToken.None);
-        }
-
-        if (_lookingAhead.IsCompleted && _jobs.TakeLookAhead() is { } undelivered)
-        {
-            _lookingAhead = Task.Run(() => LookAheadAsync(undelivered), CancellationToken.None);
-        }
-
-        if (_poll is var (limit, interruption) && limit != _jobs.Limit)
+        if (_poll is var (limit, interruption) && limit != Limit)
         {
             interruption.Cancel();
         }
+    }
 
-        foreach (Job job in released)
+    private void StepAside(Job job)
+    {
+        lock (_lock)
         {
-            GiveBack(job, AcknowledgeType.Release);
-        }
-
-        if (_jobs.Running.Count == 0)
-        {
-            _drained?.TrySetResult();
+            _failedBytes += _fresh.Remove(job) && _failed.Add(job) ? PendingLimit.SizeOf(job.Record) : 0;
+            _late.OnEnded(job, isReleased: false);
+            Advance();
         }
     }
 
-    private async Task CallAsync(Job job, CancellationToken aborted)
+    private async Task RunAsync(Job job)
     {
+        AcknowledgeType? result = AcknowledgeType.Release;
         try
         {
-            Exception? error = await TryHandleAsync(job, aborted);
-            RecordErrorAction? chosen = error is null || job.IsLookAhead
-                ? null
-                : await _services.OnError(job.Record, error, job.Attempt, aborted);
-            lock (_lock)
+            try
             {
-                aborted.ThrowIfCancellationRequested();
-                AcknowledgeType? result = error is null ? Succeed(job) : Fail(job, error, chosen);
-
-                // The acknowledgement makes room in the running poll, which must first get its new limit.
-                Advance();
-                if (result is { } type)
-                {
-                    GiveBack(job, type);
-                }
+                result = await _runner.FinishAsync(job);
+            }
+            catch when (job.Closed.IsCancellationRequested)
+            {
+                result = await _runner.PutBackAsync(job);
             }
         }
         catch (Exception error)
         {
-            lock (_lock)
+            Interlocked.CompareExchange(ref _failure, ExceptionDispatchInfo.Capture(error), null);
+        }
+
+        lock (_lock)
+        {
+            _failedBytes -= !_fresh.Remove(job) && _failed.Remove(job) ? PendingLimit.SizeOf(job.Record) : 0;
+            _late.OnEnded(job, isReleased: result == AcknowledgeType.Release);
+
+            // The acknowledgement makes room in the running poll, which must first get its new limit.
+            Advance();
+            Acknowledge(job, result);
+            if (Held == 0)
             {
-                if (!aborted.IsCancellationRequested)
-                {
-                    _failure ??= ExceptionDispatchInfo.Capture(error);
-                    _jobs.Remove(job);
-                    _jobs.BeginDrain();
-                    Advance();
-                }
+                _drained?.TrySetResult();
             }
         }
     }
 
-    private async ValueTask<Exception?> TryHandleAsync(Job job, CancellationToken aborted)
-    {
-        using CallWatch.Entry watched = _watch.Begin(job.Record);
-        try
-        {
-            job.IsDuplicate = !await _services.Handle(job.Record, aborted);
-            _metrics.RecordCall(watched);
-            return null;
-        }
-        catch (Exception error) when (!aborted.IsCancellationRequested)
-        {
-            _metrics.RecordCall(watched, error);
-            return error;
-        }
-    }
-
-    /// <returns>The acknowledgement to send now; null if the broker has not delivered the job.</returns>
-    private AcknowledgeType? Succeed(Job job)
-    {
-        _jobs.Succeed(job, Now);
-        _metrics.Count(WorkerMetrics.Handled, job.Record);
-        if (!job.IsLookAhead)
-        {
-            return AcknowledgeType.Accept;
-        }
-
-        _lookAhead.OnHandled(job);
-        if (!job.IsDuplicate)
-        {
-            QueueLogMessages.HandledAhead(_state.Logger, job.Record.TopicPartition, job.Record.Offset);
-        }
-
-        return null;
-    }
-
-    /// <returns>The acknowledgement to send now; null if the job waits.</returns>
-    private AcknowledgeType? Fail(Job job, Exception error, RecordErrorAction? chosen)
-    {
-        if (job.IsLookAhead)
-        {
-            _jobs.Fail(job, Now);
-            return null;
-        }
-
-        // Without the handler's word, any exception can be from an outage. Some are typical of one.
-        RecordErrorAction action = chosen ?? Outages.ActionFor(error, isOfBatch: false);
-        job.HasErrorOfOutage = action == RecordErrorAction.WaitOrRetryLater;
-        job.Action = chosen is null && action == RecordErrorAction.RetryLater
-            ? RecordErrorAction.WaitOrRetryLater
-            : action;
-        job.Error = error;
-        (TopicPartition partition, long offset) = (job.Record.TopicPartition, job.Record.Offset);
-        bool isRepetition = job.Calls > 1 || _jobs.IsOpen;
-        if (job.Calls > 1)
-        {
-            _metrics.Count(WorkerMetrics.RetriedInPlace, job.Record);
-        }
-
-        switch (action)
-        {
-            case RecordErrorAction.DeadLetter:
-                _jobs.Remove(job);
-                return AcknowledgeType.Reject;
-            case RecordErrorAction.Skip:
-                ServiceLogMessages.RecordFailed(_state.Logger, partition, offset, job.Attempt, action, error);
-                _metrics.Count(WorkerMetrics.Skipped, job.Record);
-                _jobs.Remove(job);
-                return AcknowledgeType.Accept;
-            case RecordErrorAction.Stop:
-                ServiceLogMessages.RecordFailed(_state.Logger, partition, offset, job.Attempt, action, error);
-                ExceptionDispatchInfo.Throw(error);
-                break;
-            case RecordErrorAction.RetryLater or RecordErrorAction.WaitOrRetryLater when !isRepetition:
-                TimeSpan delay = _jobs.DelayAfter(job.Attempt);
-                QueueLogMessages.JobFailed(_state.Logger, partition, offset, job.Attempt, delay, error);
-                break;
-            case RecordErrorAction.Retry or RecordErrorAction.Pause when !isRepetition:
-                ServiceLogMessages.RecordFailed(_state.Logger, partition, offset, job.Attempt, action, error);
-                break;
-        }
-
-        _jobs.Fail(job, Now);
-        return null;
-    }
-
-    private void GiveBack(Job job, AcknowledgeType type)
+    private void Acknowledge(Job job, AcknowledgeType? result)
     {
         ConsumerRecord record = job.Record;
-        if (type == AcknowledgeType.Reject || (type == AcknowledgeType.Release && job.Attempt >= _jobs.Group.Attempts))
+        if (result == AcknowledgeType.Release && job.Closed.IsCancellationRequested)
         {
-            _metrics.Count(WorkerMetrics.DeadLetter, record);
-            QueueLogMessages.GivenUp(
-                _state.Logger, record.TopicPartition, record.Offset, job.Attempt, _jobs.Group.Fate, job.Error);
-        }
-        else if (type == AcknowledgeType.Release)
-        {
-            _metrics.Count(WorkerMetrics.RetriedLater, record);
+            QueueLogMessages.Released(
+                State.Logger, record.TopicPartition, record.Offset, job.Attempt, _services.Setup.Group.Attempts);
         }
 
         try
         {
-            _consumer.Acknowledge(record, type);
+            if (result is { } type)
+            {
+                _consumer.Acknowledge(record, type);
+            }
         }
         catch (InvalidOperationException)
         {
-            // The topic was created again, and has another record at this offset.
-        }
-    }
-
-    private void ShowObstacle()
-    {
-        TimeSpan now = Now;
-        (bool wasOutage, bool isOutage) = (_monitor.IsOutage, _jobs.IsOutage(now));
-        _monitor.IsOutage = isOutage;
-        if (_jobs.FindObstacle(now) is { Record: var record, Error: { } error })
-        {
-            _state.BeginWait(this, record, error);
-            if (isOutage && !wasOutage)
-            {
-                QueueLogMessages.JobsWait(_state.Logger, record.TopicPartition, record.Offset, error);
-            }
-        }
-        else
-        {
-            _state.EndWait(this);
-        }
-
-        if (wasOutage && !isOutage)
-        {
-            ServiceLogMessages.OutageEnded(_state.Logger);
+            // The topic was created again or truncated, and has another record at this offset.
         }
     }
 }

@@ -1,14 +1,17 @@
 using System.ComponentModel;
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Consumer.Assignors;
 using KRaftSharp.Client.Sharing;
 using Microsoft.Extensions.Configuration;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>The options of a queue worker. The lock duration, the number of attempts and the dead letter topic are
+/// <summary>The options of a queue worker. The lock duration, the number of deliveries and the dead letter topic are
 /// configs of the share group on the broker.</summary>
 public sealed class QueueWorkerOptions
 {
-    private static readonly IReadOnlyList<TimeSpan> DefaultDelays =
+    private static readonly TimeSpan DefaultRetryFor = TimeSpan.FromHours(6);
+    private static readonly TimeSpan[] DefaultDelaysInPlace =
         [TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(8), TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(30)];
 
     /// <summary>The options of the worker's consumer. The worker chooses the modes of acquisition and acknowledgement
@@ -21,14 +24,12 @@ public sealed class QueueWorkerOptions
     /// <summary>The number of handlers that run in parallel. Default: 1.</summary>
     public int MaxConcurrency { get; init; } = 1;
 
-    /// <summary>The time that a failed job waits before each further attempt. The last delay repeats if the group
-    /// allows more attempts. Default: 2 s, 8 s, 20 s, 30 s.</summary>
-    /// <remarks>The broker delivers only about 2,000 offsets beyond a job that waits. After a job has been given up,
-    /// the default delays therefore end early if they stop a partition. Delays that you set never do.</remarks>
+    /// <summary>The delay before each retry. Retry N uses the topic <c>TOPIC.GROUP.retry-N</c>, and the last delay
+    /// repeats. Default: 5 s, 1 minute, 10 minutes.</summary>
     [ConfigurationKeyName(nameof(RetryDelays) + "InCode")]
     public IReadOnlyList<TimeSpan> RetryDelays
     {
-        get => ConfiguredRetryDelays ?? field ?? DefaultDelays;
+        get => ConfiguredRetryDelays ?? field ?? WorkerRules.RetryDelays;
         init;
     }
 
@@ -38,18 +39,71 @@ public sealed class QueueWorkerOptions
     [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan[]? ConfiguredRetryDelays { get; init; }
 
+    /// <summary>The time after a job's first failure from which a further failure makes it a dead letter. Default:
+    /// null, for six hours, or the sum of <see cref="RetryDelays"/> if that is longer.</summary>
+    public TimeSpan? RetryFor { get; init; }
+
     /// <summary>The time that acquired jobs get at a stop before they are cancelled. It ends early enough for the
     /// host's <c>ShutdownTimeout</c>. Default: 10 s.</summary>
     public TimeSpan DrainTimeout { get; init; } = WorkerRules.DrainTimeout;
 
-    /// <summary>The longest pause between the tries of a worker whose jobs all fail. No pause is shorter than a
-    /// second. Default: 30 s.</summary>
+    /// <summary>The shortest delay between the retries of a job that has had as many attempts as its group allows
+    /// deliveries. It is at least a second. Default: 30 s.</summary>
     public TimeSpan OutageGracePeriod { get; init; } = WorkerRules.OutageGracePeriod;
 
-    internal bool HasDefaultDelays => ReferenceEquals(RetryDelays, DefaultDelays);
+    internal TimeSpan RetryTime => RetryFor ?? new(Math.Max(DefaultRetryFor.Ticks, RetryDelays.Sum(it => it.Ticks)));
+
+    /// <summary>The time between the worker's checks of its group and its topics.</summary>
+    internal TimeSpan CheckPeriod => TimeSpan.FromSeconds(Math.Clamp(OutageGracePeriod.TotalSeconds / 3, 1, 10));
+
+    private IReadOnlyList<TimeSpan> OwnDelays => RetryDelays.Count > 0 ? RetryDelays : [TimeSpan.Zero];
+
+    // A short last delay would call a dead server all the time, so a further topic with a longer one follows it.
+    private IReadOnlyList<TimeSpan> AllDelays =>
+        TimeSpan.FromSeconds(Math.Max(OutageGracePeriod.TotalSeconds, 1)) is var least && OwnDelays[^1] < least
+            ? [.. OwnDelays, least]
+            : OwnDelays;
+
+    /// <summary>Returns the number of the retry topic in which a job waits after a failed attempt.</summary>
+    /// <param name="hasAttempts">True if the job has had fewer attempts than its group allows deliveries.</param>
+    internal int RetryTopicAfter(int attempt, bool hasAttempts) =>
+        Math.Min(attempt, (hasAttempts ? OwnDelays : AllDelays).Count);
+
+    /// <summary>Returns the delay after a failed attempt in a worker without retry topics. The defaults are shorter
+    /// there, because the job holds back its partition meanwhile.</summary>
+    internal TimeSpan DelayInPlace(int attempt)
+    {
+        var delays = ReferenceEquals(RetryDelays, WorkerRules.RetryDelays) ? DefaultDelaysInPlace : OwnDelays;
+        return delays[Math.Min(attempt, delays.Count) - 1];
+    }
+
+    /// <summary>Returns the retry topics of some source topics, with the options of their reader.</summary>
+    /// <param name="spare">The number of further retry topics with the last delay.</param>
+    internal RetryTopics RetryTopicsOf(
+        ClientOptions client, IReadOnlyList<string> sources, string? deadLetterTopic = null, int spare = 0) => new(
+        new()
+        {
+            Consumer = ConsumerOptions.FromClient(client) with
+            {
+                GroupId = $"{ShareConsumer.GroupId}.retries",
+                OffsetReset = OffsetReset.Earliest,
+                Assignors = [PartitionAssignors.CooperativeSticky], // a rebalance interrupts the fewest calls
+                AutoCommitInterval = TimeSpan.FromSeconds(1), // a crash repeats the retries behind the last commit
+                Rack = ShareConsumer.Rack,
+            },
+            Topics = sources,
+            RetryDelays = [.. AllDelays, .. Enumerable.Repeat(AllDelays[^1], spare)],
+            DeadLetterTopic = deadLetterTopic,
+            MaxConcurrency = MaxConcurrency,
+            DrainTimeout = DrainTimeout,
+        },
+        ShareConsumer.GroupId);
 
     /// <summary>Returns the first rule that the options break, or null.</summary>
-    internal string? FindError() => ShareConsumer is null or { GroupId: null or "" }
-        ? "ShareConsumer.GroupId must be set"
-        : WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod);
+    internal string? FindError() => this switch
+    {
+        { ShareConsumer: null or { GroupId: null or "" } } => "ShareConsumer.GroupId must be set",
+        { RetryFor.Ticks: < 0 } => "RetryFor must not be negative",
+        _ => WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod),
+    };
 }

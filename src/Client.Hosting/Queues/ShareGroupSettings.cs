@@ -5,20 +5,12 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>The configs of a share group that a queue worker depends on. The defaults are Kafka's.</summary>
 /// <param name="Window">The number of offsets that the broker delivers beyond the oldest unfinished one.</param>
-/// <param name="DeadLetterTopic">Empty if the group has none, and null if the worker does not know.</param>
+/// <param name="DeadLetterTopic">Null if the group names none.</param>
 internal sealed record ShareGroupSettings(
     int Attempts = 5, int Window = 2000, string? DeadLetterTopic = null, bool StartsAtEnd = false)
 {
     /// <summary>The first attempt at which a job runs alone.</summary>
     public int FirstLateAttempt => Math.Max(2, (Attempts + 1) / 2);
-
-    /// <summary>The words with which the log says where a job goes when it is given up.</summary>
-    public string Fate => DeadLetterTopic switch
-    {
-        null => "writes it to the group's dead letter topic, or drops it if there is none",
-        "" => "drops it, because the group has no dead letter topic",
-        _ => $"writes it to {DeadLetterTopic}",
-    };
 
     public static ShareGroupSettings From(IReadOnlyList<ConfigEntry> configs)
     {
@@ -26,7 +18,8 @@ internal sealed record ShareGroupSettings(
         return new(
             Number("share.delivery.count.limit") ?? defaults.Attempts,
             Number("share.partition.max.record.locks") ?? defaults.Window,
-            Text("errors.deadletterqueue.topic.name") ?? "", Text("share.auto.offset.reset") is null or "latest");
+            Text("errors.deadletterqueue.topic.name") is { Length: > 0 } topic ? topic : null,
+            Text("share.auto.offset.reset") is null or "latest");
 
         string? Text(string name) => configs.FirstOrDefault(entry => entry.Name == name)?.Value;
 

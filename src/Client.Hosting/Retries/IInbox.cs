@@ -4,7 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>The group for which an inbox remembers records.</summary>
-/// <param name="Retries">The topics from which a worker's retries come. A queue worker has none.</param>
+/// <param name="Retries">The topics from which a worker's retries come. Null for a queue worker, which
+/// restores the origin of each retry itself.</param>
 internal sealed record InboxGroup(string Id, RetryTopics? Retries = null);
 
 /// <summary>Remembers which records a worker has handled. The package for EF Core implements it.</summary>

@@ -36,11 +36,12 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
 
     /// <returns>Null if the record has moved, or the stage of a retry topic that is too small for it.</returns>
     public async Task<RetryStage?> MoveAsync(
-        ConsumerRecord record, string topic, Exception error, int attempt, CancellationToken cancellation)
+        ConsumerRecord record, string topic, FailureNote note, CancellationToken cancellation)
     {
         (TopicPartition partition, long offset) = (record.TopicPartition, record.Offset);
+        (Exception error, int attempt, _) = note;
         using Activity? span = RecordTraces.StartMove(record, topic);
-        if (!await TryCopyAsync(record, topic, error, attempt, cancellation))
+        if (!await TryCopyAsync(record, topic, note, cancellation))
         {
             if (topics.Stages.GetValueOrDefault(topic) is { Delay: not null } skipped)
             {
@@ -49,7 +50,7 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
             }
 
             ServiceLogMessages.TooLarge(state.Logger, partition, offset, topic);
-            ProducerRecord reference = new() { Topic = topic, Headers = HeadersOf(record, error, attempt) };
+            ProducerRecord reference = new() { Topic = topic, Headers = HeadersOf(record, note) };
             await SendAsync(producer, reference, cancellation);
         }
 
@@ -62,11 +63,10 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
     public ValueTask DisposeAsync() => _large.IsValueCreated ? _large.Value.CloseAsync(TimeSpan.Zero) : default;
 
     /// <summary>Returns false if the record is too large for the topic even with compression.</summary>
-    private async Task<bool> TryCopyAsync(
-        ConsumerRecord record, string topic, Exception error, int attempt, CancellationToken cancellation)
+    public async Task<bool> TryCopyAsync(
+        ConsumerRecord record, string topic, FailureNote note, CancellationToken cancellation)
     {
-        RecordHeader[] headers =
-            [.. DeadLetterHeaders.Strip(record, keepsOrigin: false), .. HeadersOf(record, error, attempt)];
+        RecordHeader[] headers = [.. DeadLetterHeaders.Strip(record, keepsOrigin: false), .. HeadersOf(record, note)];
         ProducerRecord copy = new() { Topic = topic, Key = record.Key, Value = record.Value, Headers = headers };
         int size = RecordBatchBuilder.MaxSizeOf(record.Key?.Length ?? 0, record.Value?.Length ?? 0, headers);
         if (size <= producer.Options.MaxRequestSize && await TrySendAsync(producer, copy, cancellation))
@@ -91,9 +91,9 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private RecordHeader[] HeadersOf(ConsumerRecord record, Exception error, int attempt)
+    private RecordHeader[] HeadersOf(ConsumerRecord record, FailureNote note)
     {
-        string reason = KindOf(error) + error.Message;
+        string reason = KindOf(note.Error) + note.Error.Message;
         return
         [
             Origin(DeadLetterHeaders.Topic, record.Topic),
@@ -101,9 +101,10 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
             Origin(DeadLetterHeaders.Partition, Text(record.Partition)),
             Origin(DeadLetterHeaders.Offset, Text(record.Offset)),
             Origin(DeadLetterHeaders.Timestamp, Text(record.TimestampMs)),
-            Header(DeadLetterHeaders.Group, topics.Options.Consumer.GroupId!),
-            Header(DeadLetterHeaders.DeliveryCount, Text(attempt)),
+            Header(DeadLetterHeaders.Group, topics.Group),
+            Header(DeadLetterHeaders.DeliveryCount, Text(note.Attempts)),
             Header(DeadLetterHeaders.Message, reason[..Math.Min(reason.Length, MaxReasonLength)]),
+            .. note.FailingSinceMs is { } ms ? [Header(FailureNote.FailingSinceHeader, Text(ms))] : (RecordHeader[])[],
         ];
 
         RecordHeader Origin(string name, string value) =>

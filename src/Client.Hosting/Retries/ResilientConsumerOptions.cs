@@ -9,9 +9,6 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>The options of a <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
 public sealed class ResilientConsumerOptions
 {
-    private static readonly IReadOnlyList<TimeSpan> DefaultDelays =
-        [TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10)];
-
     private ConsumerOptions _consumer = null!;
 
     /// <summary>The options of the service's consumer, with a group id. The service commits finished records at
@@ -26,7 +23,7 @@ public sealed class ResilientConsumerOptions
     [ConfigurationKeyName(nameof(RetryDelays) + "InCode")]
     public IReadOnlyList<TimeSpan> RetryDelays
     {
-        get => ConfiguredRetryDelays ?? field ?? DefaultDelays;
+        get => ConfiguredRetryDelays ?? field ?? WorkerRules.RetryDelays;
         init;
     }
 

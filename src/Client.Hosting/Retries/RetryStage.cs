@@ -12,7 +12,8 @@ internal sealed record RetryStage(string Source, TimeSpan? Delay, string Next, s
     /// <summary>Returns the time until a record is due. A timestamp in the future cannot extend the delay.</summary>
     public TimeSpan RemainingDelay(ConsumerRecord record, TimeProvider time)
     {
-        if (Delay is not { } delay)
+        // A job without a failed attempt was only interrupted by a stop.
+        if (Delay is not { } delay || DeadLetterHeaders.Read(record, DeadLetterHeaders.DeliveryCount) == "0")
         {
             return TimeSpan.Zero;
         }
@@ -32,7 +33,9 @@ internal sealed record RetryStage(string Source, TimeSpan? Delay, string Next, s
     /// <summary>Returns the number of attempts that a record had before it came to this retry topic, from its header.
     /// It is 0 in a source topic.</summary>
     public int EarlierAttempts(ConsumerRecord record) =>
-        ushort.TryParse(Inherited(record, DeadLetterHeaders.DeliveryCount), out ushort count) ? count : 0;
+        int.TryParse(Inherited(record, DeadLetterHeaders.DeliveryCount), out int count)
+            ? Math.Clamp(count, 0, int.MaxValue / 2)
+            : 0;
 
     /// <summary>Returns a header that an earlier failure has added. Returns null in a source topic, where such a header
     /// comes from another application.</summary>

@@ -28,6 +28,7 @@ public enum RecordErrorAction
     /// <summary>Keeps the record in its place while the failures look like an outage, and otherwise acts as
     /// <see cref="RetryLater"/>. To find out, the service can try the records behind it, and the record again. See
     /// <see cref="ResilientConsumerOptions.OutageGracePeriod"/>. Needs a
-    /// <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
+    /// <see cref="ResilientConsumerService{TKey, TValue}"/>. A queue worker retries the job later, for
+    /// <see cref="QueueWorkerOptions.RetryFor"/>.</summary>
     WaitOrRetryLater,
 }

@@ -20,6 +20,7 @@ internal sealed class ServiceState(Func<string?> consumerWait, Func<bool> hasFet
     private readonly ConcurrentDictionary<object, string> _waits = [];
     private volatile KafkaException? _pollError;
     private volatile bool _hasFetched;
+    private volatile ServiceState? _otherLoop;
     private int _stepsSinceError;
 
     public ServiceState(KafkaConsumer consumer, ILogger logger)
@@ -41,7 +42,11 @@ internal sealed class ServiceState(Func<string?> consumerWait, Func<bool> hasFet
     public Exception? Failure { get; set; }
 
     public string? WaitReason => _waits.Values.Min(StringComparer.Ordinal) ?? consumerWait()
-        ?? _pollError?.Message ?? Producer?.WaitReason;
+        ?? _pollError?.Message ?? Producer?.WaitReason ?? _otherLoop?.WaitReason;
+
+    /// <summary>Returns the state for a second poll loop of this service, whose waits count as this one's.</summary>
+    public ServiceState AddLoop(Func<string?> otherConsumerWait) => _otherLoop =
+        new(otherConsumerWait, () => true, logger) { HostStopping = HostStopping, DrainEnd = DrainEnd };
 
     /// <summary>Returns a source that is cancelled when the service or its host stops. A host stops its services one
     /// after another, so with only their own tokens the last ones would have no time left to finish.</summary>

@@ -5,6 +5,8 @@ internal static class WorkerRules
 {
     public static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(10);
     public static readonly TimeSpan OutageGracePeriod = TimeSpan.FromSeconds(30);
+    public static readonly IReadOnlyList<TimeSpan> RetryDelays =
+        [TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10)];
 
     private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(24);
 

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
-using System.Data.Common;
-using System.Net.Sockets;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
+using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Sharing;
 using KRaftSharp.Protocol;
 using KRaftSharp.Testing;
@@ -23,8 +22,9 @@ public sealed class QueueWorkerTests : IAsyncLifetime
 {
     private static readonly TimeSpan ShortLock = TimeSpan.FromSeconds(5);
 
-    // Each call as VALUE#DELIVERY.
+    // Each call as VALUE#ATTEMPT.
     private readonly ConcurrentQueue<string> _calls = [];
+    private readonly ConcurrentQueue<ConsumerRecord> _records = [];
     private readonly List<IHost> _hosts = [];
     private readonly LineLogger _log = new();
     private KafkaTestCluster _cluster = null!;
@@ -63,26 +63,126 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(null, "a#1 a#2 a#3 a#4 a#5")]
+    [InlineData(null, "a#1 a#2")]
+    [InlineData(RecordErrorAction.WaitOrRetryLater, "a#1 a#2")]
+    [InlineData(RecordErrorAction.RetryLater, "a#1 a#2 a#3 a#4 a#5")]
     [InlineData(RecordErrorAction.DeadLetter, "a#1")]
-    [InlineData(RecordErrorAction.Skip, "a#1")]
-    public async Task Handler_Throws_ActionDecidesOnDeliveriesAndDeadLetter(RecordErrorAction? action, string calls)
+    public async Task Handler_Throws_ActionDecidesOnTheAttemptsBeforeTheDeadLetter(
+        RecordErrorAction? action, string calls)
     {
-        await _admin.Topics.CreateAsync(new NewTopic("dlq.t")
-        {
-            Configs = new Dictionary<string, string> { ["errors.deadletterqueue.group.enable"] = "true" },
-        });
-        await SetAsync("errors.deadletterqueue.topic.name", "dlq.t");
         (_action, _handle) = (action, (_, _) => throw new FormatException());
         await ProduceAsync("a");
 
-        await StartAsync("RetryDelays=00:00:00.01");
+        await StartAsync(
+            action == RecordErrorAction.RetryLater ? "RetryDelays=00:00:00" : "RetryDelays=00:00:00.2",
+            "RetryFor=00:00:00.2");
 
+        await Wait.UntilAsync(() => CountLines("is given up", "dead letter is in t.g.dlq") == 1);
         await UntilFinishedAsync();
         Assert.Equal(calls.Split(' '), _calls);
-        Assert.Equal(action == RecordErrorAction.Skip ? 0 : 1, CountLines("is given up", "writes it to dlq.t"));
-        Assert.Equal(0, CountLines("begins at the end") + CountLines("has no dead letter topic"));
-        Assert.Equal(action == RecordErrorAction.Skip ? 0 : 1, (await _cluster.ReadAllAsync("dlq.t")).Count);
+        TestRecord letter = Assert.Single(await _cluster.ReadAllAsync("t.g.dlq"));
+        Assert.Equal("g", letter.Header(DeadLetterHeaders.Group));
+    }
+
+    [Fact]
+    public async Task Retry_ReachesTheHandler_AsTheJobThatWasSent()
+    {
+        _handle = (_, _) => _calls.Count == 1 ? throw new FormatException() : Task.CompletedTask;
+        await _cluster.ProduceAsync("t", "", "skipped");
+        await using (KafkaProducer producer = _cluster.CreateProducer())
+        {
+            await producer.SendAsync(new() { Topic = "t", Value = "a"u8.ToArray(), Headers = [new("own", null)] });
+        }
+
+        await _admin.ShareGroups.AlterOffsetsAsync("g", new Dictionary<TopicPartition, long> { [new("t", 0)] = 1 });
+        await StartAsync("RetryDelays=00:00:00");
+
+        await Wait.UntilAsync(() => _calls.Count == 2);
+        Assert.Single(_records.DistinctBy(
+            it => (it.TopicId, it.TopicPartition, it.Offset, it.TimestampMs, it.Headers.Single().Key.Length)));
+    }
+
+    [Theory]
+    [InlineData("delete", "dlq.t")]
+    [InlineData("compact", "t.g.dlq")]
+    [InlineData(null, "t.g.dlq")]
+    public async Task Group_NamesADeadLetterTopic_ItIsUsedIfItTakesTheJob(string? policy, string used)
+    {
+        if (policy is not null)
+        {
+            await _cluster.CreateTopicAsync("dlq.t", 1, new Dictionary<string, string> { ["cleanup.policy"] = policy });
+        }
+
+        await SetAsync("errors.deadletterqueue.topic.name", "dlq.t");
+        (_action, _handle) = (RecordErrorAction.DeadLetter, (_, _) => throw new FormatException());
+        await _cluster.ProduceAsync("t", key: null, "a");
+
+        await StartAsync("OutageGracePeriod=00:00:01");
+
+        await UntilFinishedAsync();
+        Assert.Single(await _cluster.ReadAllAsync(used));
+        Assert.Equal(used == "dlq.t" ? 0 : 1, CountLines("cannot use dlq.t", "t.g.dlq instead"));
+    }
+
+    [Fact]
+    public async Task Job_ArrivesForItsLastDelivery_BecomesADeadLetterWithoutACall()
+    {
+        await SetAsync("share.delivery.count.limit", "2");
+        await ProduceAsync("a");
+        await using (KafkaShareConsumer crashing = _cluster.CreateShareConsumer(new() { GroupId = "g" }))
+        {
+            crashing.Subscribe("t");
+            Assert.Single(await crashing.PollAsync(Wait.Timeout));
+        }
+
+        await ProduceAsync("b");
+        await StartAsync();
+
+        await UntilFinishedAsync();
+        Assert.Equal(["b#1"], _calls);
+        Assert.Single(await _cluster.ReadAllAsync("t.g.dlq"));
+    }
+
+    [Fact]
+    public async Task Copy_IsNotAcknowledged_JobIsNotAccepted()
+    {
+        _handle = (value, _) => value == "a" ? throw new FormatException() : Task.CompletedTask;
+        await ProduceAsync("a b");
+        using (_cluster.Faults.Fail(ApiKey.Produce, ErrorCode.TopicAuthorizationFailed))
+        {
+            await WorkerHost.UntilHealthAsync(await StartAsync(), HealthStatus.Degraded, "write to t.g.retry-1");
+            await Wait.UntilAsync(() => _calls.Contains("b#1"));
+            Assert.True((await _admin.ShareGroups.ListOffsetsAsync("g")).Values.Single().Value.StartOffset < 1);
+        }
+
+        await UntilFinishedAsync();
+        Assert.NotEmpty(await _cluster.ReadAllAsync("t.g.retry-1"));
+    }
+
+    [Fact]
+    public async Task RetryDelays_AreShortened_JobInAnOldRetryTopicRuns()
+    {
+        _handle = (_, _) => throw new KafkaException(ErrorCode.UnknownTopicOrPartition, "no topic for the reply");
+        await ProduceAsync("a");
+        IHost first = await StartAsync("RetryDelays:0=00:00:00", "RetryDelays:1=00:00:00", "RetryDelays:2=01:00:00");
+        await Wait.UntilAsync(() => CountLines("moved to t.g.retry-3") == 1);
+        await first.StopAsync();
+        _handle = (_, _) => Task.CompletedTask;
+
+        await StartAsync("RetryDelays=00:00:01", "OutageGracePeriod=00:00:01");
+
+        await Wait.UntilAsync(() => _calls.Contains("a#4"));
+    }
+
+    [Fact]
+    public async Task Topics_OneDoesNotExist_JobsOfTheOtherAreRetried()
+    {
+        _handle = (_, _) => _calls.Count == 1 ? throw new FormatException() : Task.CompletedTask;
+        await ProduceAsync("a");
+
+        await StartAsync("Topics:0=t", "Topics:1=later", "RetryDelays=00:00:00");
+
+        await Wait.UntilAsync(() => _calls.Contains("a#2"));
     }
 
     [Fact]
@@ -107,79 +207,63 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stop_JobOutlastsTheDrain_OnlyThatJobComesAgain()
+    public async Task Stops_InterruptJobsMoreOftenThanTheGroupDeliversThem_CostNoAttemptAndNoParallelism()
     {
-        _handle = (_, stopping) => Task.Delay(_calls.Count == 1 ? Timeout.Infinite : 0, stopping);
-        await ProduceAsync("a b");
-        IHost first = await StartAsync("DrainTimeout=00:00:00");
-        await Wait.UntilAsync(() => !_calls.IsEmpty);
+        await SetAsync("share.delivery.count.limit", "2");
+        _handle = (_, _) => new TaskCompletionSource().Task; // it even ignores its token
+        await ProduceAsync("a a");
+        for (int start = 1; start <= 3; start++)
+        {
+            IHost host = await StartAsync("DrainTimeout=00:00:00", "RetryDelays=01:00:00", "MaxConcurrency=4");
+            await Wait.UntilAsync(() => _calls.Count == 2 * start);
+            await host.StopAsync();
+        }
 
-        await first.StopAsync();
-        await StartAsync();
-
-        await UntilFinishedAsync();
-        Assert.Equal(["a#1", "a#2", "b#1"], _calls.Order());
+        Assert.Equal(Enumerable.Repeat("a#1", 6), _calls);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Database_IsDown_WaitIsShownAndUsesNoAttempt(bool isTransient)
+    [Fact]
+    public async Task Server_IsDown_HealthNamesTheErrorUntilAJobSucceeds()
     {
-        _handle = (_, _) => throw new DatabaseException(isTransient);
-        await ProduceAsync("a b c d");
-        IHost host = await StartAsync();
-        await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "no database");
-        await Wait.UntilAsync(() => _calls.Count > 4);
+        _handle = (_, _) => throw new TimeoutException("no server");
+        await ProduceAsync("a b c");
+        IHost host = await StartAsync("RetryDelays=00:00:00", "OutageGracePeriod=00:00:01");
+        await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "last 10 calls have failed: no server");
 
         _handle = (_, _) => Task.CompletedTask;
 
-        await UntilFinishedAsync();
         await WorkerHost.UntilHealthAsync(host, HealthStatus.Healthy);
-        Assert.Equal(["a#1", "b#1", "c#1", "d#1"], _calls.Distinct().Order());
+        await _cluster.Group("g.retries").CaughtUpAsync();
+        Assert.Empty(await _cluster.ReadAllAsync("t.g.dlq"));
     }
 
     [Theory]
-    [InlineData(typeof(SocketException), "a b c")]
-    [InlineData(typeof(TimeoutException), "a")]
-    [InlineData(typeof(InvalidOperationException), "a b c")]
-    public async Task Server_IsDownBeyondTheGracePeriod_UsesNoAttempt(Type error, string values)
+    [InlineData(RecordErrorAction.Pause, "a#1 a#1 b#1")]
+    [InlineData(RecordErrorAction.Retry, "a#1 a#1 b#1")]
+    [InlineData(RecordErrorAction.Skip, "a#1 b#1")]
+    public async Task Action_DoesNotMoveTheJob_UsesNoAttemptAndNoTopic(RecordErrorAction action, string calls)
     {
-        _handle = (_, _) => _calls.Count < 5 ? throw (Exception)Activator.CreateInstance(error)! : Task.CompletedTask;
-        await ProduceAsync(values);
+        (_action, _handle) = (action, (_, _) => _calls.Count == 1 ? throw new FormatException() : Task.CompletedTask);
+        await ProduceAsync("a b");
 
-        await StartAsync("OutageGracePeriod=00:00:00.1");
+        await StartAsync();
 
         await UntilFinishedAsync();
-        Assert.Equal(values.Split(' ').Select(value => $"{value}#1"), _calls.Distinct().Order());
+        Assert.Equal(calls.Split(' '), action == RecordErrorAction.Pause ? _calls : _calls.Order());
+        Assert.Empty(await _cluster.ReadAllAsync("t.g.retry-1"));
     }
 
     [Fact]
-    public async Task BadRecords_LookLikeAnOutage_DoNotBlockTheOnlySlot()
+    public async Task Partition_IsBeyondItsLog_WorkerWaits()
     {
-        _handle = (value, _) => value == "bad" ? throw new DatabaseException(isTransient: true) : Task.CompletedTask;
-        await ProduceAsync("bad bad good");
+        await ProduceAsync("a");
+        await _admin.ShareGroups.AlterOffsetsAsync("g", new Dictionary<TopicPartition, long> { [new("t", 0)] = 2 });
+        IHost host = await StartAsync("ShareConsumer:FetchMinBytes=0");
+        await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "t-0");
 
-        await StartAsync("OutageGracePeriod=00:00:00.2");
+        await ProduceAsync("b c");
 
-        await Wait.UntilAsync(() => _calls.Contains("good#1"));
-    }
-
-    [Fact]
-    public async Task BadJobs_FillTheWindow_AreGivenUpAndEachGoodJobRunsOnce()
-    {
-        await SetAsync("share.partition.max.record.locks", "100");
-        _handle = (value, _) => value == "bad" ? throw new FormatException() : Task.CompletedTask;
-        string[] good = [.. Enumerable.Range(100, 30).Select(number => $"{number}")];
-        await ProduceAsync(string.Join(' ', [.. Enumerable.Repeat("bad", 110), .. good]));
-
-        await StartAsync("MaxConcurrency=8", "OutageGracePeriod=00:00:01", "RetryDelays=00:00:00.01");
-
-        await Wait.UntilAsync(() => CountLines("is given up") >= 100 && _calls.Count(IsGood) >= good.Length);
-        Assert.Equal(good.Select(value => $"{value}#1"), _calls.Where(IsGood).Order());
-        Assert.NotEqual(0, CountLines("ahead of its delivery", "has succeeded"));
-
-        static bool IsGood(string call) => !call.StartsWith("bad", StringComparison.Ordinal);
+        await Wait.UntilAsync(() => _calls.Contains("c#1"));
     }
 
     [Fact]
@@ -312,7 +396,7 @@ public sealed class QueueWorkerTests : IAsyncLifetime
         await StartAsync();
 
         await Wait.UntilAsync(() => CountLines("Consuming t") == 2);
-        Assert.Equal((1, 2), (CountLines("begins at the end"), CountLines("has no dead letter topic")));
+        Assert.Equal(1, CountLines("begins at the end"));
     }
 
     [Fact]
@@ -341,6 +425,7 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     [Theory]
     [InlineData("MaxBatchSize", "1")]
     [InlineData("RetryDelays", "30.00:00:00")]
+    [InlineData("RetryFor", "-00:00:01")]
     [InlineData("MaxConcurrency", "0")]
     [InlineData("DrainTimeout", "30.00:00:00")]
     public async Task Option_IsUnknownOrInvalid_HostDoesNotStart(string name, string value) => Assert.Contains(
@@ -379,15 +464,11 @@ public sealed class QueueWorkerTests : IAsyncLifetime
             .Any(offset => offset.IsOk && offset.Value.Lag == 0),
         () => string.Join(' ', _calls));
 
-    private sealed class DatabaseException(bool isTransient) : DbException("no database")
-    {
-        public override bool IsTransient => isTransient;
-    }
-
     private sealed class Working(QueueWorkerTests test) : IKafkaHandler<string, string>
     {
         public ValueTask HandleAsync(TypedRecord<string, string> record, CancellationToken stopping)
         {
+            test._records.Enqueue(record.Raw);
             test._calls.Enqueue($"{record.Value}#{record.Raw.DeliveryCount}");
             return new(test._handle(record.Value, stopping));
         }

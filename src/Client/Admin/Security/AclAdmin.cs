@@ -1,4 +1,6 @@
 using KRaftSharp.Client.Admin.Calls;
+using KRaftSharp.Client.Coordination;
+using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -40,4 +42,41 @@ public sealed class AclAdmin
                 (response, requested) =>
                     requested.Zip(response.FilterResults, (filter, result) => (filter, AclMessages.Read(result)))),
             cancellation);
+
+    /// <summary>Returns the operations that this client may perform on each topic (KIP-430). It needs only DESCRIBE on
+    /// the topic, and works without an authorizer too.</summary>
+    public Task<IReadOnlyDictionary<string, Outcome<IReadOnlySet<AclOperation>>>> AllowedOnTopicsAsync(
+        IEnumerable<string> names, CancellationToken cancellation = default) => _calls.EachAsync(
+            names,
+            new ItemCall<string, IReadOnlySet<AclOperation>, MetadataResponse>(
+                new AnyRoute<string>(),
+                requested => new MetadataRequest
+                {
+                    Topics = [.. requested.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name })],
+                    AllowAutoTopicCreation = false,
+                    IncludeTopicAuthorizedOperations = true,
+                },
+                (response, _) => response.Topics.Select(
+                    topic => (topic.Name!, Allowed(topic.ErrorCode, topic.TopicAuthorizedOperations)))),
+            cancellation);
+
+    /// <summary>Returns the operations that this client may perform on a group, which need not exist.</summary>
+    /// <exception cref="KafkaException">The client may not even describe the group.</exception>
+    public async Task<IReadOnlySet<AclOperation>> AllowedOnGroupAsync(
+        string group, CancellationToken cancellation = default) => (await _calls.EachAsync(
+            [group],
+            new ItemCall<string, IReadOnlySet<AclOperation>, DescribeGroupsResponse>(
+                new CoordinatorRoute(_calls.Cluster, CoordinatorKind.Group),
+                _ => new DescribeGroupsRequest { Groups = [group], IncludeAuthorizedOperations = true },
+                (response, _) => response.Groups.Select(
+                    one => (one.GroupId, Allowed(one.ErrorCode, one.AuthorizedOperations))))
+            {
+                Versions = new VersionRange(3, 5), // later versions have only an error for a group that does not exist
+            },
+            cancellation).NoContext())[group].Value;
+
+    /// <param name="bits">A bit for each allowed operation. A broker that does not report them refuses none.</param>
+    private static Outcome<IReadOnlySet<AclOperation>> Allowed(ErrorCode error, int bits) =>
+        Outcome.Of<IReadOnlySet<AclOperation>>(error, null, Enum.GetValues<AclOperation>().Where(
+            one => one > AclOperation.All && (bits == int.MinValue || (bits & (1 << (int)one)) != 0)).ToHashSet());
 }

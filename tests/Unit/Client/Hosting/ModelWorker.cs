@@ -82,9 +82,9 @@ internal sealed class ModelWorker(int? batchSize) : TimeProvider
     }
 
     private Task<RetryStage?> MoveAsync(
-        ConsumerRecord record, string topic, Exception error, int attempt, CancellationToken aborted)
+        ConsumerRecord record, string topic, FailureNote note, CancellationToken aborted)
     {
-        Assert.Equal(("retry", 1), (topic, attempt)); // waiting uses up no attempt
+        Assert.Equal(("retry", 1), (topic, note.Attempts)); // waiting uses up no attempt
         Moved.Add((int)record.Offset);
         return Task.FromResult<RetryStage?>(null);
     }

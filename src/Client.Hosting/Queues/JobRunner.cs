@@ -1,0 +1,294 @@
+using System.Runtime.ExceptionServices;
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Sharing;
+using Microsoft.Extensions.Logging;
+
+namespace KRaftSharp.Client.Hosting;
+
+/// <summary>Calls the handler for a job, and applies the action after an error. Thread-safe.</summary>
+/// <remarks>The broker delivers only about 2,000 offsets beyond an unfinished job, so a failed job cannot wait there
+/// for the end of an outage. It is copied to a retry topic instead, and only then accepted. What becomes of a job
+/// depends only on its own calls.</remarks>
+internal sealed class JobRunner(QueueWorkerOptions options, QueueServices services, JobSlots slots) : IDisposable
+{
+    /// <summary>The delay of <see cref="RecordErrorAction.Retry"/> and <see cref="RecordErrorAction.Pause"/>.</summary>
+    public static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
+    private const int FailuresToReport = 10;
+    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(30);
+
+    private readonly CallWatch _watch = new(options.ShareConsumer.MaxPollInterval, TimeProvider.System, services.State);
+
+    // Another instance may finish the failed jobs, so this one may have no further call that could end the report.
+    private readonly ITimer _reportEnd = services.Time.CreateTimer(
+        _ => services.State.EndWait(slots), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+
+    private int _failuresInRow;
+
+    public WorkerMetrics Metrics { get; } = new(options.ShareConsumer, options.ShareConsumer.GroupId);
+
+    private QueueSetup Setup => services.Setup;
+
+    private ILogger Logger => services.State.Logger;
+
+    /// <returns>The acknowledgement for the share group; null if the broker has taken the job back.</returns>
+    /// <exception cref="OperationCanceledException">A token of the job was cancelled.</exception>
+    public async Task<AcknowledgeType?> FinishAsync(Job job)
+    {
+        // After one more crash, the broker would give this job up, and drop it or its headers.
+        if (job.IsNew && job.Attempt >= Setup.Group.Attempts && await Setup.CanCopyAsync(job))
+        {
+            await MoveAsync(job, number: null, new InvalidOperationException(
+                $"the job was delivered {job.Attempt} times without being finished, so it may end its process"));
+            return AcknowledgeType.Accept;
+        }
+
+        try
+        {
+            while (await TryHandleAsync(job) is { } failure)
+            {
+                job.StepAside();
+                if (await ApplyAsync(job, failure) is { } result)
+                {
+                    return result;
+                }
+
+                if (job.IsLost?.Invoke(job.Record) == true)
+                {
+                    return null;
+                }
+            }
+
+            return AcknowledgeType.Accept;
+        }
+        finally
+        {
+            if (job.Failures > 0)
+            {
+                services.State.EndWait(job);
+            }
+        }
+    }
+
+    /// <summary>Saves a job from the share group that a stop has interrupted. A release would use up one of its
+    /// deliveries.</summary>
+    public async Task<AcknowledgeType> PutBackAsync(Job job)
+    {
+        ConsumerRecord record = job.Record;
+        Metrics.Count(WorkerMetrics.Abandoned, record);
+        string topic = Setup.Topics.RetryTopicOf(record.Topic, number: 1);
+        OperationCanceledException reason = new("the worker has stopped before the job was finished");
+        if (!await Setup.CanCopyAsync(job) || !await services.Copier.TryCopyAsync(
+            record, topic, new(reason, job.Attempt - 1, job.FailingSinceMs), job.Expired))
+        {
+            return AcknowledgeType.Release;
+        }
+
+        QueueLogMessages.PutBack(Logger, record.TopicPartition, record.Offset, topic);
+        return AcknowledgeType.Accept;
+    }
+
+    public void Dispose()
+    {
+        _watch.Dispose();
+        _reportEnd.Dispose();
+    }
+
+    /// <returns>Null if the job is handled.</returns>
+    private async Task<Failure?> TryHandleAsync(Job job)
+    {
+        bool isNew = job.IsNew;
+        await slots.EnterAsync(isNew, isNew ? job.Aborted : job.Closed);
+        try
+        {
+            while (true)
+            {
+                // The wait ends at a stop even if the handler blocks, or ignores its token.
+                Failure? failure = await Task.Run(() => CallAsync(job), job.Aborted).WaitAsync(job.Aborted);
+                job.Aborted.ThrowIfCancellationRequested();
+                Report(job, failure);
+                if (failure?.Action != RecordErrorAction.Pause || !slots.TryPause(job))
+                {
+                    return failure;
+                }
+
+                job.StepAside();
+                await HoldAsync(job, failure, RetryPause);
+            }
+        }
+        finally
+        {
+            if (slots.Leave(job, isNew))
+            {
+                ServiceLogMessages.PauseEnded(Logger);
+            }
+        }
+    }
+
+    private async Task<Failure?> CallAsync(Job job)
+    {
+        using CallWatch.Entry watched = _watch.Begin(job.Record);
+        try
+        {
+            await services.Handle(job.Record, job.Aborted);
+            Metrics.RecordCall(watched);
+            return null;
+        }
+        catch (Exception error) when (!job.Aborted.IsCancellationRequested)
+        {
+            Metrics.RecordCall(watched, error);
+            RecordErrorAction? chosen = await services.OnError(job.Record, error, job.Attempt, job.Aborted);
+            return new(error, chosen ?? DefaultAction(error), IsChosen: chosen is not null);
+        }
+    }
+
+    // A handler's transient error can concern its job alone, as with a reply topic that does not exist. So it pauses
+    // only a worker that has no retry topics, and would otherwise lose the job.
+    private RecordErrorAction DefaultAction(Exception error) => error switch
+    {
+        RecordDeserializationException => Outages.ActionFor(error, isOfBatch: false),
+        _ when Setup.Refusal is not null && Outages.Include(error) => RecordErrorAction.Pause,
+        _ => RecordErrorAction.WaitOrRetryLater,
+    };
+
+    private void Report(Job job, Failure? failure)
+    {
+        if (failure is null)
+        {
+            Metrics.Count(WorkerMetrics.Handled, job.Record);
+            _failuresInRow = 0;
+            services.State.EndWait(slots);
+            return;
+        }
+
+        job.Failures++;
+        job.FailingSinceMs ??= services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        if (Interlocked.Increment(ref _failuresInRow) >= FailuresToReport)
+        {
+            services.State.BeginWait(slots, $"its last {FailuresToReport} calls have failed: {failure.Error.Message}");
+            _reportEnd.Change(ReportTime, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    /// <returns>The acknowledgement; null if the job has waited in its place, and is called again now.</returns>
+    private async Task<AcknowledgeType?> ApplyAsync(Job job, Failure failure)
+    {
+        switch (failure.Action)
+        {
+            case RecordErrorAction.Stop:
+                LogAction(job, failure);
+                ExceptionDispatchInfo.Throw(failure.Error);
+                return null;
+            case RecordErrorAction.Skip:
+                LogAction(job, failure);
+                Metrics.Count(WorkerMetrics.Skipped, job.Record);
+                return AcknowledgeType.Accept;
+            case RecordErrorAction.Retry or RecordErrorAction.Pause:
+                await HoldAsync(job, failure, RetryPause);
+                return null;
+        }
+
+        if (!await Setup.CanCopyAsync(job))
+        {
+            return await ApplyWithoutTopicsAsync(job, failure);
+        }
+
+        bool hasAttempts = job.Attempt < Setup.Group.Attempts;
+        bool isGivenUp = failure.Action switch
+        {
+            RecordErrorAction.DeadLetter => true,
+            RecordErrorAction.RetryLater => !hasAttempts,
+            _ => IsOverdue(job),
+        };
+        int? number = isGivenUp ? null : options.RetryTopicAfter(job.Attempt, hasAttempts);
+        if (await MoveAsync(job, number, failure.Error) is not { } delay)
+        {
+            return AcknowledgeType.Accept;
+        }
+
+        job.Attempt++;
+        await HoldAsync(job, failure, delay);
+        return null;
+    }
+
+    /// <summary>Leaves the attempts and the dead letter to the broker, for a worker that may not copy jobs.</summary>
+    private async Task<AcknowledgeType?> ApplyWithoutTopicsAsync(Job job, Failure failure)
+    {
+        (TopicPartition partition, long offset) = (job.Record.TopicPartition, job.Record.Offset);
+        if (failure is { Action: RecordErrorAction.WaitOrRetryLater, IsChosen: true } && !IsOverdue(job))
+        {
+            await HoldAsync(job, failure, options.DelayInPlace(job.Failures) + RetryPause);
+            return null;
+        }
+
+        if (failure.Action == RecordErrorAction.DeadLetter || job.Attempt >= Setup.Group.Attempts)
+        {
+            Metrics.Count(WorkerMetrics.DeadLetter, job.Record);
+            QueueLogMessages.GivenUp(
+                Logger, partition, offset, job.Attempt,
+                "The broker drops it, unless the group has a dead letter topic that works", failure.Error);
+
+            // The worker may not know the group's real limit, so only the handler's word rejects a job.
+            return failure.Action == RecordErrorAction.DeadLetter ? AcknowledgeType.Reject : AcknowledgeType.Release;
+        }
+
+        TimeSpan delay = options.DelayInPlace(job.Attempt);
+        QueueLogMessages.JobFailed(Logger, partition, offset, job.Attempt, delay, failure.Error);
+        await Task.Delay(delay, services.Time, job.Closed);
+        Metrics.Count(WorkerMetrics.RetriedLater, job.Record);
+        return AcknowledgeType.Release;
+    }
+
+    private bool IsOverdue(Job job) =>
+        services.Time.GetUtcNow().ToUnixTimeMilliseconds() - job.FailingSinceMs >= options.RetryTime.TotalMilliseconds;
+
+    /// <param name="number">The number of the retry topic; null for the dead letter topic.</param>
+    /// <returns>Null if the job has moved, or the delay of a retry topic that is too small for it.</returns>
+    private async Task<TimeSpan?> MoveAsync(Job job, int? number, Exception error)
+    {
+        ConsumerRecord record = job.Record;
+        string topic = number is { } retry
+            ? Setup.Topics.RetryTopicOf(record.Topic, retry)
+            : Setup.DeadLetterTopicOf(record.Topic);
+        try
+        {
+            FailureNote note = new(error, job.Attempt, job.FailingSinceMs);
+            if (await services.Copier.MoveAsync(record, topic, note, job.Expired) is { } tooSmall)
+            {
+                return tooSmall.Delay;
+            }
+        }
+        catch (KafkaException) when (number is null && topic != Setup.Topics.Stages[record.Topic].DeadLetters)
+        {
+            await Setup.AvoidAsync(topic, job);
+            return await MoveAsync(job, number, error);
+        }
+
+        Metrics.Count(number is null ? WorkerMetrics.DeadLetter : WorkerMetrics.RetriedLater, record);
+        if (number is null)
+        {
+            QueueLogMessages.GivenUp(
+                Logger, record.TopicPartition, record.Offset, job.Attempt, $"Its dead letter is in {topic}", error);
+        }
+
+        return null;
+    }
+
+    private Task HoldAsync(Job job, Failure failure, TimeSpan delay)
+    {
+        if (job.Failures == 1)
+        {
+            LogAction(job, failure);
+        }
+
+        Metrics.Count(WorkerMetrics.RetriedInPlace, job.Record);
+        services.State.BeginWait(job, job.Record, failure.Error);
+        return Task.Delay(delay, services.Time, job.Closed);
+    }
+
+    private void LogAction(Job job, Failure failure) => ServiceLogMessages.RecordFailed(
+        Logger, job.Record.TopicPartition, job.Record.Offset, job.Attempt, failure.Action, failure.Error);
+
+    /// <param name="IsChosen">False if the handler has left the action to the worker.</param>
+    private sealed record Failure(Exception Error, RecordErrorAction Action, bool IsChosen);
+}

@@ -1,0 +1,123 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Consumer;
+using KRaftSharp.Client.Hosting;
+using KRaftSharp.Client.Sharing;
+using KRaftSharp.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace KRaftSharp.Tests.Integration.Client;
+
+/// <summary>A queue worker that may read only its topic t and its group g. A job's value names its action.</summary>
+[Trait("Category", "Slow")]
+public sealed class QueueRightsTests : IAsyncLifetime
+{
+    private const string User = "User:service";
+
+    private static readonly AclBinding[] RetryAcls =
+    [
+        new(AclResourceType.Group, "g.retries", User, AclOperation.Read),
+        .. from operation in (AclOperation[])[AclOperation.Create, AclOperation.Read, AclOperation.Write]
+           select new AclBinding(AclResourceType.Topic, "t.g.", User, operation)
+           {
+               PatternType = AclPatternType.Prefixed,
+           },
+    ];
+
+    private readonly ConcurrentQueue<string> _calls = [];
+    private KafkaTestCluster _cluster = null!;
+    private IHost _host = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Secure = true,
+            Properties = new Dictionary<string, string>
+            {
+                ["group.share.heartbeat.interval.ms"] = "50",
+                ["group.share.min.heartbeat.interval.ms"] = "50",
+                ["group.share.assignment.interval.ms"] = "0",
+            },
+        });
+        await _cluster.CreateTopicAsync("t");
+        await using KafkaAdmin admin = _cluster.CreateAdmin();
+        await admin.Configs.AlterAsync(
+            ConfigResource.Group("g"), [ConfigChange.Set("share.auto.offset.reset", "earliest")]);
+        Dictionary<string, string> login =
+            _cluster.Security.ClientProperties(await _cluster.Security.CreateUserAsync("service"));
+        await _cluster.Security.CreateAclsAsync(
+            new(AclResourceType.Topic, "t", User, AclOperation.Read),
+            new(AclResourceType.Group, "g", User, AclOperation.Read));
+        ShareConsumerOptions member = ShareConsumerOptions.FromProperties(login.Append(new("group.id", "g")));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(_calls).AddKafkaAdmin(_ => AdminOptions.FromProperties(login))
+            .AddKafkaQueueWorker<Failing>(new QueueWorkerOptions
+            {
+                ShareConsumer = member,
+                Topics = ["t"],
+                RetryDelays = [TimeSpan.Zero],
+                OutageGracePeriod = TimeSpan.FromSeconds(1),
+            })
+            .AddHealthChecks().AddKafka(timeout: Wait.Timeout);
+        _host = builder.Build();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _host.StopAsync();
+        _host.Dispose();
+        await _cluster.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Worker_LacksOneAcl_IsDegradedWithoutAJobUntilItGetsIt(int missing)
+    {
+        await _cluster.Security.CreateAclsAsync(
+        [
+            new(AclResourceType.Group, "g.retries", User, AclOperation.Describe),
+            .. RetryAcls.Where(acl => acl != RetryAcls[missing]),
+        ]);
+        await _host.StartAsync();
+        await WorkerHost.UntilHealthAsync(
+            _host, HealthStatus.Degraded, "CREATE, READ and WRITE on the topics with the prefix 't.g.', and READ on");
+
+        await _cluster.Security.CreateAclsAsync(RetryAcls[missing]);
+
+        await WorkerHost.UntilHealthAsync(_host, HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task Worker_HasNoAcls_ReleasesOrHoldsItsJobsAndMovesAHeldOneLater()
+    {
+        await _cluster.ProduceAsync("t", "", "WaitOrRetryLater");
+        await _cluster.ProduceAsync("t", "", "none");
+        await _host.StartAsync();
+        await Wait.UntilAsync(() => _calls.Contains("none#5") && _calls.Count(call => call[0] == 'W') > 1);
+        Assert.DoesNotContain("WaitOrRetryLater#2", _calls);
+
+        await _cluster.Security.CreateAclsAsync(RetryAcls);
+
+        await Wait.UntilAsync(() => _calls.Contains("WaitOrRetryLater#6"));
+        Assert.Equal(["none#1", "none#2", "none#3", "none#4", "none#5"], _calls.Where(call => call[0] == 'n'));
+    }
+
+    private sealed class Failing(ConcurrentQueue<string> calls) : IKafkaHandler<string, string>
+    {
+        public ValueTask HandleAsync(TypedRecord<string, string> record, CancellationToken stopping)
+        {
+            calls.Enqueue($"{record.Value}#{record.Raw.DeliveryCount}");
+            throw new InvalidOperationException(record.Value);
+        }
+
+        public ValueTask<RecordErrorAction?> OnErrorAsync(
+            ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) =>
+            new(Enum.TryParse(exception.Message, out RecordErrorAction action) ? action : null);
+    }
+}

@@ -1,0 +1,86 @@
+using KRaftSharp.Client.Hosting;
+using KRaftSharp.Testing;
+
+namespace KRaftSharp.Tests.Unit.Client.Hosting;
+
+public sealed class JobSlotsTests
+{
+    private readonly Clock _clock = new();
+
+    [Theory]
+    [InlineData(false, 8)]
+    [InlineData(true, 4)]
+    public void Retries_ManyAreDue_GetHalfOfTheSlotsWhileNewJobsWait(bool hasBacklog, int running)
+    {
+        JobSlots slots = new(8, _clock);
+        slots.OnPolled(hasBacklog);
+
+        Task[] retries = [.. Enumerable.Range(0, 20).Select(_ => slots.EnterAsync(isNew: false, default))];
+
+        Assert.Equal((running, 8 - running), (retries.Count(retry => retry.IsCompleted), slots.ForNewJobs));
+    }
+
+    [Fact]
+    public async Task OnlySlot_IsTakenByARetry_NewJobIsAcquiredOnlyWhileRetriesKeepEnding()
+    {
+        JobSlots slots = new(1, _clock);
+        await slots.EnterAsync(isNew: false, default);
+        Assert.Equal(0, slots.ForNewJobs);
+
+        slots.Leave(NewJob(), isNew: false);
+        await slots.EnterAsync(isNew: false, default);
+        Assert.Equal(1, slots.ForNewJobs);
+
+        _clock.Seconds++;
+        Assert.Equal(0, slots.ForNewJobs);
+    }
+
+    [Fact]
+    public async Task OnlySlot_AfterALongRetry_BelongsToNewJobsForAsLong()
+    {
+        JobSlots slots = new(1, _clock);
+        await slots.EnterAsync(isNew: false, default);
+        Task retry = slots.EnterAsync(isNew: false, default);
+        slots.OnPolled(hasBacklog: true);
+        _clock.Seconds = 30;
+        slots.Leave(NewJob(), isNew: false);
+
+        for (; _clock.Seconds < 60; _clock.Seconds++)
+        {
+            slots.OnPolled(hasBacklog: true);
+            Assert.True(slots.EnterAsync(isNew: true, default).IsCompleted);
+            slots.Leave(NewJob(), isNew: true);
+        }
+
+        slots.OnPolled(hasBacklog: true);
+        await retry.WaitAsync(Wait.Timeout);
+    }
+
+    [Fact]
+    public async Task Pause_UntilItsJobLeaves_StartsNoOtherJobAndLosesNoSlotToACancelledOne()
+    {
+        (JobSlots slots, Job job) = (new(2, _clock), NewJob());
+        using CancellationTokenSource stop = new();
+        await slots.EnterAsync(isNew: true, default);
+        Assert.Equal((true, false, 0), (slots.TryPause(job), slots.TryPause(NewJob()), slots.ForNewJobs));
+        Task cancelled = slots.EnterAsync(isNew: true, stop.Token);
+        Task[] waiting = [slots.EnterAsync(isNew: true, default), slots.EnterAsync(isNew: false, default)];
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
+
+        Assert.True(slots.Leave(job, isNew: true));
+
+        await Task.WhenAll(waiting).WaitAsync(Wait.Timeout);
+    }
+
+    private static Job NewJob() => new(new("t"), _ => { }) { Closed = default, Aborted = default, Expired = default };
+
+    private sealed class Clock : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
+    }
+}

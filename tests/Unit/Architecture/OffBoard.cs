@@ -23,6 +23,7 @@ internal static class OffBoard
             "RepairLogMessages.MovedStart", "ReplicationLogMessages.StorageWarning",
             "ReplicationLogMessages.Withdrew", "ScanLedger.LogRebuilt", "SharePartitionLogMessages.DeadLettersLost",
             "SharePartitionLogMessages.DeadLetterTooLarge", "SharePartitionLogMessages.DeadLetterUnreadable",
+            "SharePartitionLogMessages.Truncated",
             "CatalogLogMessages.SnapshotIgnored", "CatalogLogMessages.Gap", "CatalogLogMessages.RecordsLost",
             "TransactionLogMessages.MarkerFenced", "RecoveryLogMessages.Lossy", "RaftLogMessages.DamageAtStart",
             "RaftLogMessages.DamageFound", "BalanceLogMessages.Found", "HostingLogMessages.QuitIgnored",

@@ -24,7 +24,7 @@ public static class StorageFormatter
         List<string> formatted = [];
         foreach (string directory in layout.Directories.Where(each => each.IsUnformatted).Select(each => each.Path))
         {
-            Uuid directoryId = random.NextUuid();
+            Uuid ownId = random.NextUuid(), directoryId = ownId;
             storage.CreateDirectory(directory);
             using IDisposable held = NodeStorage.LockDirectory(storage, directory);
             if (directory == layout.Metadata.Path)
@@ -35,7 +35,8 @@ public static class StorageFormatter
                 WriteBootstrap(storage, directory, directoryId, config, format);
             }
 
-            new MetaProperties(format.ClusterId, config.NodeId, directoryId).Write(storage, directory);
+            new MetaProperties(format.ClusterId, config.NodeId, directoryId) { LogDirectoryId = ownId }
+                .Write(storage, directory);
             formatted.Add(directory);
         }
 

@@ -10,9 +10,16 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid Directory
 {
     public const string FileName = "meta.properties";
 
+    private const string LogIdKey = "kraftsharp.log.directory.id";
+
     /// <summary>True for version 0, which a broker keeps after its migration to KRaft (KIP-866). Before Kafka 2.4,
     /// its cluster id is empty.</summary>
     public bool IsFromZooKeeper { get; init; }
+
+    /// <summary>The id with which the broker registers this directory. It differs from <see cref="DirectoryId"/> if a
+    /// list of initial voters has chosen that one. The same list also formats the disk that replaces a lost one, and
+    /// the controller notices empty replicas only by a new id.</summary>
+    public Uuid LogDirectoryId { get => field.IsZero ? DirectoryId : field; init; }
 
     /// <summary>Reads the file. Returns null if it does not exist.</summary>
     /// <exception cref="FormatException">A required property is missing or invalid.</exception>
@@ -44,13 +51,15 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid Directory
             throw new FormatException($"{path}: {idKey} must be a number");
         }
 
-        Uuid directoryId = Uuid.Zero;
-        if (values.TryGetValue("directory.id", out string? text) && !Uuid.TryParse(text, out directoryId))
+        return new MetaProperties(clusterId ?? "", nodeId, IdOf("directory.id"))
         {
-            throw new FormatException($"{path}: directory.id is not a valid UUID: {text}");
-        }
+            IsFromZooKeeper = isFromZooKeeper,
+            LogDirectoryId = IdOf(LogIdKey),
+        };
 
-        return new MetaProperties(clusterId ?? "", nodeId, directoryId) { IsFromZooKeeper = isFromZooKeeper };
+        Uuid IdOf(string key) => Uuid.TryParse(values.GetValueOrDefault(key, $"{Uuid.Zero}"), out Uuid id)
+            ? id
+            : throw new FormatException($"{path}: {key} is not a valid UUID: {values[key]}");
     }
 
     public void Write(IStorage storage, string directory)
@@ -63,6 +72,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid Directory
             text.Append(CultureInfo.InvariantCulture, $"directory.id={DirectoryId}\n");
         }
 
+        text.Append(LogDirectoryId == DirectoryId ? "" : $"{LogIdKey}={LogDirectoryId}\n");
         text.Append(CultureInfo.InvariantCulture, $"node.id={NodeId}\n");
         text.Append("version=1\n");
         storage.WriteAtomically($"{directory}/{FileName}", Encoding.UTF8.GetBytes(text.ToString()));

@@ -69,7 +69,7 @@ internal sealed class DirectoryLoader(
         }
 
         _storage.CreateDirectory(path);
-        Uuid id = MetaProperties.Read(_storage, path)?.DirectoryId ?? Uuid.Zero;
+        Uuid id = MetaProperties.Read(_storage, path)?.LogDirectoryId ?? Uuid.Zero;
         _scans.Add(new DirectoryScan(_storage, manager.GetOrAddDirectory(path, id)));
     }
 

@@ -41,6 +41,7 @@ public sealed class QuorumController : IQuorumListener
     private readonly KRaftVersionUpgrade _upgrade;
     private readonly PendingResponses _pending = new();
     private readonly CommittedState _committed;
+    private readonly RecoveryNews _news;
     private readonly ITimer _timer;
     private volatile bool _isActive;
     private int _epoch = -1;
@@ -63,7 +64,7 @@ public sealed class QuorumController : IQuorumListener
         _strand = strand;
         conditions ??= ConditionLog.NewBoard(time, logger);
         _committed = new CommittedState(options.BootstrapRecords);
-        RecoveryNews news = new(() => _committed.Image, logger, conditions, (topic, what) => OnLoss(topic, what));
+        _news = new(() => _committed.Image, time, logger, conditions, (topic, what) => OnLoss(topic, what));
         _state = new ControllerState(options, prng)
         {
             KRaftVersion = () => quorum.KRaftVersion,
@@ -71,8 +72,8 @@ public sealed class QuorumController : IQuorumListener
             WallClockMs = time.WallClockMs,
             ExpiryClockMs = time.ExpiryClockMs,
             MonotonicMs = time.MonotonicMs,
-            Recovered = news.Recovered,
-            Emptied = news.Emptied,
+            Recovered = _news.Recovered,
+            Emptied = OnEmptied,
         };
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
         _registrations = new RegistrationTracker(_state, _sessions, logger, conditions);
@@ -322,8 +323,22 @@ public sealed class QuorumController : IQuorumListener
             Append([LossMark.Record(_time.GetUtcNow())], isAtomic: true, "loss of a majority", out _);
         }
 
+        _news.Resume(_committed.Image);
         _early.Probes.Check();
         Arm();
+    }
+
+    // A decision calls this before its records are appended, so the note follows them in a later turn.
+    private void OnEmptied(TopicImage topic, int partition, int leader)
+    {
+        _news.Emptied(topic, partition, leader);
+        _strand.Post(() =>
+        {
+            if (_isActive && _news.NoteOf(topic.Id, _state.Image) is [_, ..] note)
+            {
+                Append(note, isAtomic: true, "emptied partition", out _);
+            }
+        });
     }
 
     // Aborts the open transaction of a previous controller. Its records are never replayed.

@@ -22,6 +22,9 @@ public static class MirrorKeys
     /// <summary>A topic's <see cref="LackList"/>. Any topic can have one, and it outlasts a mirror.</summary>
     public const string Lacks = Prefix + "lacks.";
 
+    /// <summary>The time at which a partition of a topic last began again on new disks, in decimal digits.</summary>
+    public const string Emptied = Prefix + "emptied.";
+
     /// <summary>The number of bytes whose text fits into a config value.</summary>
     public const int MaxValueBytes = 24_000;
 

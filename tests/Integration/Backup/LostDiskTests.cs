@@ -26,6 +26,9 @@ public sealed class LostDiskTests
         await cluster.StartAsync();
         await cluster.UntilAsync("cluster health", run => run.Output.Contains("replicas-lost"));
         await cluster.UntilAsync("events", run => run.Output.Contains("partition 0 can have lost all records"));
+        await cluster.KillAsync();
+        await cluster.StartAsync();
+        await cluster.UntilAsync("cluster health", run => run.Output.Contains("replicas-lost"));
         Assert.Equal(0, (await cluster.RunAsync("produce orders", "a\nb\nc\nd\n")).Code);
 
         string warnings = await ExpectAsync(1, $"backup create {backup} --metrics-file {cluster.Folder}/metrics");

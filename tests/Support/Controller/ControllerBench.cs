@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
@@ -20,7 +21,7 @@ internal sealed class ControllerBench
         ControllerOptions options = new() { NodeId = 1, ClusterId = ClusterId, MaxIdleIntervalMs = 0 };
         Controller = new QuorumController(
             configure?.Invoke(options) ?? options, Quorum, Transport, Strand, Time, new Prng(seed),
-            NullLogger.Instance)
+            NullLogger.Instance, Conditions = new(Time, _ => { }))
         {
             OnLoss = (topic, what) => Losses.Add($"{topic}: {what}"),
         };
@@ -33,6 +34,8 @@ internal sealed class ControllerBench
 
     /// <summary>The events of elections that can cost records.</summary>
     public List<string> Losses { get; } = [];
+
+    public ConditionBoard Conditions { get; }
 
     public FakeQuorum Quorum { get; } = new(1);
 

@@ -248,7 +248,12 @@ internal sealed class PartitionChangeBuilder(
         return (found.Best, found.IsComplete ? LeaderChoice.Recovered : LeaderChoice.Lossy);
     }
 
-    private bool AreReplaced(IEnumerable<int> ids) => context.Reports.AreReplaced(context.TopicId, partitionId, ids);
+    /// <summary>True if the records are gone with the disks of these replicas.</summary>
+    /// <remarks>With ELR, the metadata keeps each replica that was in sync until it gets a new directory. So if none is
+    /// left, a controller knows of the loss even if its predecessor has seen the new directories.</remarks>
+    private bool AreReplaced(IEnumerable<int> ids) => context.Reports.AreReplaced(context.TopicId, partitionId, ids)
+        || (context.HasElr && partition.Isr.Concat(partition.Elr).Concat(partition.LastKnownElr).All(
+            member => member == Replaced));
 
     private bool IsValidLeader(int replica) =>
         (_isr.Contains(replica) || (_isr.Count == 0 && _elr.Contains(replica))) && mayLead(replica);

@@ -1,7 +1,10 @@
+using System.Globalization;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
 using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Quorum.Controller.Partitions;
@@ -14,16 +17,18 @@ namespace KRaftSharp.Quorum.Controller.Partitions;
 /// <param name="image">Returns the latest metadata. Runs on any thread.</param>
 /// <param name="addEvent">Gets a topic, and a statement about it.</param>
 internal sealed class RecoveryNews(
-    Func<MetadataImage> image, ILogger logger, ConditionBoard conditions, Action<string, string> addEvent)
+    Func<MetadataImage> image, TimeProvider time, ILogger logger, ConditionBoard conditions,
+    Action<string, string> addEvent)
 {
+    private const int LastsMs = 3_600_000;
+
     private static readonly ConditionKind Lost = new(
         "replicas-lost", "Some partitions have begun again on new disks, so their records can be lost",
         "Unless you have copied their files, restore the topics from a backup or a mirror. 'kraftsharp events' names "
-        + "each partition. This finding ends after an hour, when the topic is deleted, or when the controller "
-        + "restarts.")
+        + "each partition. This finding ends after an hour, or when the topic is deleted.")
     {
         PatienceMs = 0,
-        LapseMs = 3_600_000,
+        LapseMs = LastsMs,
     };
 
     /// <inheritdoc cref="ControllerState.Recovered"/>
@@ -43,11 +48,38 @@ internal sealed class RecoveryNews(
         RecoveryLogMessages.Emptied(logger, topic.Name, partition, leader);
         addEvent(topic.Name, $"partition {partition} can have lost all records, because all available replicas have "
             + $"new disks, and node {leader} was elected");
-
-        // The subject is the topic, so that the 50 partitions of an internal topic cannot crowd out the users' topics.
-        Uuid id = topic.Id;
-        string text = $"Topic {topic.Name} has only new disks for partition {partition}, and perhaps for others";
-        conditions.Raise(
-            Lost, $"topic {topic.Name}", new(text) { IsGone = () => !image().Topics.ById.ContainsKey(id) });
+        Raise(topic, $"partition {partition}, and perhaps for others", time.WallClockMs());
     }
+
+    /// <summary>Returns the record from which later controllers learn of an emptied partition. It returns none if the
+    /// topic is gone, or has just got that record for another partition.</summary>
+    public VersionedRecord[] NoteOf(Uuid topicId, MetadataImage latest) =>
+        latest.Topics.ById.ContainsKey(topicId) && NotedMs(topicId, latest) < time.WallClockMs() - (LastsMs / 60)
+            ? [CopyRecords.Record(MirrorKeys.Emptied + topicId, $"{time.WallClockMs()}")]
+            : [];
+
+    /// <summary>Raises the findings that earlier controllers have noted, for the rest of their hour.</summary>
+    public void Resume(MetadataImage latest)
+    {
+        foreach (string key in latest.Mirrors.KeysWith(MirrorKeys.Emptied))
+        {
+            if (Uuid.TryParse(key[MirrorKeys.Emptied.Length..], out Uuid id)
+                && latest.Topics.TryGet(id, out TopicImage? topic)
+                && NotedMs(id, latest) + LastsMs > time.WallClockMs())
+            {
+                Raise(topic, "at least one partition", NotedMs(id, latest));
+            }
+        }
+    }
+
+    private static long NotedMs(Uuid topicId, MetadataImage latest) => long.TryParse(
+        latest.Mirrors.Values.GetValueOrDefault(MirrorKeys.Emptied + topicId), CultureInfo.InvariantCulture,
+        out long ms) ? ms : long.MinValue;
+
+    // The subject is the topic, so that the 50 partitions of an internal topic cannot crowd out the users' topics.
+    private void Raise(TopicImage topic, string partitions, long sinceMs) => conditions.Raise(
+        Lost, $"topic {topic.Name}", new($"Topic {topic.Name} has only new disks for {partitions}")
+        {
+            IsGone = () => !image().Topics.ById.ContainsKey(topic.Id) || time.WallClockMs() > sinceMs + LastsMs,
+        });
 }

@@ -14,11 +14,10 @@ internal static class CopyRecords
     public static string[] KeysOf(Uuid topicId) => [MirrorKeys.Topic + topicId, MirrorKeys.Shift + topicId];
 
     /// <summary>Returns the records that must follow the deletion of a topic. They also remove its notes on missing
-    /// records (lacks), which an ordinary topic can have too.</summary>
+    /// records, which an ordinary topic can have too.</summary>
     public static IEnumerable<VersionedRecord> Deletion(MetadataImage image, Uuid topicId) =>
-        image.Mirrors.Values.ContainsKey(MirrorKeys.Lacks + topicId)
-            ? Removal(image, topicId).Append(Record(MirrorKeys.Lacks + topicId, null))
-            : Removal(image, topicId);
+        Removal(image, topicId).Concat(new[] { MirrorKeys.Lacks + topicId, MirrorKeys.Emptied + topicId }
+            .Where(image.Mirrors.Values.ContainsKey).Select(static key => Record(key, null)));
 
     /// <summary>Returns the records that make a copy an ordinary topic.</summary>
     public static IEnumerable<VersionedRecord> Removal(MetadataImage image, Uuid topicId) =>

@@ -10,7 +10,7 @@ public sealed class UncleanRecoveryTests
 {
     private const int NoLeader = PartitionRegistration.NoLeader;
 
-    private readonly ControllerBench _bench = ControllerBench.WithBrokers(0);
+    private ControllerBench _bench = ControllerBench.WithBrokers(0);
     private readonly Dictionary<int, Uuid> _directories = [];
     private readonly HashSet<int> _foreign = [];
     private long _incarnation;
@@ -36,12 +36,12 @@ public sealed class UncleanRecoveryTests
     [Theory]
     [InlineData(true, 0, 1)]
     [InlineData(true, 50, 0)] // the operator has copied the files
-    [InlineData(false, 0, 0)] // the old disk of broker 0 shows that the partition never had records
-    public void BestLog_IsElected_IsALossOnlyIfItIsEmptyAndAllDisksAreNew(bool isFirstNew, long end, int losses)
+    [InlineData(false, 0, 0)] // broker 1 was in sync, so its old disk shows that the partition never had records
+    public void BestLog_IsElected_IsALossOnlyIfItIsEmptyAndAllMembersAreNew(bool isSecondNew, long end, int losses)
     {
         AllFailAndTwoReturn();
-        Start(0, isFirstNew);
-        Start(1, hasNewDisk: true);
+        Start(0, hasNewDisk: true);
+        Start(1, isSecondNew);
         Start(2, hasNewDisk: true);
 
         Report(0, end);
@@ -67,6 +67,31 @@ public sealed class UncleanRecoveryTests
 
         Assert.True(Partition.HasLeader);
         Assert.Equal(losses, _bench.Losses.Count(text => text.Contains("partition 0 can have lost records")));
+    }
+
+    [Fact]
+    public void NewDisks_SeenByAnEarlierController_AreALossThatLaterControllersNameForAnHour()
+    {
+        AllFailAndTwoReturn();
+        Enumerable.Range(0, 3).ToList().ForEach(id => Start(id, hasNewDisk: true));
+
+        ChangeController();
+        Enumerable.Range(0, 3).ToList().ForEach(id => Report(id, end: 0));
+        Assert.Contains("can have lost all records", Assert.Single(_bench.Losses));
+
+        ChangeController();
+        Assert.Equal("replicas-lost", Assert.Single(_bench.Conditions.Read()).Code);
+        _bench.Time.Advance(3_600_001);
+        Assert.Empty(_bench.Conditions.Read());
+
+        void ChangeController()
+        {
+            ControllerBench next = new();
+            next.Quorum.AppendByOther([.. _bench.Quorum.CommittedRecords]);
+            next.Quorum.CommitAll();
+            next.Quorum.Lead();
+            _bench = next;
+        }
     }
 
     [Fact]

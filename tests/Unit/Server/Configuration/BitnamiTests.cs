@@ -1,6 +1,7 @@
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Cli.Server;
+using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Server.Configuration;
 using KRaftSharp.Testing.Storage;
@@ -181,6 +182,23 @@ public sealed class BitnamiTests
         Assert.Equal("one", FirstStart.FormatIfNew(storage, Load($"{Node} KRAFT_CLUSTER_ID=one"), null));
         Assert.Equal("one", FirstStart.FormatIfNew(storage, Load($"{Node} CLUSTER_ID=two"), null));
         Assert.False(Load($"{Node} SKIP_KRAFT_STORAGE_INIT=true").FormatsItself);
+    }
+
+    [Fact]
+    public void InitialController_FormatsASecondVolume_KeepsItsIdAsAVoterButNotAsALogDirectory()
+    {
+        NodeSetup setup = Load($"CFG_NODE_ID=1 CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=a:9093 {Initial}");
+
+        (MetaProperties lost, MetaProperties next) = (Format(new()), Format(new()));
+
+        Assert.All([lost, next], one => Assert.Equal(setup.InitialControllers![1].DirectoryId, one.DirectoryId));
+        Assert.NotEqual(lost.LogDirectoryId, next.LogDirectoryId);
+
+        MetaProperties Format(MemoryStorage volume)
+        {
+            FirstStart.FormatIfNew(volume, setup, null);
+            return MetaProperties.Read(volume, setup.Config.MetadataDirectory)!;
+        }
     }
 
     [Fact]

@@ -20,7 +20,17 @@ internal sealed class IdleBench(ILookup<string, string> options)
         Turns turns = new(Number("--rounds", 3), isQuick: false);
         if (parts.Contains("cpu"))
         {
-            await MeasureCpuAsync(sides, turns);
+            int nodes = Number("--nodes", 3);
+            await MeasureCpuAsync(sides, turns, $"{nodes} nodes", async side =>
+            {
+                await side.UpAsync(nodes);
+                await side.CreateTopicAsync();
+            });
+        }
+
+        if (parts.Contains("tls"))
+        {
+            await MeasureCpuAsync(sides, turns, "1 node with TLS and SASL", side => side.UpAsync(1, "--secure"));
         }
 
         foreach (Side side in parts.Contains("ids") ? sides : [])
@@ -35,17 +45,15 @@ internal sealed class IdleBench(ILookup<string, string> options)
         }
     }
 
-    private async Task MeasureCpuAsync(Side[] sides, Turns turns)
+    private async Task MeasureCpuAsync(Side[] sides, Turns turns, string title, Func<Side, Task> start)
     {
-        int nodes = Number("--nodes", 3);
         foreach (Side side in sides)
         {
-            await side.UpAsync(nodes);
-            await side.CreateTopicAsync();
+            await start(side);
         }
 
         List<double>[] runs = await SettledPercentsAsync(sides, turns);
-        Figures shares = new("idle", $"{nodes} nodes", "% of a core");
+        Figures shares = new("idle", title, "% of a core");
         foreach ((Side side, List<double> percents) in sides.Zip(runs))
         {
             shares.Add(side.Name, [Figure.Of(percents)]);

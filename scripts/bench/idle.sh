@@ -2,6 +2,7 @@
 # Measures nodes without clients: the CPU time of a cluster with one topic, and the start and memory of one node.
 #   bench.sh idle [--parts cpu,start] [--nodes 3] [--settle 300] [--seconds 20] [--rounds 3]
 #     --parts ids        one node with 100 ended transactional ids, with --ids 1000000, and after their expiry
+#     --parts tls        the CPU time of one node with TLS and SASL
 #     --against DIR      also measures another checkout of KRaftSharp
 # --settle is the time in seconds before the first round, in which the JIT compiler does most of its work.
 # Environment: as for bench.sh broker.

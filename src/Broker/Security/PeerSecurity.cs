@@ -20,6 +20,9 @@ internal sealed class PeerSecurity(
 
     public bool UsesTls => tls is not null;
 
+    /// <summary>The reason why the last handshake or login has failed, or null.</summary>
+    public string? LastFailure { get; private set; }
+
     public Task ConnectTlsAsync(SslStream stream, string host, CancellationToken cancellation) =>
         tls!.ConnectAsync(stream, host, cancellation);
 
@@ -27,6 +30,7 @@ internal sealed class PeerSecurity(
 
     public void OnHandshake(PeerEndpoint peer, string? failure)
     {
+        LastFailure = failure;
         if (failure is not null)
         {
             tls?.OnConnectFailed();

@@ -26,23 +26,31 @@ internal static class SafeToRestartCommand
         {
             Description = "The node stops after this wait. If all running nodes say so, their waits end",
         };
+        Option<bool> mustStart = new("--must-start")
+        {
+            Description = "Exit with 1 if the node is known not to start again, and not only warn",
+        };
         Command command = new("safe-to-restart", "Wait until the other nodes can take over from a node")
         {
-            node, limit, stopping,
+            node, limit, stopping, mustStart,
         };
         return command.Run(options, async (context, cancellation) =>
         {
             (int id, int limitMs) = (context.Required(node), WaitOption.Read(context, limit));
             bool isStopping = context.Value(stopping);
             bool wouldStart = true;
-            return await WaitOption.RunAsync(
-                limitMs, async token => wouldStart = await WaitAsync(context, id, isStopping, token), cancellation)
-                ? context.Done(
-                    $"node {id} can be restarted{(wouldStart ? "" : " only after you correct its settings")}",
-                    ("node", id))
-                : throw new ToolException(
+            if (!await WaitOption.RunAsync(
+                limitMs, async token => wouldStart = await WaitAsync(context, id, isStopping, token), cancellation))
+            {
+                throw new ToolException(
                     $"node {id} is not safe to restart after {limitMs} ms",
                     "remove the cause that it has waited for, or give nodes that catch up a longer --wait-ms");
+            }
+
+            string verdict = $"node {id} can be restarted{(wouldStart ? "" : " only after you correct its settings")}";
+            return wouldStart || !context.Value(mustStart)
+                ? context.Done(verdict, ("node", id))
+                : throw new ToolException(verdict, "the warning above names the cause");
         });
     }
 

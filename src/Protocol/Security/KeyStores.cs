@@ -17,6 +17,9 @@ public static class KeyStores
     private const string InlineKey = "ssl.keystore.key";
     private const string InlineTrust = "ssl.truststore.certificates";
 
+    [field: ThreadStatic]
+    private static Dictionary<string, byte[]>? NotedFiles { get; set; }
+
     /// <summary>Loads the keys of the store that Kafka's keys describe. Empty if there is no store.</summary>
     /// <param name="inlineName">The name under which the user gave the PEM key, for errors.</param>
     public static IReadOnlyList<TlsIdentity> LoadKeys(Func<string, string?> config, string inlineName = InlineKey)
@@ -63,7 +66,26 @@ public static class KeyStores
 
     /// <summary>Reads a small regular file. Devices and pipes, which could block, have length 0 and are
     /// rejected.</summary>
-    public static byte[] ReadFile(string path) => Guarded("", () => MemoryFiles.Find(path) ?? ReadFromDisk(path));
+    public static byte[] ReadFile(string path)
+    {
+        byte[] bytes = Guarded("", () => MemoryFiles.Find(path) ?? ReadFromDisk(path));
+        NotedFiles?[path] = bytes;
+        return bytes;
+    }
+
+    /// <summary>Runs work on this thread, and adds each file that it reads through this class to a table.</summary>
+    public static T NoteFiles<T>(Dictionary<string, byte[]> files, Func<T> work)
+    {
+        NotedFiles = files;
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            NotedFiles = null;
+        }
+    }
 
     /// <summary>Reads a small text file, without a byte order mark and surrounding blanks.</summary>
     public static string ReadText(string path) => Encoding.UTF8.GetString(ReadFile(path)).TrimStart('\uFEFF').Trim();

@@ -23,6 +23,7 @@ using KRaftSharp.Server.Faults;
 using KRaftSharp.Tiering;
 using KRaftSharp.Tiering.Stores;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Server.Hosting;
 
@@ -92,7 +93,7 @@ public sealed class KafkaServer : IAsyncDisposable
         Logins = new UserLogins(Node, Security, valid.Admin, time, _logger);
         _admin = new AdminPart(valid.Admin, Node, loggers, _listeners, Logins)
         {
-            NextStart = services.ReadConfig is { } read ? new NextStartCheck(Node, Security, read, services) : null,
+            NextStart = services.ReadConfig is { } read ? new(Node, Security, read, NewTrial(), services) : null,
             Store = _store?.MonitorFor(Node),
             Stores = services.Stores,
             Faults = services.Faults,
@@ -204,6 +205,9 @@ public sealed class KafkaServer : IAsyncDisposable
             });
         return _services.IsCut is { } isCut ? new CutTransport(transport, isCut, _services.Time) : transport;
     }
+
+    private TrialLogin NewTrial() =>
+        new(Node, (next, security) => NewTransport(next, security, NullLoggerFactory.Instance));
 
     private PartFactory[] PartsOf(NodeConfig config) => NodeParts.With(
         AdminPart.LoginsOf(config).SourcesOn(_services.Time, _services.Transport), _store?.Store, _store?.Layout);

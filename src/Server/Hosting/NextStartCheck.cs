@@ -5,6 +5,7 @@ using KRaftSharp.Broker.Security;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
@@ -12,13 +13,13 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Server.Hosting;
 
 /// <summary>A running node has read its file once, so a wrong edit or a removed keytab shows only when it cannot start
-/// again. This check repeats <c>server --check</c> on the files as they are now, with the current dynamic configs, and
-/// reports the result to the node's board. It also checks the password that the running node has. Thread-safe.
-/// </summary>
+/// again. This check repeats <c>server --check</c> on the files as they are now, with the current dynamic configs, logs
+/// in to a peer with them, and reports the result to the node's board. It also checks the password that the running
+/// node has. Thread-safe.</summary>
 /// <param name="readConfig">See <see cref="ServerServices.ReadConfig"/>.</param>
 internal sealed class NextStartCheck(
-    KafkaNode node, NodeSecurity running, Func<Action<string>, NodeConfig> readConfig, ServerServices services)
-    : IDisposable
+    KafkaNode node, NodeSecurity running, Func<Action<string>, NodeConfig> readConfig, TrialLogin trial,
+    ServerServices services) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
@@ -31,6 +32,7 @@ internal sealed class NextStartCheck(
     private bool _isAskedFor;
     private long _runningSinceMs = long.MaxValue;
     private string[] _toleratedAtJoin = [];
+    private SecurityInputs? _passed;
     private ITimer? _timer;
 
     /// <summary>The result of the last check, as a sentence for whoever is about to restart the node. Null if it has
@@ -83,9 +85,15 @@ internal sealed class NextStartCheck(
 
         Volatile.Write(ref _runningSinceMs, services.Time.MonotonicMs());
         string? gone = null;
-        string? cause =
-            FindMistake(path => gone ??= path) is { } mistake ? $"The next start would fail: {mistake}" : null;
-        ReportRunningPassword();
+        SecurityInputs? before = _passed;
+        string? mistake = await FindMistakeAsync(path => gone ??= path);
+        string? cause = mistake is null ? null : $"The next start would fail: {mistake}";
+        _passed = mistake is null ? _passed : null;
+        if (_passed is null || !ReferenceEquals(_passed, before))
+        {
+            ReportRunningPassword();
+        }
+
         Volatile.Write(ref _runningSinceMs, long.MaxValue);
 
         // A deleted file gives only this warning, and no health finding. Some launchers delete a generated config or a
@@ -96,16 +104,6 @@ internal sealed class NextStartCheck(
         node.Conditions.Report(
             FailureCodes.RestartWouldFail, $"{node.Config.NodeId}",
             cause is null ? null : new(cause) { PatienceMs = isAskedFor ? 0 : null });
-    }
-
-    // A mistake that has ended counts if it returns. For example, a dedicated controller can join before it has loaded
-    // its users, so its password only seems wrong at first.
-    private void ForgetEndedMistakes()
-    {
-        if (_toleratedAtJoin.Length > 0)
-        {
-            _toleratedAtJoin = [.. _toleratedAtJoin.Intersect(BetweenNodes(node.Config, running, node.Image))];
-        }
     }
 
     // A node keeps the password of its start, even after its files have been corrected.
@@ -126,24 +124,40 @@ internal sealed class NextStartCheck(
         }
     }
 
-    private string? FindMistake(Action<string> onDeleted)
+    private async Task<string?> FindMistakeAsync(Action<string> onDeleted)
     {
         try
         {
-            ForgetEndedMistakes();
             NodeConfig next = readConfig(onDeleted);
-            MetadataImage image = RememberedMetadata.Resolve(node.Image, next);
-            using NodeSecurity security =
-                CheckedConfig.Try(next, image, isBesideNode: true, static _ => { }).Security;
-            security.RequireKeyFiles();
-            return InDirectories(next).Concat(StartBlocks.InMetadata(next, image))
-                .Concat(BetweenNodes(next, security, image).Except(_toleratedAtJoin))
-                .FirstOrDefault() ?? FindChangedVoters(next) ?? FindDeniedVotes(next, security);
+            SecurityInputs now = new(next, RememberedMetadata.Resolve(node.Image, next), node.Quorum.Voters);
+            return InDirectories(next).Concat(StartBlocks.InMetadata(next, now.Image)).FirstOrDefault()
+                ?? FindChangedVoters(next)
+                ?? (_passed?.AreStill(now, services.Time.GetUtcNow()) == true ? null : await InSecurityAsync(now));
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             return error.Message; // a start would end with the same exception
         }
+    }
+
+    private async Task<string?> InSecurityAsync(SecurityInputs now)
+    {
+        // A tolerated mistake that has ended counts if it returns. For example, a dedicated controller can join before
+        // it has loaded its users, so its password only seems wrong at first.
+        _toleratedAtJoin = [.. _toleratedAtJoin.Where(BetweenNodes(node.Config, running, node.Image).Contains)];
+        using NodeSecurity security = KeyStores.NoteFiles(now.Files, () =>
+        {
+            NodeSecurity built = CheckedConfig.Try(now.Config, now.Image, isBesideNode: true, static _ => { }).Security;
+            built.RequireKeyFiles();
+            return built;
+        });
+        now.Expiry = security.Renewal.Ends().Where(one => one.End > services.Time.GetUtcNow())
+            .Min(one => (DateTimeOffset?)one.End);
+        string? mistake = BetweenNodes(now.Config, security, now.Image).Except(_toleratedAtJoin).FirstOrDefault()
+            ?? FindDeniedVotes(now.Config, security);
+        (mistake, bool isCertain) = mistake is null ? await trial.RunAsync(now.Config, security) : (mistake, true);
+        _passed = isCertain ? now : null;
+        return mistake;
     }
 
     private static IEnumerable<string> BetweenNodes(NodeConfig config, NodeSecurity security, MetadataImage image) =>

@@ -76,6 +76,40 @@ public sealed class NextStartTests
     }
 
     [Fact]
+    public async Task Edit_AgreesWithItselfButNotWithThePeer_StopsARollingRestart()
+    {
+        const string Protocols = "listener.security.protocol.map=CLIENT:PLAINTEXT";
+        await using FileCluster cluster = new(2);
+        FileNode node = cluster.Nodes[1];
+        string changed = $"{Plain} username=a password=new user_a=new;";
+        cluster.Edit($"""
+            {Protocols},BROKERS:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+            {FileCluster.Sasl("PLAIN", $"{Plain} username=a password=old user_a=old;")}
+            """);
+        await cluster.FoundAsync();
+        string before = await File.ReadAllTextAsync(node.ConfigFile);
+
+        (string Lines, string Cause)[] edits =
+        [
+            ($"listener.name.controller.plain.sasl.jaas.config={changed}", "settings of listener CONTROLLER"),
+            ($"listener.name.brokers.plain.sasl.jaas.config={changed}", "settings of listener BROKERS"),
+            ($"{Protocols},BROKERS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT", "settings of listener CONTROLLER"),
+            ($"listeners={FileCluster.ListenersOf(node)},NEW://127.0.0.1:{node.OtherPort}\n"
+                + $"{Protocols},BROKERS:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT,NEW:PLAINTEXT\n"
+                + "inter.broker.listener.name=NEW", "broker 1 has no listener NEW"),
+        ];
+        foreach ((string lines, string cause) in edits)
+        {
+            await cluster.UntilAsync("cluster safe-to-restart 2 --must-start");
+            node.Edit(lines);
+
+            await cluster.UntilAsync(
+                "cluster safe-to-restart 2 --must-start", run => run.Code == 1 && run.Error.Contains(cause));
+            await File.WriteAllTextAsync(node.ConfigFile, before);
+        }
+    }
+
+    [Fact]
     public async Task StaticVoters_RemovedFromTheFile_AreNamedBeforeARestart()
     {
         await using FileCluster cluster = new(1);

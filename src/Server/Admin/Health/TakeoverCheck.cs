@@ -6,49 +6,42 @@ using KRaftSharp.Server.Admin.Json;
 namespace KRaftSharp.Server.Admin.Health;
 
 /// <summary>Finds the nodes that are in sync, but cannot take over from a node because logins would fail.</summary>
-/// <remarks>A node waits for another only if it does not have the same fault itself. Otherwise its restart may be the
-/// repair, and two such nodes would wait for each other.</remarks>
-internal sealed class TakeoverCheck(ClusterImage cluster, Reachability reach, IReadOnlyList<NodeSample> samples)
+internal static class TakeoverCheck
 {
-    /// <summary>Returns a finding if a node has its provider's keys, and another node with its role does not.</summary>
-    public IEnumerable<HealthReason> MissingKeys(int id) =>
-        Findings(HealthCodes.NoTokenKeys, Unfit(id, static one => one.ListenersWithoutKeys is not null));
-
-    /// <param name="silent">The running nodes that have sent no sample.</param>
-    public IEnumerable<HealthReason> OutdatedPasswords(int id, int[] silent, NodeConfig config)
+    /// <summary>Returns a finding for each fault because of which the other nodes would not keep a majority or a role
+    /// without this one.</summary>
+    /// <remarks>A node waits for another's role only if it does not have the same fault itself. Otherwise its restart
+    /// may be the repair, and two such nodes would wait for each other.</remarks>
+    /// <param name="samples">Of the nodes that respond. A voter without one does not count for the majority.</param>
+    public static IEnumerable<HealthReason> Run(
+        int id, IReadOnlyList<NodeSample> samples, ClusterImage cluster, Reachability reach, NodeConfig config)
     {
-        int[] locked = [.. from one in samples where Rejecting(one).Any(config.IsControllerListener) select one.Node];
+        // A dedicated controller serves no clients, so it neither waits for a broker nor replaces one.
+        int[] withRole = [.. Nodes(one => (cluster.Broker(id) is null) == (cluster.Broker(one.Node) is null))];
+        int[] locked = [.. Nodes(one => Rejecting(one).Any(config.IsControllerListener))];
+        bool isVoter = reach.Voters.Contains(id);
 
-        // The quorum lives on its open connections then, and an election needs new ones. A node with an outdated
-        // password may get no samples, so a silent voter does not count as one that can log in.
-        bool losesMajority = locked.Length > 0 && reach.Voters.Count > 2 && reach.Voters.Contains(id)
-            && !reach.IsUnreachable(id)
-            && reach.Voters.Except([id, .. locked, .. silent]).Count(reach.Reached.Contains) <= reach.Voters.Count / 2;
+        // The quorum lives on its open connections, but an election needs new ones, also from the brokers.
+        bool losesMajority = isVoter && reach.Voters.Count > 2 && !reach.IsUnreachable(id)
+            && reach.Voters.Intersect(Nodes(_ => true)).Except([id, .. locked]).Count() <= reach.Voters.Count / 2;
+        (ConditionKind Kind, IEnumerable<int> Nodes)[] faults =
+        [
+            (HealthCodes.NoTokenKeys, Unfit(Nodes(one => one.ListenersWithoutKeys is not null)).Intersect(withRole)),
+            (FailureCodes.NodePassword, Unfit(Nodes(one => Rejecting(one).Any())).Intersect(withRole)
+                .Union(isVoter ? Unfit(locked) : []).Union(losesMajority ? locked : [])),
+        ];
+        return
+            from fault in faults
+            where fault.Nodes.Any()
+            select fault.Kind.Finding(
+                $"{fault.Kind.Meaning.TrimEnd('.')}. {fault.Kind.Remedy.TrimEnd('.')}",
+                [.. fault.Nodes.Order().Select(static node => $"node {node}")], isRed: true);
 
-        // Brokers log in to the controllers too, so a voter waits for each node that could not log in to a new leader.
-        bool strandsOthers = locked.Length > 0 && reach.Voters.Contains(id) && !locked.Contains(id)
-            && samples.Any(one => one.Node == id);
-        return Findings(
-            FailureCodes.NodePassword,
-            losesMajority || strandsOthers ? locked : Unfit(id, static one => Rejecting(one).Any()));
+        IEnumerable<int> Nodes(Func<NodeSample, bool> filter) => samples.Where(filter).Select(static one => one.Node);
+
+        IEnumerable<int> Unfit(IEnumerable<int> faulty) => Nodes(_ => true).Except(faulty).Contains(id) ? faulty : [];
     }
 
     private static IEnumerable<string> Rejecting(NodeSample sample) =>
         from one in sample.Conditions ?? [] where one.Code == FailureCodes.NodePassword.Code select one.Subject;
-
-    private static IEnumerable<HealthReason> Findings(ConditionKind kind, int[] nodes) => nodes.Length == 0
-        ? []
-        :
-        [
-            kind.Finding(
-                $"{kind.Meaning.TrimEnd('.')}. {kind.Remedy.TrimEnd('.')}",
-                [.. nodes.Order().Select(static node => $"node {node}")], isRed: true),
-        ];
-
-    private int[] Unfit(int id, Func<NodeSample, bool> hasFault) => samples.Any(one => one.Node == id && !hasFault(one))
-        ? [.. samples.Where(hasFault).Select(static one => one.Node).Where(other => SharesRole(id, other))]
-        : [];
-
-    // A dedicated controller serves no clients, so it neither waits for a broker nor replaces one.
-    private bool SharesRole(int id, int other) => (cluster.Broker(id) is null) == (cluster.Broker(other) is null);
 }

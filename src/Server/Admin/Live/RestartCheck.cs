@@ -30,6 +30,7 @@ internal static class RestartCheck
             return HealthResult.Of(lost) with { Outage = outage, WaitFor = lost };
         }
 
+        Task<(HealthReason[] WaitFor, IEnumerable<HealthReason> Warnings)>? asking = null;
         IReadOnlyList<HealthReason> quorum = [];
         if (reach.Voters.Contains(id))
         {
@@ -37,7 +38,7 @@ internal static class RestartCheck
             Task<QuorumData?> describing = QuorumCalls.TryDescribeAsync(services.Kafka);
             await ((Task)describing).WaitAsync(SlowQuorum, services.Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!describing.IsCompleted && await AskNodesAsync(services, reach, id) is ([_, ..] causes, _))
+            if (!describing.IsCompleted && await (asking = AskNodesAsync(services, reach, id)) is ([_, ..] causes, _))
             {
                 return HealthResult.Of(causes) with { WaitFor = causes };
             }
@@ -61,7 +62,7 @@ internal static class RestartCheck
 
         // A caller asks each second while it waits, so the nodes read their files only when that wait is over.
         (HealthReason[] logins, IEnumerable<HealthReason> warnings) =
-            waitFor.Length == 0 ? await AskNodesAsync(services, reach, id) : ([], []);
+            waitFor.Length == 0 ? await (asking ?? AskNodesAsync(services, reach, id)) : ([], []);
         return HealthResult.Of([.. failing.Count > 0 ? failing : awaited, .. quorum, .. logins, .. warnings]) with
         {
             WaitFor = [.. waitFor, .. logins],
@@ -77,9 +78,8 @@ internal static class RestartCheck
             .CollectAsync(reach, checksNextStart: true);
         await ownCheck;
         NodeSample[] samples = [.. others, services.Sample()];
-        TakeoverCheck takeover = new(services.Image.Cluster, reach, samples);
         return (
-            [.. takeover.MissingKeys(id), .. takeover.OutdatedPasswords(id, silent, services.Node.Config)],
+            [.. TakeoverCheck.Run(id, samples, services.Image.Cluster, reach, services.Node.Config)],
             Array.Find(samples, one => one.Node == id)?.NextStart is { } warning
                 ? [FailureCodes.RestartWouldFail.Finding($"Node {id}: {warning}", [])]
                 : SilenceHealth.Reasons(silent.Where(one => one == id)));

@@ -21,11 +21,13 @@ public sealed class TakeoverCheckTests
         MetadataDelta delta = new(MetadataImage.Empty);
         delta.Replay(new RegisterBrokerRecord { BrokerId = Broker });
         Condition outdated = new(FailureCodes.NodePassword.Code, "", listener, "", "", 0, 1, []);
-        TakeoverCheck check = new(
-            delta.Apply(new LogPoint(1, 1), 0).Cluster, new Reachability(1, [1, 2, 3], 1, [1, 2, 3, Broker], []),
-            [Sample(1), Sample(2), Sample(3), Sample(Broker) with { Conditions = [outdated] }]);
 
-        Assert.Equal(waits, check.OutdatedPasswords(id, [], TestConfigs.Parse(TestConfigs.BrokerOnly)).Any());
+        IEnumerable<HealthReason> findings = TakeoverCheck.Run(
+            id, [Sample(1), Sample(2), Sample(3), Sample(Broker) with { Conditions = [outdated] }],
+            delta.Apply(new LogPoint(1, 1), 0).Cluster, new Reachability(1, [1, 2, 3], 1, [1, 2, 3, Broker], []),
+            TestConfigs.Parse(TestConfigs.BrokerOnly));
+
+        Assert.Equal(waits, findings.Any());
     }
 
     private static NodeSample Sample(int node) =>

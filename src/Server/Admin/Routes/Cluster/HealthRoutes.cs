@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
@@ -88,8 +89,9 @@ internal sealed class HealthRoutes(AdminServices services, EventHub hub)
         (NodeSample[] others, _, _) = await new PeerSamples(services.Node, services.Peers, services.Time)
             .CollectAsync(reach, checksNextStart: false);
         NodeSample own = services.Sample();
-        return others.SelectMany(one => new TakeoverCheck(services.Image.Cluster, reach, [one, own])
-            .MissingKeys(one.Node)).Take(1);
+        return others.SelectMany(
+                one => TakeoverCheck.Run(one.Node, [one, own], services.Image.Cluster, reach, services.Node.Config))
+            .Where(reason => reason.Code == HealthCodes.NoTokenKeys.Code).Take(1);
     }
 
     private async ValueTask<AdminResponse> SafeAsync(AdminCall call)

@@ -8,6 +8,7 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Registry;
 using GroupOffsets = System.Collections.Generic.Dictionary<
     KRaftSharp.Client.TopicPartition, KRaftSharp.Client.OffsetAndMetadata>;
+using SchemaValidation = KRaftSharp.Quorum.Configs.SchemaValidation;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KRaftSharp.Mirror.Connections;
@@ -18,6 +19,8 @@ namespace KRaftSharp.Mirror.Connections;
 internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = null) : IAsyncDisposable
 {
     private const int TopicsPerRequest = 500;
+
+    private static readonly TimeSpan BrokerPatience = TimeSpan.FromSeconds(2);
 
     // The client must not write to standard error, because a write there blocks while the log's reader does.
     private readonly KafkaAdmin _admin = KafkaAdmin.Create(
@@ -94,6 +97,37 @@ internal sealed class SourceReader(SourceOptions options, TimeSpan? timeout = nu
         }
 
         return configs;
+    }
+
+    /// <summary>Returns the configs of the schema validation that any broker tells of the topics. A broker that does
+    /// not respond within a few seconds is left out.</summary>
+    public async Task<ILookup<string, ConfigEntry>> ValidationAsync(string[] topics, CancellationToken cancellation)
+    {
+        Task<DescribeConfigsResponse>[] calls =
+        [
+            .. from broker in topics.Length == 0
+                   ? []
+                   : await CallAsync("reach the source", _admin.Calls.BrokerIdsAsync(cancellation))
+               from some in topics.Chunk(TopicsPerRequest)
+               let request = new DescribeConfigsRequest { Resources = [.. some.Select(Resource)] }
+               select _admin.Calls.BrokerAsync(
+                   broker, request, (DescribeConfigsResponse response) => Outcome.Of(response), cancellation),
+        ];
+        await ((Task)Task.WhenAll(calls)).WaitAsync(BrokerPatience, _admin.Calls.Cluster.Runtime.Time, cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return (
+            from response in await Task.WhenAll(calls.Where(call => call.IsCompletedSuccessfully))
+            from result in response.Results
+            from config in result.Configs
+            select (result.ResourceName, new ConfigEntry(config.Name, config.Value, config.ConfigSource, false, false)))
+            .ToLookup(one => one.ResourceName, one => one.Item2);
+
+        static DescribeConfigsRequest.DescribeConfigsResource Resource(string topic) => new()
+        {
+            ResourceType = (sbyte)ConfigResourceType.Topic,
+            ResourceName = topic,
+            ConfigurationKeys = [.. SchemaValidation.Names],
+        };
     }
 
     /// <inheritdoc cref="GroupReads.ListAsync"/>

@@ -62,7 +62,7 @@ internal sealed class MirrorSurvey(SyncRound round)
 
     private async Task<List<OriginalTopic>> TopicsAsync(List<SourceTopic> chosen, bool withSizes)
     {
-        var configs = await round.Source.ConfigsAsync(chosen.Select(topic => topic.Name!), round.Cancellation);
+        var configs = await round.ConfigsAsync(chosen.Select(topic => topic.Name!));
         Dictionary<TopicPartition, long>? sizes = withSizes
             ? await TryAsync("the sizes of the source's topics", round.Source.SizesAsync(chosen, round.Cancellation))
             : null;

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Node;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Mirror.Connections;
 using KRaftSharp.Mirror.Copies;
 using KRaftSharp.Mirror.State;
@@ -7,6 +8,9 @@ using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
+using ConfigResource = KRaftSharp.Quorum.Metadata.ConfigResource;
+using ConfigResourceType = KRaftSharp.Quorum.Metadata.ConfigResourceType;
+using SchemaValidation = KRaftSharp.Quorum.Configs.SchemaValidation;
 using SourceTopic = KRaftSharp.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KRaftSharp.Mirror.Sync;
@@ -79,6 +83,28 @@ internal sealed record SyncRound(
             : throw new MirrorException(
                 ErrorCode.InconsistentClusterId,
                 $"{Mirror.Servers} now leads to the cluster {found}, and not to {expected}");
+    }
+
+    /// <summary>Returns the configs, or the error, for each topic of the source.</summary>
+    /// <remarks>Any broker responds, and one of a release before 0.7 omits the schema validation, which it does not
+    /// know. So before a copy would lose its validation, and in a promotion, every broker is asked for it.</remarks>
+    public async Task<Dictionary<string, Outcome<IReadOnlyList<ConfigEntry>>>> ConfigsAsync(IEnumerable<string> names)
+    {
+        var configs = await Source.ConfigsAsync(names, Cancellation);
+        string[] doubtful =
+        [
+            .. from topic in configs
+               let here = Node.Image.Configs.For(ConfigResource.Topic(topic.Key))
+               where topic.Value.IsOk && !topic.Value.Value.Any(entry => SchemaValidation.IsKey(entry.Name))
+               where Promoted is not null || here.Keys.Any(SchemaValidation.IsKey)
+               select topic.Key,
+        ];
+        foreach (var topic in await Source.ValidationAsync(doubtful, Cancellation))
+        {
+            configs[topic.Key] = Outcome.Of<IReadOnlyList<ConfigEntry>>([.. configs[topic.Key].Value, .. topic]);
+        }
+
+        return configs;
     }
 
     /// <summary>Returns those of the topics that are still copies of the source's.</summary>

@@ -96,8 +96,7 @@ internal sealed class TopicSync(SyncRound round)
             _configNotes[kept.Key] = kept.Value;
         }
 
-        foreach ((string name, Outcome<IReadOnlyList<ConfigEntry>> result) in
-            await round.Source.ConfigsAsync(byDue[true], round.Cancellation))
+        foreach ((string name, Outcome<IReadOnlyList<ConfigEntry>> result) in await round.ConfigsAsync(byDue[true]))
         {
             if ((result.IsOk || ours.Find(name) is null) && MirrorSurvey.StartingConfigs(result) is { } entries)
             {

@@ -54,7 +54,9 @@ public sealed record SchemaValidation(ValidationMode Mode, string? Context, IRea
     /// </summary>
     public bool AllowsPlainJson => Sides.Any(side => side is { AllowsPlainJson: true, Strategy: ByTopic });
 
-    public static bool IsKey(string name) => Array.Exists(Keys, key => key.Name == name);
+    public static IEnumerable<string> Names => Keys.Select(key => key.Name);
+
+    public static bool IsKey(string name) => Names.Contains(name);
 
     /// <summary>Returns null for a topic that validates nothing.</summary>
     /// <param name="configs">The configs that are set on the topic.</param>

@@ -57,6 +57,38 @@ public sealed class OldSourceTests
         Assert.Equal(Versions.Keys.Order(), _requests.Select(request => request.Key).Distinct().Order());
     }
 
+    [Fact]
+    public async Task Promotion_OneBrokerOfTheSourceOmitsTheValidation_CopiesIt()
+    {
+        const string Key = "kraftsharp.schema.validation";
+        await using KafkaTestCluster source = await KafkaTestCluster.StartAsync(new TestClusterOptions { Nodes = 2 });
+        await using KafkaTestCluster ours = await KafkaTestCluster.StartAsync();
+        await using KafkaAdmin there = source.CreateAdmin(), here = ours.CreateAdmin();
+        using MirrorTool tool = new(ours);
+        await source.CreateTopicAsync("orders");
+        await there.Configs.AlterAsync(ConfigResource.Topic("orders"), [ConfigChange.Set(Key, "report")]);
+
+        // The first node is the old one, and each request that any broker could serve gets its response.
+        foreach ((int index, TestNode node) in source.Nodes.Index())
+        {
+            node.Node!.Listeners[0].Processor.Intercept = async (context, request, handler) =>
+            {
+                IApiMessage? response = await handler.HandleAsync(context, request);
+                bool isOld = index == 0
+                    || request is DescribeConfigsRequest { Resources: [{ ConfigurationKeys: null }] };
+                (response as DescribeConfigsResponse)?.Results.ForEach(
+                    result => result.Configs.RemoveAll(config => isOld && config.Name == Key));
+                return response;
+            };
+        }
+
+        await tool.DoAsync($"create old --source {source.BootstrapServers}");
+        await tool.HasAsync("old", "orders", 0);
+        await tool.DoAsync("promote old");
+
+        Assert.Contains(await here.Configs.DescribeAsync(ConfigResource.Topic("orders")), one => one.Name == Key);
+    }
+
     // Version 0 is Kafka 3.9, or a proxy before a newer one. Only the latter has a share group.
     [Theory]
     [InlineData(0, "share")]

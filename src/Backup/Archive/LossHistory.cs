@@ -60,5 +60,5 @@ internal sealed class LossHistory
             .Select((one, index) => RangeOf(index, one, now.Partitions.ElementAtOrDefault(index), maySeriesEnd))
             .OfType<VanishedRange>().ToArray()
         where ranges.Length > 0
-        select new VanishedRecords(now.Name, now.Id, saved.Point.Number, saved.Point.Time, ranges);
+        select VanishedRecords.Of(saved.Topic, saved.Point, ranges);
 }

@@ -4,7 +4,9 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Operations.Copying;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Backup.Clusters;
 
@@ -14,6 +16,7 @@ internal sealed class ClusterLink : IAsyncDisposable
 {
     // A request can wait for 30 seconds in a broker, so the client must wait longer than that for the response.
     private static readonly TimeSpan MinRequestTimeout = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan MetadataTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ClusterClient _cluster;
     private readonly Retries _retries;
@@ -58,6 +61,33 @@ internal sealed class ClusterLink : IAsyncDisposable
 
     public Task<IReadOnlyList<TopicView>> ListTopicsAsync(CancellationToken cancellation) =>
         RetryAsync(() => Admin.Topics.ListAsync(includeInternal: true, cancellation), cancellation);
+
+    /// <summary>Makes one attempt to ask every broker about the topics. From then on, the link takes its metadata from
+    /// the broker that knows the most partitions and the highest leader epochs, both of which only grow.</summary>
+    public async Task FollowNewestBrokerAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation)
+    {
+        ClusterClient ofAdmin = Admin.Calls.Cluster;
+        await ofAdmin.RefreshAsync().WaitAsync(cancellation);
+        var views = await Task.WhenAll(ofAdmin.View.Brokers.Values.OrderBy(broker => broker.Id).Select(AskAsync));
+        foreach (ClusterClient client in (ClusterClient[])[ofAdmin, _cluster])
+        {
+            client.Favourite = views.Length > 0 ? views.MaxBy(view => view.Progress).Broker : null;
+            await client.RefreshAsync().WaitAsync(cancellation);
+        }
+
+        async Task<(BrokerAddress Broker, long Progress)> AskAsync(BrokerNode broker)
+        {
+            using BrokerResponse response = await ofAdmin.ChannelTo(broker.Address)
+                .SendAsync(CopyOrigins.Request(topics), new(4, short.MaxValue), MetadataTimeout)
+                .WaitAsync(cancellation);
+            return response.Message is MetadataResponse metadata
+                ? (broker.Address, metadata.Topics.SelectMany(one => one.Partitions).Sum(one => 2L + one.LeaderEpoch))
+                : throw new KafkaException(
+                    ErrorCode.BrokerNotAvailable,
+                    $"topic {topics.First()} looks shorter than in the backup, but that can be the outdated view of a "
+                    + $"broker that is cut off, and broker {broker.Id} does not respond");
+        }
+    }
 
     /// <summary>Repeats an exchange with a partition's leader, each time with new metadata.</summary>
     /// <param name="exchange">Sends its requests through the given leader. If it throws a retriable error, it is called

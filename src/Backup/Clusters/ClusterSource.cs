@@ -108,6 +108,9 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
         return listed.ToDictionary(one => one.Key, one => one.Value.Offset);
     }
 
+    public Task FindCurrentLeadersAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+        link.RetryAsync(() => link.FollowNewestBrokerAsync(topics, cancellation), cancellation);
+
     public async Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {

@@ -70,7 +70,7 @@ internal static class Coverage
         HashSet<PointLack> known = [.. previous is null ? [] : PointLack.Of(previous, next: null, previous.Time)];
         lacks.FindAll(lack => lack.IsLoss || !known.Contains(lack))
             .ForEach(lack => warn($"topic {lack.Topic}: {LackText.DetailOf(lack.Lack)}"));
-        VanishedRecords[] vanished = Array.FindAll(point.Vanished ?? [], one => !one.IsAccepted);
+        VanishedRecords[] vanished = Array.FindAll(point.Vanished ?? [], one => one.HoldsPoint);
         Array.ForEach(vanished, one => warn($"topic {one.Topic}: {one.Describe()}" + (pattern.Matches(one.Topic)
             ? ""
             : ". --topics does not match this topic, so add its name there for the run that accepts the loss")));
@@ -88,7 +88,7 @@ internal static class Coverage
             MissingTopics = dropped.Length + unmatched.Count,
             Unmatched = pattern.Unmatched(names).Count,
             IncompleteTopics = lacks.Where(lack => lack.IsLoss).Select(lack => lack.Topic)
-                .Union(vanished.Select(one => one.Topic)).Count(),
+                .Union(vanished.Where(one => !one.IsDoubt).Select(one => one.Topic)).Count(),
         };
     }
 

@@ -25,6 +25,11 @@ internal interface IBackupSource
     Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
         IReadOnlyCollection<TopicPartition> partitions, LogOffset kind, CancellationToken cancellation);
 
+    /// <summary>Asks every broker about the topics, so that the later calls reach their current leaders. A broker that
+    /// is cut off from the others still acts as the leader of logs that have grown elsewhere.</summary>
+    /// <exception cref="KafkaException">A broker does not respond, so the current leaders stay unknown.</exception>
+    Task FindCurrentLeadersAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation);
+
     /// <summary>Returns the size of each log that the cluster tells.</summary>
     Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation);

@@ -2,8 +2,10 @@ using System.Collections.Concurrent;
 using KRaftSharp.Backup.Archive;
 using KRaftSharp.Backup.Format;
 using KRaftSharp.Client;
+using KRaftSharp.Operations;
 using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Backup.Creating;
 
@@ -15,8 +17,8 @@ namespace KRaftSharp.Backup.Creating;
 /// class asks whether the cluster still has the last saved batch. If it has not, the point gets a
 /// <see cref="VanishedRecords"/> note.</para>
 /// <para>Deliberate removals never fail that test. Retention and DeleteRecords raise the log start, compaction keeps
-/// offsets and leader epochs, and a topic that is created again has another id. See docs/internals/backup-format.md.
-/// </para>
+/// offsets and leader epochs, and a topic that is created again has another id. If the cluster has no topic ids, the
+/// note is therefore only a doubt. See docs/internals/backup-format.md.</para>
 /// </remarks>
 /// <param name="onLoss">Gets the topic of each loss that is found. It can throw to end the run.</param>
 internal sealed class LossWatch(BackupArchive archive, IBackupSource source, Action<string> onLoss)
@@ -25,49 +27,46 @@ internal sealed class LossWatch(BackupArchive archive, IBackupSource source, Act
     private readonly Dictionary<string, (PointSummary Point, SavedTopic Topic)> _saved = [];
     private readonly ConcurrentDictionary<TopicPartition, VanishedRange> _found = [];
 
-    /// <summary>Looks up what the backup has saved of the cluster's topics. Call it once, before any check.</summary>
-    public async Task BeginAsync(
-        BackupPoint? previous, PointList points, IReadOnlyList<SourceTopic> topics, CancellationToken cancellation)
+    /// <summary>Reads the cluster's state for the first round, and looks up what the backup has saved of its topics.
+    /// Call it once, before any check.</summary>
+    public async Task<SourceState> BeginAsync(
+        TopicPattern pattern, BackupPoint? previous, PointList points, CancellationToken cancellation)
     {
+        SourceState state = await source.ReadStateAsync(pattern, previous?.Groups ?? [], cancellation);
         if (previous is null)
         {
-            return;
+            return state;
         }
 
-        Dictionary<string, SourceTopic> current = topics.ToDictionary(topic => topic.Name);
-        Add(previous, previous.Topics);
-
-        // A run with other --topics can have left a topic out. The last point that has it is then an older one.
-        foreach (var absent in (previous.Absent ?? []).Where(one => current.ContainsKey(one.Topic))
-            .GroupBy(one => one.Lack.TimeMs, one => one.Topic))
+        // A broker that is cut off from the others tells old ends and old numbers of partitions. Those look like a
+        // loss, so the run believes a shorter topic only from its current leaders.
+        await FindSavedAsync(previous, points, state.Topics, cancellation);
+        var ends = await source.ReadOffsetsAsync([.. state.Topics.SelectMany(t => t.All)], LogOffset.End, cancellation);
+        string[] shorter =
+        [
+            .. from topic in _saved.Values.Select(one => one.Topic)
+               where topic.Partitions.Index().Any(
+                   one => ends.GetValueOrDefault(new(topic.Name, one.Index), -1) < one.Item.End)
+               select topic.Name,
+        ];
+        if (shorter.Length > 0)
         {
-            if (await points.FindAsync(archive, absent.Key, cancellation) is { } last && last.Time == absent.Key)
+            await source.FindCurrentLeadersAsync(shorter, cancellation);
+            state = await source.ReadStateAsync(pattern, previous.Groups, cancellation);
+            await FindSavedAsync(previous, points, state.Topics, cancellation);
+        }
+
+        // A topic has fewer partitions than before if the controllers have returned to an old disk snapshot.
+        foreach (SourceTopic now in state.Topics.Where(one => _saved.ContainsKey(one.Name)))
+        {
+            foreach ((int index, SavedPartition gone) in _saved[now.Name].Topic.Partitions.Index().Skip(now.Partitions)
+                .Where(one => one.Item.Start < one.Item.End))
             {
-                await PointList.ReadEachAsync(
-                    archive, [last.Number], point => Add(point, point.Topics.IntersectBy(absent, one => one.Name)),
-                    cancellation);
+                Note(new(now.Name, index), gone.Start, gone.End);
             }
         }
 
-        void Add(BackupPoint point, IEnumerable<SavedTopic> saved)
-        {
-            foreach (SavedTopic topic in saved)
-            {
-                if (current.GetValueOrDefault(topic.Name) is not { } now || ForeignLog.IsOtherTopic(
-                    Uuid.TryParse(topic.Id, out Uuid id) ? id : Uuid.Zero, now.Id))
-                {
-                    continue;
-                }
-
-                // A topic has fewer partitions than before if the controllers have returned to an old disk snapshot.
-                _saved[topic.Name] = (point.Summary, topic);
-                foreach ((int index, SavedPartition gone) in topic.Partitions.Index().Skip(now.Partitions)
-                    .Where(one => one.Item.Start < one.Item.End))
-                {
-                    Note(new(topic.Name, index), gone.Start, gone.End);
-                }
-            }
-        }
+        return state;
     }
 
     /// <summary>Returns true if the log of a plan has lost saved records, and notes them.</summary>
@@ -122,10 +121,74 @@ internal sealed class LossWatch(BackupArchive archive, IBackupSource source, Act
                    .OrderBy(one => one.Key, StringComparer.Ordinal)
                let saved = _saved[topic.Key]
                where ids.Contains(saved.Topic.Id)
-               select new VanishedRecords(
-                   topic.Key, saved.Topic.Id, saved.Point.Number, saved.Point.Time,
-                   [.. topic.OrderBy(range => range.Partition)]),
+               select VanishedRecords.Of(saved.Topic, saved.Point, [.. topic.OrderBy(range => range.Partition)]),
         ];
+    }
+
+    /// <summary>Returns what is left of an earlier note, or null if the new point has all its records again. That
+    /// happens when a missing disk is mounted again, or when an earlier release has believed an outdated broker.
+    /// </summary>
+    public async Task<VanishedRecords?> CheckAgainAsync(
+        VanishedRecords note, BackupPoint point, SourceState state, PointList points, CancellationToken cancellation)
+    {
+        SavedTopic? saved = null;
+        if (Array.Find(point.Topics, one => one.Name == note.Topic && one.Id == note.TopicId) is not { } now
+            || !points.Numbers.Contains(note.Point))
+        {
+            return note;
+        }
+
+        await PointList.ReadEachAsync(
+            archive, [note.Point], old => saved = Array.Find(old.Topics, one => one.Name == note.Topic), cancellation);
+        SourceTopic topic = state.Topics.First(one => one.Name == note.Topic);
+        List<VanishedRange> left = [];
+        foreach (VanishedRange range in note.Ranges)
+        {
+            bool isBack = saved?.Partitions.ElementAtOrDefault(range.Partition) is { } last
+                && now.Partitions.ElementAtOrDefault(range.Partition)?.End >= last.End
+                && await HasBatchAsync(topic, range.Partition, last, cancellation);
+            left.AddRange(isBack ? [] : [range]);
+        }
+
+        return left.Count > 0 ? note with { Ranges = [.. left] } : null;
+    }
+
+    private async Task<bool> HasBatchAsync(
+        SourceTopic topic, int partition, SavedPartition saved, CancellationToken cancellation)
+    {
+        using FetchedBatches fetched = await source.FetchAsync(topic, partition, saved.End - 1, cancellation);
+        return RecordBatchView.TryParse(fetched.Response.Records.Span, out RecordBatchView batch)
+            && (batch.NextOffset, batch.PartitionLeaderEpoch, batch.MaxTimestamp)
+                == (saved.End, saved.Epoch, saved.LastMark);
+    }
+
+    private async Task FindSavedAsync(
+        BackupPoint previous, PointList points, IReadOnlyList<SourceTopic> topics, CancellationToken cancellation)
+    {
+        Dictionary<string, SourceTopic> current = topics.ToDictionary(topic => topic.Name);
+        _saved.Clear();
+        Add(previous, previous.Topics);
+
+        // A run with other --topics can have left a topic out. The last point that has it is then an older one.
+        foreach (var absent in (previous.Absent ?? []).Where(one => current.ContainsKey(one.Topic))
+            .GroupBy(one => one.Lack.TimeMs, one => one.Topic))
+        {
+            if (await points.FindAsync(archive, absent.Key, cancellation) is { } last && last.Time == absent.Key)
+            {
+                await PointList.ReadEachAsync(
+                    archive, [last.Number], point => Add(point, point.Topics.IntersectBy(absent, one => one.Name)),
+                    cancellation);
+            }
+        }
+
+        void Add(BackupPoint point, IEnumerable<SavedTopic> saved)
+        {
+            foreach (SavedTopic topic in saved.Where(one => current.TryGetValue(one.Name, out SourceTopic? now)
+                && !ForeignLog.IsOtherTopic(Uuid.TryParse(one.Id, out Uuid id) ? id : Uuid.Zero, now.Id)))
+            {
+                _saved[topic.Name] = (point.Summary, topic);
+            }
+        }
     }
 
     private void Note(TopicPartition partition, long first, long end)

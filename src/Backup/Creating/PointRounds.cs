@@ -43,8 +43,9 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
         {
             // The group offsets are read before the ends of the logs, so that no saved offset lies beyond the saved
             // records.
-            SourceState state = await source.ReadStateAsync(pattern, point?.Groups ?? [], cancellation);
-            await (round == 1 ? losses.BeginAsync(previous, points, state.Topics, cancellation) : Task.CompletedTask);
+            SourceState state = await (round == 1
+                ? losses.BeginAsync(pattern, previous, points, cancellation)
+                : source.ReadStateAsync(pattern, point!.Groups, cancellation));
             MirrorWait mirrors = new(source, archive.Services);
             await mirrors.BeforeEndsAsync(state.Topics, cancellation);
             var ends = await _planner.ReadSettledEndsAsync([.. state.Topics.SelectMany(one => one.All)], cancellation);
@@ -66,10 +67,16 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
             if (isLast)
             {
                 VanishedRecords[] found = await losses.FinishAsync(cancellation);
-                VanishedRecords[] kept = Array.ConvertAll(earlier, note => Accept(note, pattern));
+                List<VanishedRecords> kept = [];
+                foreach (VanishedRecords note in earlier)
+                {
+                    VanishedRecords? left = await losses.CheckAgainAsync(note, point, state, points, cancellation);
+                    kept.AddRange(left is null ? [] : [Accept(left, pattern)]);
+                }
+
                 point = point with { Vanished = [.. CarriedOver(kept, point, points), .. found] };
                 long lost = await CountLostAsync(copy, state, pattern, cancellation)
-                    + found.SelectMany(one => one.Ranges).Sum(range => range.End - range.First);
+                    + found.Where(one => !one.IsDoubt).SelectMany(one => one.Ranges).Sum(one => one.End - one.First);
                 PointSummary summary = Coverage.CheckTopics(point, pattern, previous, _warn);
                 WarnOfGroups(point, previous);
                 return point with
@@ -98,21 +105,21 @@ internal sealed class PointRounds(BackupArchive archive, IBackupSource source, s
     /// it, even if its topic is deleted, because the user may delete the topic in order to restore it. An accepted note
     /// ends with the point that has the records, or when the topic is replaced.</summary>
     private static IEnumerable<VanishedRecords> CarriedOver(
-        VanishedRecords[] earlier, BackupPoint point, PointList points) =>
+        List<VanishedRecords> earlier, BackupPoint point, PointList points) =>
         from note in earlier
-        where !note.IsAccepted || (note.Point >= points.Numbers[0]
+        where note.HoldsPoint || (note.Point >= points.Numbers[0]
             && !Array.Exists(point.Topics, topic => topic.Name == note.Topic && topic.Id != note.TopicId))
         select note;
 
     private VanishedRecords Accept(VanishedRecords note, TopicPattern pattern)
     {
-        if (note.IsAccepted || !AcceptsLoss || !pattern.Matches(note.Topic))
+        if (!note.HoldsPoint || !AcceptsLoss || !pattern.Matches(note.Topic))
         {
             return note;
         }
 
         _warn($"accepted for topic {note.Topic}, so that a prune may remove the last copy: {note.Describe()}");
-        return note with { IsAccepted = true };
+        return note with { IsAccepted = true, IsDoubt = false };
     }
 
     private BackupPoint PointOf(SourceState state, long time, PointCopy copy, SavedTopic[] topics)

@@ -1,5 +1,7 @@
+using System.Text.Json.Serialization;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Backup.Format;
 
@@ -17,6 +19,19 @@ internal sealed record VanishedRecords(
 {
     private const int MaxNamedRanges = 5;
 
+    /// <summary>True if the topic had no id, so that a user may just have created it again. Such a note claims no loss,
+    /// and is stored as accepted. But it keeps its point from a prune, until a user accepts it too.</summary>
+    public bool IsDoubt { get; init; }
+
+    [JsonIgnore]
+    public bool HoldsPoint => !IsAccepted || IsDoubt;
+
+    public static VanishedRecords Of(SavedTopic topic, PointSummary point, VanishedRange[] ranges)
+    {
+        bool lacksId = topic.Id == Uuid.Zero.ToString();
+        return new(topic.Name, topic.Id, point.Number, point.Time, ranges, IsAccepted: lacksId) { IsDoubt = lacksId };
+    }
+
     /// <summary>Returns the line for the plan of a restore.</summary>
     public PlanItem ToItem() => new(
         PlanKinds.Topic, Topic, IsAccepted ? PlanResults.LeftOut : PlanResults.Lost, Describe(),
@@ -31,7 +46,10 @@ internal sealed record VanishedRecords(
         string rest = Ranges.Length > MaxNamedRanges
             ? $", and offsets of {Amounts.Of(Ranges.Length - MaxNamedRanges, "other partition")}"
             : "";
-        return $"the cluster has lost records that the restore point {PointTime.TextOf(Time)} has saved: at least "
+        string what = TopicId == Uuid.Zero.ToString()
+            ? "the topic was created again, or has lost records; without topic ids both look alike. It lacks"
+            : "the cluster has lost";
+        return $"{what} records that the restore point {PointTime.TextOf(Time)} has saved: at least "
             + string.Join(", ", ranges) + rest;
     }
 }

@@ -72,7 +72,7 @@ internal sealed class Pruning
         VanishedRecords[] holds = old.Count == 0 ? [] : Array.FindAll(
             await LossHistory.ReadAsync(
                 archive, points, await archive.ReadPointAsync(points.Numbers[^1], cancellation), cancellation),
-            one => !one.IsAccepted && one.Point >= points.Numbers[0] && one.Point <= old[^1].Number);
+            one => one.HoldsPoint && one.Point >= points.Numbers[0] && one.Point <= old[^1].Number);
 
         // A prune can remove only the oldest points, so all points after a held one stay too.
         old.RemoveAll(one => Array.Exists(holds, hold => hold.Point <= one.Number));

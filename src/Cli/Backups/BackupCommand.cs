@@ -30,7 +30,7 @@ internal static class BackupCommand
     /// <summary>Names the losses that nobody has accepted.</summary>
     public static void WarnOfLosses(ToolContext context, IEnumerable<VanishedRecords> losses)
     {
-        foreach (VanishedRecords loss in losses.Where(one => !one.IsAccepted))
+        foreach (VanishedRecords loss in losses.Where(one => one.HoldsPoint))
         {
             context.Warn($"topic {loss.Topic}: {loss.Describe()}");
         }

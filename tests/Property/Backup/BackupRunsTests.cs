@@ -171,6 +171,7 @@ public sealed class BackupRunsTests
         HashSet<string> old = [.. world.Store.Entries.Select(one => one.Key)];
         Refuse(world, ObjectStoreError.Locked, (kind, key) =>
             kind is StoreCall.Delete or StoreCall.Write && world.Store[key] is not null && !old.Contains(key));
+        world.Source.IsQuiet = true; // an abandoned copy would leave further files
         world.Create();
         world.Create(acceptsLoss: true);
         world.Store[BackupKeys.Batches(BackupKeys.Run(4, 0), 0)] = [1];

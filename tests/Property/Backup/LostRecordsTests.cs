@@ -54,6 +54,42 @@ public sealed class LostRecordsTests
         Assert.Empty(Read(Save()).Vanished!);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)] // a release before 0.7 has believed the shorter log
+    public void Note_ClusterHasTheSavedBatchAgain_EndsByItself(bool isOldPoint)
+    {
+        SourceLog whole = Topics["orders"].Logs[0];
+        Lose("orders", kept: 6, epoch: 0);
+        PointSummary shorter = Save();
+        RemoveNotes(isOldPoint ? [_whole, shorter] : []);
+        Assert.Single(Plan().Copy.With(PlanResults.Lost));
+        Topics["orders"].Logs[0] = whole;
+
+        Assert.Empty(Read(Save()).Vanished!);
+
+        Assert.Empty(Plan().Copy.With(PlanResults.Lost));
+        Assert.Equal(2, Prune().Removed.Count);
+    }
+
+    [Fact]
+    public void TopicWithoutAnId_IsCreatedAgain_IsNoLossButHoldsThePointUntilThatIsAccepted()
+    {
+        _world.Source.HasIds = false;
+        PointSummary before = Save();
+        Topics["orders"] = new(new(3, 3), [new(false), new(false)]);
+        Append("orders", 12);
+
+        Assert.True(Save() is { IncompleteTopics: 0, Lost: 0 });
+
+        Assert.Contains(_world.Warnings, warning => warning.Contains("was created again, or has lost records"));
+        Assert.Empty(Plan().Copy.With(PlanResults.Lost));
+        Save();
+        Assert.Equal(before.Number, Assert.Single(Prune().Holds).Point);
+        Save(acceptsLoss: true);
+        Assert.Equal(1, Prune().Kept);
+    }
+
     [Fact]
     public void CompactedLog_IsCopiedAgainAfterASnapshotOfAllDisks_IsNamed()
     {

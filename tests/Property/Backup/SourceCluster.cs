@@ -26,6 +26,7 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
     private Dictionary<TopicPartition, long> _pointEnds = [];
     private Dictionary<TopicPartition, long> _earlierEnds = [];
     private int _endReads;
+    private bool _hasSettled;
 
     public SourceFault Fault { get; init; }
 
@@ -75,7 +76,7 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
 
     public Task<SourceState> ReadStateAsync(TopicPattern topics, SavedGroup[] known, CancellationToken cancellation)
     {
-        (SeenOffsets, _endReads) = ([.. Load.Offsets.Values], 0);
+        (SeenOffsets, _endReads, _hasSettled) = ([.. Load.Offsets.Values], 0, false);
         _earlierEnds = new(_pointEnds);
         SeenLogs.Clear();
         SourceTopic[] listed = [.. Load.Topics.Where(one => topics.Matches(one.Key)).Select(topic => new SourceTopic(
@@ -96,6 +97,8 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
     {
         if (kind == LogOffset.LastStable)
         {
+            _endReads = _hasSettled ? _endReads : 1;
+            _hasSettled = true;
             Load.DeliverMarkersOfOldProducers();
         }
 
@@ -115,12 +118,16 @@ internal sealed class SourceCluster(Prng random, ManualTime time) : IBackupSourc
             }
         }
 
-        // A run reads the ends twice for its point, twice for the tails, and then to see if logs have grown.
+        // A run reads the ends twice for its point, twice for the tails, and then to see if logs have grown. The count
+        // leaves out its first look for shorter logs.
         _endReads += kind == LogOffset.End ? 1 : 0;
         _pointEnds = kind == LogOffset.End && _endReads == 2 ? offsets : _pointEnds;
         bool lies = (Fault, _endReads) is (SourceFault.HidesTails, 4) or (SourceFault.HidesGrowth, > 4);
         return Task.FromResult(kind == LogOffset.End && lies ? _pointEnds : offsets);
     }
+
+    public Task FindCurrentLeadersAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+        Task.CompletedTask;
 
     public Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>

@@ -29,6 +29,9 @@ internal sealed class CloneSource(IBackupSource original, Dictionary<TopicPartit
             : starts.ToDictionary(one => one.Key, one => Math.Max(one.Value, ends.GetValueOrDefault(one.Key)));
     }
 
+    public Task FindCurrentLeadersAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+        original.FindCurrentLeadersAsync(topics, cancellation);
+
     public Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>
         original.ReadSizesAsync(partitions, cancellation);

@@ -72,6 +72,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new TieringSimulation(),
         new MirrorSimulation(),
         new ChainSimulation(),
+        new BackupSimulation(),
         new BalanceSimulation(),
     ];
 

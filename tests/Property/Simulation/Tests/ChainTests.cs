@@ -12,4 +12,11 @@ public sealed class ChainTests
 
     [Fact]
     public void Chains_SameSeed_Repeat() => SimulationAssert.Repeats(new ChainSimulation(), 1);
+
+    [Fact]
+    public void Backups_UnderNetworkPartitions_NameNoLoss() =>
+        SimulationAssert.Seeds(new BackupSimulation(), 1, 6, minAcknowledged: 5);
+
+    [Fact]
+    public void Backups_SameSeed_Repeat() => SimulationAssert.Repeats(new BackupSimulation(), 1);
 }

@@ -142,6 +142,7 @@ public sealed class CopiedConfigs
     private static Dictionary<string, ConfigEntry> Completed(IEnumerable<ConfigEntry> original)
     {
         Dictionary<string, ConfigEntry> entries = original.Where(entry => entry.Value is not null)
+            .Where(entry => entry.Name != TopicConfigs.LiftedRetention)
             .DistinctBy(entry => entry.Name).ToDictionary(entry => entry.Name);
         if (entries.Remove(OldTimestampLimit, out ConfigEntry? old))
         {

@@ -9,4 +9,7 @@ public sealed record DataLoss(IReadOnlyList<string> Sentences, long? Records, lo
 {
     /// <summary>True if the cluster loses state of its own.</summary>
     internal bool HarmsInternalTopic { get; init; }
+
+    /// <summary>True if a mirror or a restore still writes a topic, so that the stored records are not all.</summary>
+    internal bool HasMoreToCome { get; init; }
 }

@@ -15,6 +15,9 @@ public interface IRetentionCluster
     Task<IReadOnlyDictionary<string, IReadOnlyList<ConfigEntry>>> DescribeConfigsAsync(
         ConfigResourceType type, IReadOnlyCollection<string> names, IReadOnlyCollection<string> keys);
 
+    /// <summary>Returns null if no broker responds.</summary>
+    Task<TopicCopies?> FindCopiesAsync(IEnumerable<string> topics);
+
     /// <summary>Looks up offsets. The result is -1 for a time after the last record.</summary>
     Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
         IReadOnlyDictionary<TopicPartition, OffsetSpec> specs);

@@ -31,7 +31,7 @@ public static class RetentionChange
         var affected = relevant.Length == 0 ? [] : await FindAsync(cluster, resource, relevant);
         if (affected is null)
         {
-            string text = $"The settings of topic '{resource.Name}' could not be read, so this can delete any record.";
+            string text = $"The settings of topic '{resource.Name}' could not be read, so the effect is unknown.";
             return new([text], null, null) { HarmsInternalTopic = InternalTopics.Contains(resource.Name) };
         }
 
@@ -40,6 +40,12 @@ public static class RetentionChange
             return null;
         }
 
+        TopicCopies? copies = await cluster.FindCopiesAsync(affected.Keys.Select(one => one.Topic).Distinct());
+        string[] arriving =
+        [
+            .. affected.Select(one => copies?.WarningFor(one.Key.Topic, $"{one.Value.Before.Ms}"))
+                .OfType<string>().Distinct().Take(MaxListedTopics),
+        ];
         PartitionLoss[] losses = await MeasureAsync(cluster, affected, now);
         IGrouping<string, PartitionLoss>[] topics =
         [
@@ -53,8 +59,11 @@ public static class RetentionChange
             sentences.Add($"The change affects {Amounts.Of(topics.Length, "topic")}. {Effect(losses)}");
         }
 
-        return new(sentences, Sum(losses, loss => loss.Records), Sum(losses, loss => loss.Bytes))
+        sentences.AddRange(copies is null ? ["It is unknown whether a restore or a mirror writes it."] : arriving);
+        return new(sentences, copies is null ? null : Sum(losses, one => one.Records), Sum(losses, one => one.Bytes))
         {
+            HasMoreToCome = arriving.Length > 0,
+
             // A change of a broker's default also reaches the internal topics, although the user has not named them. It
             // counts as harm only where it deletes their records at once.
             HarmsInternalTopic = losses.Any(loss => InternalTopics.Contains(loss.Topic) && loss.Stored != 0
@@ -203,8 +212,8 @@ public static class RetentionChange
             (0, _) => "This deletes no records now.",
             ({ } records, { } stored) => $"This deletes up to {Amounts.Of(records, "record")}{size}, "
                 + $"{Math.Min(Share(100, records, stored) ?? 100, 100)}% of those stored.",
-            (_, { } stored) => $"This can delete any of {Amounts.Of(stored, "record")}.",
-            _ => "This can delete any record: the partitions could not be measured.",
+            (_, { } stored) => $"The effect on {Amounts.Of(stored, "record")} could not be measured.",
+            _ => "The effect is unknown, because the partitions could not be measured.",
         };
     }
 

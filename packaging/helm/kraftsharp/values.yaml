@@ -69,6 +69,7 @@ provisioning:
   users: []
   # Gives --yes to 'kraftsharp apply'. That allows changes that delete records, such as a shorter retention, and ends
   # a topic's schema validation or deletion protection if these values no longer state it.
+  # For one topic alone, add "allow-destructive: true" to its entry.
   allowDestructive: false
 
 # A Job tries the image and the settings before a node is touched.

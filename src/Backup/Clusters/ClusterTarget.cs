@@ -104,14 +104,13 @@ internal abstract class ClusterTarget(ClusterLink link) : IRestoreTarget
             cancellation);
 
     public async Task<string?> TrySetAsync(
-        string group, Dictionary<string, string> configs, CancellationToken cancellation)
+        ConfigResource owner, Dictionary<string, string> configs, CancellationToken cancellation)
     {
         try
         {
             IEnumerable<ConfigChange> changes = configs.Select(one => ConfigChange.Set(one.Key, one.Value));
             await link.RetryAsync(
-                () => link.Admin.Configs.AlterAsync(ConfigResource.Group(group), changes, false, cancellation),
-                cancellation);
+                () => link.Admin.Configs.AlterAsync(owner, changes, false, cancellation), cancellation);
             return null;
         }
         catch (KafkaException error) when (!ErrorCodes.IsRetriable(error.Code))

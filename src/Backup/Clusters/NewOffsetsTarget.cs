@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Text;
 using KRaftSharp.Backup.Restoring;
 using KRaftSharp.Client;
@@ -29,7 +28,6 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
     private const string RetentionKey = "retention.ms";
     private const string PolicyKey = "cleanup.policy";
     private const string SizeKey = "max.message.bytes";
-    private const long MarkBase = 1L << 62;
     private const short LastVersionWithNames = 12;
 
     private readonly ConcurrentDictionary<TopicPartition, long> _firstOffsets = new();
@@ -39,11 +37,6 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
     private bool _hasMark;
 
     public override bool KeepsOffsets => false;
-
-    /// <summary>Returns true if this value of <c>retention.ms</c> marks a topic of an unfinished restore.</summary>
-    public static bool IsMark(string? retentionMs) =>
-        long.TryParse(retentionMs, CultureInfo.InvariantCulture, out long ms)
-        && ms is >= MarkBase and <= MarkBase + uint.MaxValue;
 
     public override async Task<IReadOnlyCollection<string>> ListUnfinishedAsync(
         string id, CancellationToken cancellation) =>
@@ -166,7 +159,8 @@ internal sealed class NewOffsetsTarget(ClusterLink link) : ClusterTarget(link)
             cancellation);
     }
 
-    private static string MarkOf(string id) => $"{MarkBase + Crc32C.Compute(Encoding.UTF8.GetBytes(id))}";
+    private static string MarkOf(string id) =>
+        $"{TopicCopies.FirstRestoreMark + Crc32C.Compute(Encoding.UTF8.GetBytes(id))}";
 
     private static PlanItem GapOf(NewTopic topic, string key, string reason) => new(
         PlanKinds.Topic, topic.Name, RetentionPolicy.TopicKeys.Contains(key) ? PlanResults.Lost : PlanResults.LeftOut,

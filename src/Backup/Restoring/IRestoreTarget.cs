@@ -50,9 +50,8 @@ internal interface IRestoreTarget
     Task<bool> TryCommitAsync(
         SavedGroup group, Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation);
 
-    /// <summary>Sets the configs of a group. Returns the cluster's reason if it rejects them, and otherwise null.
-    /// </summary>
-    Task<string?> TrySetAsync(string group, Dictionary<string, string> configs, CancellationToken cancellation);
+    /// <summary>Sets configs. Returns the cluster's reason if it rejects them, and otherwise null.</summary>
+    Task<string?> TrySetAsync(ConfigResource owner, Dictionary<string, string> configs, CancellationToken cancellation);
 
     Task AddRightsAsync(AclBinding[] acls, SavedQuota[] quotas, CancellationToken cancellation);
 

@@ -8,6 +8,7 @@ using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol.Scheduling;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 using LackKind = KRaftSharp.Quorum.Metadata.LackKind;
+using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Backup.Restoring;
 
@@ -195,9 +196,11 @@ internal sealed class RestorePlanner(BackupArchive archive, IRestoreTarget targe
     /// turned off and the records are kept.</remarks>
     private long? RetentionToLift(OriginalTopic topic, RestoredPartition[] partitions)
     {
+        // The saved topic can come from an earlier restore, whose note stays valid.
         SortedDictionary<string, string> configs = CopiedConfigs.Of(topic.Configs, ClusterDefaults.BuiltIn).Values;
+        string? noted = topic.Configs.FirstOrDefault(entry => entry.Name == TopicConfigs.LiftedRetention)?.Value;
         return configs["cleanup.policy"].Contains("delete", StringComparison.Ordinal)
-            && long.TryParse(configs[RetentionKey], CultureInfo.InvariantCulture, out long retentionMs)
+            && long.TryParse(noted ?? configs[RetentionKey], CultureInfo.InvariantCulture, out long retentionMs)
             && retentionMs >= 0
             && partitions.Min(partition => partition.MinTimestamp) < archive.Services.Time.WallClockMs() - retentionMs
                 ? retentionMs

@@ -3,6 +3,7 @@ using KRaftSharp.Backup.Running;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Backup.Restoring;
 
@@ -49,7 +50,7 @@ internal static class RestoreRun
                 }
 
                 if (plan.Copy.Configs[ConfigResource.Group(group.Id)] is { Count: > 0 } configs
-                    && await target.TrySetAsync(group.Id, configs, token) is { } reason)
+                    && await target.TrySetAsync(ConfigResource.Group(group.Id), configs, token) is { } reason)
                 {
                     string values = string.Join(", ", configs.Select(one => $"{one.Key}={one.Value}"));
                     services.Warn($"group {group.Id} does not get {values}: {reason}");
@@ -70,6 +71,13 @@ internal static class RestoreRun
             throw new BackupException(
                 $"the offsets of {Amounts.Of(plan.Groups.Length - restored, "group")} are not restored",
                 "stop the members and run the command again, or add --accept-loss");
+        }
+
+        // Apache Kafka and older releases reject this note. 'apply' then keeps the records for want of one.
+        foreach (RestoredTopic topic in plan.Topics.Where(topic => topic.LiftedRetentionMs is not null))
+        {
+            Dictionary<string, string> note = new() { [TopicConfigs.LiftedRetention] = $"{topic.LiftedRetentionMs}" };
+            await target.TrySetAsync(ConfigResource.Topic(topic.Creation.Name), note, cancellation);
         }
 
         await target.AddRightsAsync([.. plan.Copy.Acls], plan.Quotas, cancellation);

@@ -43,10 +43,16 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             Description = "Make each change that is possible, and name the others. Delete no records without --yes, "
                 + "and keep the retention that a restore has turned off",
         };
+        Option<string?> writtenAt = new("--written-at")
+        {
+            Description = "With --unattended, the time of the file. A topic without settings of its own needs no "
+                + "consent if its first records are newer",
+            HelpName = "time",
+        };
         Confirmation confirmation = new();
         Command command = new("apply", "Make topics, settings, ACLs and quotas match a file; a dry run by default")
         {
-            paths, more, recursive, execute, unattended, confirmation.Yes,
+            paths, more, recursive, execute, unattended, writtenAt, confirmation.Yes,
         };
         return options.AddTo(command).Run(options, async (context, cancellation) =>
         {
@@ -57,7 +63,11 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
                 await ManifestFiles.ReadAsync(context, named, context.Value(recursive), cancellation));
             Confirmation.Tell(context, PlanEffects.OfKeys(file));
             await using KafkaAdmin admin = context.Admin();
-            UnattendedPlan? plan = context.Value(unattended) ? new(context, admin, cancellation) : null;
+            DateTimeOffset? fileTime = context.Value(writtenAt) is { } time
+                ? TimeText.Parse(time, DateTimeOffset.UtcNow, TimeZoneInfo.Local)
+                : null;
+            Usage.RejectIf(fileTime is not null && !context.Value(unattended), "--written-at needs --unattended");
+            UnattendedPlan? plan = context.Value(unattended) ? new(context, admin, fileTime, cancellation) : null;
             Manifest narrowed = plan is null ? file : await plan.NarrowAsync(file);
             return await new ApplyCommand(context, admin, narrowed, cancellation) { Unattended = plan }
                 .RunAsync(file.Topics?.Entries ?? [], context.Value(execute), confirmation);
@@ -95,7 +105,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         NodeFacts node = file is { Acls: null, Quotas: null }
             ? new()
             : await new ChangeFacts(context, admin, cancellation).NodeAsync();
-        PlanEffects effects = new(context, file, node, cancellation);
+        PlanEffects effects = new(context, file, node, cancellation) { TriesAgain = Unattended is not null };
         Confirmation.Tell(context, effects.OfFile());
         if (steps.Count == 0)
         {
@@ -168,7 +178,8 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
             return steps;
         }
 
-        _copies = [.. reset.Where((await TopicCopies.ReadAsync(admin, reset, cancellation)).IsMirrored)];
+        TopicCopies copies = Unattended?.Copies ?? await _cluster.CopiesAsync(reset);
+        _copies = [.. reset.Where(topic => copies.MirrorOf(topic) is not null)];
         if (_copies.Count > 0)
         {
             context.Warn($"keeps the unlisted settings of {Amounts.Of(_copies.Count, "topic")} that a mirror copies; "

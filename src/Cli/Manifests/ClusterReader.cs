@@ -4,6 +4,7 @@ using KRaftSharp.Client.Metadata;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
+using TopicConfigs = KRaftSharp.Quorum.Configs.TopicConfigs;
 
 namespace KRaftSharp.Cli.Manifests;
 
@@ -54,6 +55,9 @@ internal sealed class ClusterReader(KafkaAdmin admin, CancellationToken cancella
         return new(topics);
     }
 
+    public async Task<TopicCopies> CopiesAsync(IEnumerable<string> topics) =>
+        new(await admin.Topics.MetadataAsync(topics, withRights: false, cancellation));
+
     public async Task<Section<AclEntry>> AclsAsync() =>
         new([.. (await admin.Acls.DescribeAsync(new(), cancellation)).Select(acl => new AclEntry(acl))]);
 
@@ -91,9 +95,12 @@ internal sealed class ClusterReader(KafkaAdmin admin, CancellationToken cancella
         IEnumerable<Setting> own =
             from config in configs
             where (ConfigSource)config.Source == ConfigSource.DynamicTopic && config.Value is not null
-                && !IsThrottle(config.Name)
+                && !IsThrottle(config.Name) && config.Name != TopicConfigs.LiftedRetention
             select new Setting(config.Name, config.Value!);
-        return new(topic.Name, topic.Partitions.Count, factors.Distinct().ToArray() is [int n] ? n : null, [.. own]);
+        return new(topic.Name, topic.Partitions.Count, factors.Distinct().ToArray() is [int n] ? n : null, [.. own])
+        {
+            LiftedRetention = configs.FirstOrDefault(config => config.Name == TopicConfigs.LiftedRetention)?.Value,
+        };
     }
 
     private async Task<Dictionary<TopicPartition, Reassignment>> MovesAsync()

@@ -15,15 +15,17 @@ internal static class CompactionLoss
 {
     private static readonly string[] Delays = ["min.compaction.lag.ms", "delete.retention.ms"];
 
-    /// <summary>Returns a loss for each such change, or only a notice if the topic is empty.</summary>
+    /// <summary>Returns a loss for each such change, unless the topic is empty and no copy writes it.</summary>
     /// <param name="changes">Changes that the cluster has validated.</param>
-    public static async Task<List<Effect>> FindAsync(StoredRecords cluster, string topic, ConfigChange[] changes)
+    /// <param name="arriving">See <see cref="TopicCopies.WarningFor"/>.</param>
+    public static async Task<List<Effect>> FindAsync(
+        StoredRecords cluster, string topic, ConfigChange[] changes, string? arriving)
     {
         var described = await cluster.DescribeConfigsAsync(
             ConfigResourceType.Topic, [topic], [RetentionPolicy.PolicyKey, .. Delays]);
         if (!described.TryGetValue(topic, out IReadOnlyList<ConfigEntry>? configs))
         {
-            return [Effect.Loss("Its settings could not be read, so this can delete any record.")];
+            return [Effect.Loss("Its settings could not be read.") with { IsUnchecked = true }];
         }
 
         bool compacts = configs.Any(config => config.Name == RetentionPolicy.PolicyKey
@@ -37,9 +39,8 @@ internal static class CompactionLoss
                select Effect.Loss(
                    $"{config.Name} falls from {config.Value} to {after}, so compaction can delete stored records."),
         ];
-        return effects.Count > 0 && await IsEmptyAsync(cluster, topic)
-            ? effects.ConvertAll(effect => effect with { Kind = EffectKind.Notice })
-            : effects;
+        List<Effect> ifEmpty = arriving is null ? [] : [Effect.Loss(arriving)];
+        return effects.Count > 0 && await IsEmptyAsync(cluster, topic) ? ifEmpty : effects;
     }
 
     private static string? Inherited(ConfigEntry config) =>

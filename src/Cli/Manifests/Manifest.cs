@@ -13,7 +13,14 @@ internal sealed record Section<T>(IReadOnlyList<T> Entries, string Place = "");
 /// <param name="ReplicationFactor">Null if the file does not say. From a cluster, null if the topic's partitions have
 /// different numbers of replicas.</param>
 internal sealed record TopicEntry(
-    string Name, int? Partitions, int? ReplicationFactor, IReadOnlyList<Setting> Configs, string Place = "");
+    string Name, int? Partitions, int? ReplicationFactor, IReadOnlyList<Setting> Configs, string Place = "")
+{
+    /// <summary>In a file, true if the changes of this topic's configs need no consent.</summary>
+    public bool AllowsDestructive { get; init; }
+
+    /// <summary>From a cluster, the <c>retention.ms</c> that a restore has turned off, or null.</summary>
+    public string? LiftedRetention { get; init; }
+}
 
 internal sealed record Setting(string Key, string Value, string Place = "");
 

@@ -66,7 +66,7 @@ internal static class ManifestReader
 
     private static TopicEntry ReadTopic(YamlValue topic)
     {
-        topic.AllowOnly("name", "partitions", "replication-factor", "configs");
+        topic.AllowOnly("name", "partitions", "replication-factor", "configs", "allow-destructive");
         IEnumerable<Setting> configs =
             from config in topic["configs"]?.Map() ?? []
             let text = string.Join(',', config.Value.OneOrMany().Select(item => item.Text()))
@@ -76,7 +76,10 @@ internal static class ManifestReader
                 : new Setting(config.Key, value, config.Value.Place);
         return new(
             topic.Required("name").Text(), topic["partitions"]?.Count(int.MaxValue),
-            topic["replication-factor"]?.Count(short.MaxValue), [.. configs], topic.Place);
+            topic["replication-factor"]?.Count(short.MaxValue), [.. configs], topic.Place)
+        {
+            AllowsDestructive = topic["allow-destructive"]?.Flag() == true,
+        };
     }
 
     private static IEnumerable<AclEntry> ReadAcls(YamlValue acl)

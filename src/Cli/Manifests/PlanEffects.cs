@@ -15,6 +15,9 @@ namespace KRaftSharp.Cli.Manifests;
 /// </summary>
 internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts node, CancellationToken cancellation)
 {
+    /// <summary>True to repeat an estimate whose facts could not be read.</summary>
+    public bool TriesAgain { get; init; }
+
     /// <summary>Returns the mistakes that show without a cluster.</summary>
     public static IEnumerable<Effect> OfKeys(Manifest file) => (file.Quotas?.Entries ?? []).SelectMany(quota => At(
         $"{quota.Place}: quota '{quota.Entity}'",
@@ -75,8 +78,9 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
             if (stated is null || !(loss.Records <= stated.Records))
             {
                 effects.Add(Effect.Harm(
-                    $"{step.Place}: Topic '{step.Name}' loses records by values that the file does not state. To keep "
-                    + $"them, add to its configs: {string.Join(", ", deciding.Select(Line))}"));
+                    $"{step.Place}: Topic '{step.Name}' {(loss.Records is null ? "may lose" : "loses")} records by "
+                    + "values that the file does not state. To keep them, add to its configs: "
+                    + string.Join(", ", deciding.Select(Line))));
             }
         }
 
@@ -95,12 +99,12 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
                 + $"does not state. To keep it, add to its configs: {string.Join(", ", validating.Select(Line))}"));
         }
 
-        return effects;
+        return step.Topic.AllowsDestructive ? effects.ConvertAll(one => Effect.Notice(one.Text)) : effects;
 
         string Line(string key) => $"{key}: {unlisted[key]}";
 
         Task<DataLoss?> LossAsync(ConfigChange[] changes) =>
-            ConfigEdits.LossAsync(context, ConfigResource.Topic(step.Name), changes, cancellation);
+            ConfigEdits.LossAsync(context, ConfigResource.Topic(step.Name), changes, cancellation, TriesAgain);
     }
 
     /// <summary>True if the topic validates schemas, and the step would end with another validation if it kept the

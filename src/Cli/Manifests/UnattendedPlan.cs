@@ -14,10 +14,14 @@ namespace KRaftSharp.Cli.Manifests;
 /// That suits a person who reads the output. But when a pod applies the file, one topic with too many partitions would
 /// keep a revoked ACL in force, and nobody would see the warning. So this class leaves out single changes, and names
 /// each one. Those that the operator has to act on make the command fail.</remarks>
-internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, CancellationToken cancellation)
+/// <param name="fileTime">The value of <c>--written-at</c>, or null.</param>
+internal sealed class UnattendedPlan(
+    ToolContext context, KafkaAdmin admin, DateTimeOffset? fileTime, CancellationToken cancellation)
 {
+    private const string Consent = "'allow-destructive: true' for this topic";
+
     private readonly ClusterReader _cluster = new(admin, cancellation);
-    private TopicCopies _copies = new([]);
+    private readonly StoredRecords _records = new(admin, cancellation);
 
     private enum ConfigGroup
     {
@@ -35,6 +39,9 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
     /// <remarks>The steps must be planned from this state. A second read could find a topic that a restore has created
     /// meanwhile, and that this class has not checked.</remarks>
     public Manifest? Cluster { get; private set; }
+
+    /// <summary>The copies among the topics of <see cref="Cluster"/>.</summary>
+    public TopicCopies Copies { get; private set; } = new(new());
 
     /// <summary>Returns the file without the parts that the cluster cannot describe, and with the cluster's values
     /// where a difference is no drift.</summary>
@@ -60,7 +67,9 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         {
             if (step is Step.AlterConfigs altered)
             {
-                ConfigChange[] changes = await HarmlessAsync(altered, stored[step.Name], effects);
+                ConfigChange[] changes = altered.Topic.AllowsDestructive
+                    ? altered.Changes
+                    : await HarmlessAsync(altered, stored[step.Name], effects);
                 kept.AddRange(changes.Length == 0 ? [] : [altered with { Changes = changes }]);
             }
             else if (step is not Step.AddPartitions
@@ -91,7 +100,7 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         HashSet<string> unreadable = [];
         Section<TopicEntry> existing = await _cluster.TopicsAsync(wanted.Entries.Select(one => one.Name), Skip);
         var found = existing.Entries.ToDictionary(topic => topic.Name);
-        _copies = await TopicCopies.ReadAsync(admin, found.Keys, cancellation);
+        Copies = await _cluster.CopiesAsync(found.Keys);
         List<TopicEntry> narrowed = [];
         foreach (TopicEntry topic in wanted.Entries.Where(topic => !unreadable.Contains(topic.Name)))
         {
@@ -99,14 +108,16 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
             {
                 narrowed.Add(topic);
             }
-            else if (_copies.IsRestoring(topic.Name, RetentionOf(stored)))
+            else if (Copies.IsRestoring(topic.Name, RetentionOf(stored)))
             {
                 Fail($"skipped topic '{topic.Name}': a restore has not finished it",
                     "let the restore end, or repeat its command. To give it up, delete the topic");
             }
             else
             {
-                narrowed.Add(await KeepRestoredRecordsAsync(KeepPartitions(topic, stored), stored));
+                TopicEntry entry = await KeepRestoredRecordsAsync(KeepPartitions(topic, stored), stored);
+                bool isNew = entry.Configs.Count > 0 && await IsNewerThanFileAsync(stored);
+                narrowed.Add(isNew ? entry with { AllowsDestructive = true } : entry);
             }
         }
 
@@ -146,40 +157,64 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         return wanted with { Partitions = null };
     }
 
-    // A restore sets retention.ms=-1 on a topic whose retention would delete the restored records. Such a topic differs
-    // from one that an earlier file has given this value: a restore also sets the other keys that every copy gets.
-    // Those keys stay as well, so that the next run recognizes the topic again.
+    // An application that starts together with the provisioning can write first, and so creates the topic with the
+    // brokers' defaults. The file was meant for these records, so its settings need no consent.
+    private async Task<bool> IsNewerThanFileAsync(TopicEntry stored)
+    {
+        if (fileTime is not { } time || stored.Configs.Count > 0)
+        {
+            return false;
+        }
+
+        TopicPartition[] all = [.. (await _records.ListReplicasAsync(stored.Name)).Keys];
+        var ends = await _records.ListOffsetsAsync(all.ToDictionary(one => one, _ => OffsetSpec.Latest));
+        var newer = await _records.ListOffsetsAsync(all.ToDictionary(one => one, _ => OffsetSpec.At(time)));
+        return all.Length > 0
+            && all.All(one => ends.GetValueOrDefault(one, -1) == 0 || newer.GetValueOrDefault(one, -1) == 0);
+    }
+
+    // A restore turns off a retention that would delete the restored records, and notes that on the topic. Release 0.7
+    // left no note, and Apache Kafka takes none. Their topics show only by the keys that every copy gets, but users
+    // choose those too. So such a topic keeps its records, and the run fails until the file says what is meant.
+    // If the file states all these keys, only records that its retention would delete now count.
     private async Task<TopicEntry> KeepRestoredRecordsAsync(TopicEntry wanted, TopicEntry stored)
     {
         Setting[] ofCopy = [.. stored.Configs.Where(config => CopiedConfigs.AlwaysSetKeys.Contains(config.Key))];
-        if (ofCopy.Length < CopiedConfigs.AlwaysSetKeys.Count || RetentionOf(stored) != "-1"
-            || RetentionOf(wanted) == "-1" || ofCopy.Contains(new(RetentionPolicy.PolicyKey, "compact")))
+        string? retention = RetentionOf(wanted);
+        if (RetentionOf(stored) != "-1" || retention == "-1" || Copies.MirrorOf(stored.Name) is not null)
         {
             return wanted;
         }
 
-        // If the file states the other keys too, an earlier file may have given the topic all of them. Only then does
-        // it matter whether records are at stake now. Otherwise even an empty topic stays as it is, because a mirror
-        // may not have filled it yet.
-        string[] unlisted = [.. CopiedConfigs.AlwaysSetKeys.Except(wanted.Configs.Select(config => config.Key))];
-        string? retention = RetentionOf(wanted);
-        ConfigChange change = retention is null
-            ? ConfigChange.Delete(RetentionPolicy.MsKey)
-            : ConfigChange.Set(RetentionPolicy.MsKey, retention);
-        if (unlisted is [] or [RetentionPolicy.MsKey]
-            && await ConfigEdits.LossAsync(context, ConfigResource.Topic(stored.Name), [change], cancellation)
-                is { Records: 0 })
+        string[] unlisted = [.. ofCopy.Select(one => one.Key).Except(wanted.Configs.Select(one => one.Key))];
+        if (stored.LiftedRetention is not null)
+        {
+            string options = (retention is null ? "" : $" --config {RetentionPolicy.MsKey}={retention}")
+                + string.Concat(unlisted.Select(key => $" --delete-config {key}"));
+            context.Warn($"warning: {wanted.Place}: topic '{wanted.Name}' keeps retention.ms=-1, which protects "
+                + $"restored records. To end that: kraftsharp topics alter {wanted.Name}{options}");
+        }
+        else if (ofCopy.Length == CopiedConfigs.AlwaysSetKeys.Count && !wanted.AllowsDestructive
+            && await LossAsync(retention) is { } loss
+            && (loss.Records != 0
+                || (unlisted is not ([] or [RetentionPolicy.MsKey]) && await LossAsync("0") is { Records: not 0 })))
+        {
+            Fail($"skipped retention.ms of topic '{wanted.Name}': it may protect restored or mirrored records",
+                $"state 'retention.ms: -1' to keep them, or {Consent} to make the change");
+        }
+        else
         {
             return wanted;
         }
 
         KeepsDifference = true;
-        string options = (retention is null ? "" : $" --config {RetentionPolicy.MsKey}={retention}")
-            + string.Concat(unlisted.Select(key => $" --delete-config {key}"));
-        context.Warn($"warning: {wanted.Place}: topic '{wanted.Name}' keeps retention.ms=-1, which protects restored "
-            + $"or mirrored records. To end that: kraftsharp topics alter {wanted.Name}{options}");
         IEnumerable<Setting> others = wanted.Configs.Where(config => config.Key != RetentionPolicy.MsKey);
         return wanted with { Configs = [.. others.UnionBy(ofCopy, config => config.Key)] };
+
+        Task<DataLoss?> LossAsync(string? ms) => ConfigEdits.LossAsync(
+            context, ConfigResource.Topic(stored.Name),
+            [ms is null ? ConfigChange.Delete(RetentionPolicy.MsKey) : ConfigChange.Set(RetentionPolicy.MsKey, ms)],
+            cancellation, triesAgain: true);
     }
 
     private async Task<ConfigChange[]> HarmlessAsync(
@@ -189,17 +224,10 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
         foreach (var group in step.Changes.GroupBy(change => GroupOf(change.Name)))
         {
             List<Effect> found = group.Key == ConfigGroup.Compaction
-                ? await CompactionLoss.FindAsync(new StoredRecords(admin, cancellation), step.Name, [.. group])
+                ? await CompactionLoss.FindAsync(_records, step.Name, [.. group], Copies.WarningFor(step.Name, null))
                 : await effects.OfConfigsAsync(step with { Changes = [.. group] }, stored);
-
-            // A notice says that the change deletes no records now. That proves nothing while a mirror fills the topic.
-            if (found.Exists(effect => effect.Kind == EffectKind.Notice) && _copies.IsMirrored(step.Name))
-            {
-                found.Add(Effect.Loss("A mirror writes it, so this can delete records that have yet to arrive."));
-            }
-
             string keys = string.Join(", ", group.Select(change => change.Name));
-            if (!Skips($"{keys} of topic '{step.Name}'", found, EffectKind.Loss))
+            if (!Skips($"{keys} of topic '{step.Name}'", found, EffectKind.Loss, $", and so does {Consent}"))
             {
                 harmless.AddRange(group);
             }
@@ -209,12 +237,18 @@ internal sealed class UnattendedPlan(ToolContext context, KafkaAdmin admin, Canc
     }
 
     /// <summary>Reports an item as skipped, and returns true, if one of its effects is at least that severe.</summary>
-    private bool Skips(string item, IEnumerable<Effect> effects, EffectKind least)
+    private bool Skips(string item, IEnumerable<Effect> effects, EffectKind least, string? consent = null)
     {
-        string[] reasons = [.. effects.Where(effect => effect.Kind >= least).Select(effect => effect.Text)];
-        if (reasons.Length > 0)
+        Effect[] reasons = [.. effects.Where(effect => effect.Kind >= least)];
+        if (Array.FindAll(reasons, effect => effect.IsUnchecked) is [_, ..] unread)
         {
-            Fail($"skipped {item}: {string.Join(' ', reasons)}", "--yes makes this change");
+            Fail($"could not check {item}: {string.Join(' ', unread.Select(effect => effect.Text))}",
+                "the next run checks again. It needs all leaders, and DESCRIBE_CONFIGS on the cluster");
+        }
+        else if (reasons.Length > 0)
+        {
+            Fail($"skipped {item}: {string.Join(' ', reasons.Select(effect => effect.Text))}",
+                $"--yes makes this change{consent}");
         }
 
         return reasons.Length > 0;

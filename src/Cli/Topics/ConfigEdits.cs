@@ -26,12 +26,23 @@ internal static class ConfigEdits
     }
 
     /// <summary>Estimates the records that validated changes delete. Returns null for harmless changes.</summary>
+    /// <param name="triesAgain">True to try again with the command's whole timeout, if the facts could not be read in
+    /// the short time for which a person would wait.</param>
     public static async Task<DataLoss?> LossAsync(
-        ToolContext context, ConfigResource resource, ConfigChange[] changes, CancellationToken cancellation)
+        ToolContext context, ConfigResource resource, ConfigChange[] changes, CancellationToken cancellation,
+        bool triesAgain = false)
     {
-        await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
-        return await RetentionChange.EstimateAsync(
-            new StoredRecords(side, cancellation), resource, changes, DateTimeOffset.UtcNow);
+        DataLoss? loss = await EstimateAsync(context.DetailTimeout);
+        return triesAgain && loss is { Records: null }
+            ? await EstimateAsync(HttpLogin.TimeoutOf(context.Config(warns: false)))
+            : loss;
+
+        async Task<DataLoss?> EstimateAsync(TimeSpan timeout)
+        {
+            await using KafkaAdmin side = context.SideAdmin(timeout);
+            return await RetentionChange.EstimateAsync(
+                new StoredRecords(side, cancellation), resource, changes, DateTimeOffset.UtcNow);
+        }
     }
 
     /// <summary>Has the changes validated, and returns their effects.</summary>

@@ -32,6 +32,18 @@ internal sealed class StoredRecords(KafkaAdmin admin, CancellationToken cancella
             .ToDictionary(pair => pair.Key.Name, pair => pair.Value);
     }
 
+    public async Task<TopicCopies?> FindCopiesAsync(IEnumerable<string> topics)
+    {
+        try
+        {
+            return new(await admin.Topics.MetadataAsync(topics, withRights: false, cancellation));
+        }
+        catch (KafkaException)
+        {
+            return null;
+        }
+    }
+
     public async Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
         IReadOnlyDictionary<TopicPartition, OffsetSpec> specs)
     {

@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Copying;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
 
 namespace KRaftSharp.Cli.Topics;
@@ -29,15 +30,23 @@ internal static class TopicsDescribeCommand
             TierCells? tiers = configs.Values.Any(IsTiered)
                 ? await TierCells.ReadAsync(context, topics is [var only] ? only.Name : null, cancellation)
                 : null;
-            ILookup<string, string> mirrors = await MirroredTopics.ReadAsync(context, cancellation);
+            await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
+            TopicCopies? copies = context.Outage.Current is null
+                ? await new StoredRecords(side, cancellation).FindCopiesAsync(topics.Select(topic => topic.Name))
+                : null;
             TopicFigures? figures =
                 context.Screen.IsForPerson ? await TopicFigures.ReadAsync(context, topics, cancellation) : null;
             context.Screen.Show([.. topics.Select(topic => Describe(
                 topic, configs.GetValueOrDefault(topic.Name, []), context.Value(all), tiers, figures,
-                mirrors[topic.Name].FirstOrDefault()))]);
-            if (context.Outage.Current is null)
+                copies?.MirrorOf(topic.Name)))]);
+
+            // An incomplete copy looks whole to a reader.
+            foreach (string name in topics.Select(topic => topic.Name))
             {
-                await IncompleteTopics.WarnAsync(context, topics.Select(topic => topic.Name), cancellation);
+                string? retention = configs.GetValueOrDefault(name, [])
+                    .FirstOrDefault(config => config.Name == RetentionPolicy.MsKey)?.Value;
+                copies?.LacksOf(name, retention).ToList().ForEach(
+                    lack => context.Warn($"warning: topic {name} is incomplete: {LackText.DetailOf(lack)}"));
             }
         });
     }

@@ -27,10 +27,11 @@ internal static class ConfigEffects
         loss switch
         {
             { HarmsInternalTopic: true } => EffectKind.Harm,
-            { Records: 0 } => EffectKind.Notice,
+            { Records: 0, HasMoreToCome: false } => EffectKind.Notice,
             _ => EffectKind.Loss,
         },
-        text)) ?? [];
+        text)
+    { IsUnchecked = loss.Records is null }) ?? [];
 
     /// <summary>For a change that the cluster has rejected, returns a question such as "Did you mean 'retention.ms'?"
     /// for the first key that is probably mistyped, or null.</summary>

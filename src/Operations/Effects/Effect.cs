@@ -9,6 +9,9 @@ namespace KRaftSharp.Operations.Effects;
 /// <param name="Item">For <see cref="EffectKind.Nothing"/>, the key or name that stays as it is.</param>
 internal sealed record Effect(EffectKind Kind, string Text, object? Item = null)
 {
+    /// <summary>True if the facts could not be read, so that the kind is only the worst case.</summary>
+    public bool IsUnchecked { get; init; }
+
     public static Effect Nothing(object item, string text) => new(EffectKind.Nothing, text, item);
 
     public static Effect Notice(string text) => new(EffectKind.Notice, text);

@@ -35,7 +35,7 @@ internal static class ForeignLog
 
     /// <summary>True for the config that makes a topic compacted.</summary>
     public static bool MeansCompaction(string key, string? value) =>
-        key == RetentionPolicy.PolicyKey && value?.Contains("compact", StringComparison.Ordinal) == true;
+        key == "cleanup.policy" && value?.Contains("compact", StringComparison.Ordinal) == true;
 
     /// <summary>True for an error of OffsetForLeaderEpoch that only means <see cref="EpochVerdict.Unknown"/>. Kafka 2.1
     /// and 2.2 respond only to brokers, and some servers lack the request.</summary>

@@ -33,6 +33,10 @@ internal static class TopicConfigTable
         new(TopicConfigs.DeletionProtection, ConfigType.Boolean, "false", null,
             "Makes the controller reject the deletion of this topic.")
         { IsInternal = true },
+        new(TopicConfigs.LiftedRetention, ConfigType.Long, null, new ConfigValidator.Range(0, null),
+            "The retention.ms that a restore has turned off. The controller removes it when the topic gets a "
+            + "retention again.")
+        { IsInternal = true },
         new("leader.replication.throttled.replicas", ConfigType.List, "", new ConfigValidator.ThrottledReplicas(),
             "Replicas throttled on the leader side, as partition:broker pairs, or * for all."),
         BrokerConfigs.Inherit("local.retention.bytes", "log.local.retention.bytes",

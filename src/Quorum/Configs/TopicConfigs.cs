@@ -10,6 +10,10 @@ public static class TopicConfigs
 {
     public const string DeletionProtection = "kraftsharp.deletion.protection";
 
+    /// <summary>The note of a restore that has turned a topic's retention off. Users choose -1 too, so the value of
+    /// <c>retention.ms</c> cannot tell that.</summary>
+    public const string LiftedRetention = "kraftsharp.lifted.retention.ms";
+
     public static ConfigTable All { get; } = new(TopicConfigTable.Keys);
 
     /// <param name="configs">The configs that are set on a topic.</param>

@@ -187,23 +187,59 @@ public sealed class DataProtectionTests : IAsyncLifetime
             Assert.Contains("retention.ms=-1", await ConfigsAsync());
         }
 
+        Assert.Contains("kraftsharp.lifted.retention.ms=2592000000", await ConfigsAsync());
+        Assert.DoesNotContain("lifted", (await RunAsync("export")).Output);
         string advice = (await ApplyUnattendedAsync(Stated)).Error.Split("To end that: kraftsharp ")[1];
         await RunAsync(advice.Split('\n')[0].Trim());
         await Wait.UntilAsync(async () => await ConfigsAsync() == "retention.ms=2592000000 segment.ms=86400000");
     }
 
     [Theory]
-    [InlineData("", "retention.ms=-1")]
-    [InlineData(OtherKeysOfACopy, "retention.ms=86400000")]
-    public async Task Unattended_EmptyTopicWithTheKeysOfACopy_IsProtectedUnlessTheFileExplainsItsKeys(
-        string configs, string expected)
+    [InlineData("", 0)]
+    [InlineData(OtherKeysOfACopy, 72)]
+    public async Task Unattended_KeysOfACopyWithoutANote_KeepRecordsAndFailUntilTheTopicHasConsent(string keys, int age)
+    {
+        await CreateWithAgesAsync(age);
+        await ApplyUnattendedAsync($"topics: [{{name: t, configs: {{retention.ms: -1{OtherKeysOfACopy}}}}}]");
+        string topic = $"name: t, configs: {{retention.ms: 1d{keys}}}";
+
+        ToolRun held = await ApplyUnattendedAsync($"topics: [{{{topic}}}]", " --yes");
+
+        Assert.True(held.Code == 1 && held.Error.Contains("may protect restored or mirrored records"), held.Error);
+        Assert.Contains("retention.ms=-1", await ConfigsAsync());
+        Assert.Equal(0, (await ApplyUnattendedAsync($"topics: [{{{topic}, allow-destructive: true}}]")).Code);
+        Assert.Contains("retention.ms=86400000", await ConfigsAsync());
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(OtherKeysOfACopy)]
+    public async Task Unattended_EmptyTopicWithTheKeysOfACopy_GetsItsRetention(string keys)
     {
         await ApplyUnattendedAsync($"topics: [{{name: t, configs: {{retention.ms: -1{OtherKeysOfACopy}}}}}]");
 
-        ToolRun run = await ApplyUnattendedAsync($"topics: [{{name: t, configs: {{retention.ms: 1d{configs}}}}}]");
+        ToolRun run = await ApplyUnattendedAsync($"topics: [{{name: t, configs: {{retention.ms: 1d{keys}}}}}]");
 
         Assert.True(run.Code == 0, run.Error);
-        Assert.Contains(expected, await ConfigsAsync());
+        Assert.Contains("retention.ms=86400000", await ConfigsAsync());
+    }
+
+    [Theory]
+    [InlineData(-2, false, 0)]
+    [InlineData(-2, true, 1)]
+    [InlineData(2, false, 1)]
+    public async Task Unattended_CompactionOfATopicThatAClientHasWritten_NeedsNoConsentIfTheFileWasFirst(
+        int fileHours, bool hasSettings, int code)
+    {
+        await RunAsync($"topics create t{(hasSettings ? " -c segment.ms=1d" : "")}");
+        await _cluster.ProduceAsync("t", "key", "value");
+
+        ToolRun run = await ApplyUnattendedAsync(
+            "topics: [{name: t, configs: {cleanup.policy: compact}}]",
+            $" --written-at {DateTimeOffset.UtcNow.AddHours(fileHours):s}Z");
+
+        Assert.True(run.Code == code, run.Error);
+        Assert.Equal(code == 0, (await ConfigsAsync()).Contains("cleanup.policy=compact"));
     }
 
     [Theory]
@@ -234,6 +270,12 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.True(during.Code == 1 && during.Error.Contains("'t': a restore has not finished it"), during.Error);
         Assert.StartsWith("create\ttopic\tother", Assert.Single(during.Output.Trim().Split('\n')));
         Assert.DoesNotContain("the file does not name", during.Error);
+
+        foreach (string line in (string[])["apply -", "topics alter t -c retention.ms=1d --dry-run"])
+        {
+            ToolRun warned = await ToolCluster.RunLineAsync(line, _cluster.BootstrapServers, Shorter);
+            Assert.Contains("A restore still writes topic 't'", warned.Error);
+        }
 
         await RestoreAsync(RestoreRequests.Finish("slow", []));
         ToolRun after = await ApplyUnattendedAsync(Shorter, options);

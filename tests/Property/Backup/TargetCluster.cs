@@ -98,7 +98,7 @@ internal sealed class TargetCluster(bool keepsOffsets) : IRestoreTarget
     }
 
     public Task<string?> TrySetAsync(
-        string group, Dictionary<string, string> configs, CancellationToken cancellation) =>
+        ConfigResource owner, Dictionary<string, string> configs, CancellationToken cancellation) =>
         Task.FromResult<string?>(null);
 
     public Task<AcceptedTopics> CheckAsync(

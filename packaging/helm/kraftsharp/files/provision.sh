@@ -2,6 +2,10 @@
 # Sets each password and applies the file when they change. In between it only compares, so it undoes no change by hand.
 # The pod is ready while /tmp/ready exists.
 folder=/etc/kafka/provisioning retry_seconds=1800 file='' printed='' apply_until=0
+# 'helm template' gives no time, so that its output stays the same. A rollback or an eviction brings an old time, which
+# must not make an old topic count as new.
+written_at=${WRITTEN_AT:-$EPOCHSECONDS}
+((written_at > EPOCHSECONDS - retry_seconds)) || written_at=$((EPOCHSECONDS - retry_seconds))
 declare -A passwords=()
 rm -f /tmp/ready
 apply_help=$(kraftsharp apply --help)
@@ -22,6 +26,7 @@ apply() {
   local command=(kraftsharp apply "$folder/cluster.yaml" ${ALLOW_DESTRUCTIVE:+--yes})
   if [[ $apply_help == *--unattended* ]]; then
     command+=(--unattended)
+    [[ $apply_help != *--written-at* ]] || command+=(--written-at "${written_at}000")
   elif [ ! -v ALLOW_DESTRUCTIVE ] && "${command[@]}" 2>&1 | grep -E 'This (deletes up to|can delete)'; then
     return 1 # an image before 0.7 would only warn, and then delete the records
   fi
@@ -51,6 +56,7 @@ cub kafka-ready "$BROKERS" 20 || echo "Going on without the other brokers."
 while :; do
   before=$file file=$(sha256sum $folder/cluster.yaml 2>&1) || true
   [ "$file" = "$before" ] || { apply_until=$((SECONDS + retry_seconds)); rm -f /tmp/ready; }
+  [ "$file" = "${before:-$file}" ] || written_at=$EPOCHSECONDS
   if provision &>/tmp/output; then pause=30; touch /tmp/ready; else pause=10; rm -f /tmp/ready; fi
   output=$(</tmp/output)
   output=${output//--yes makes/provisioning.allowDestructive=true makes}

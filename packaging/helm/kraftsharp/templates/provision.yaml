@@ -46,6 +46,9 @@ spec:
           {{- include "kraftsharp.script" (list . "security" "provision") | nindent 10 }}
           env:
             - {name: BROKERS, value: "{{ .Values.replicas }}"}
+            {{- if include "kraftsharp.isLive" . }}
+            - {name: WRITTEN_AT, value: {{ now | unixEpoch | quote }}}
+            {{- end }}
             {{- if .Values.provisioning.allowDestructive }}
             - {name: ALLOW_DESTRUCTIVE, value: "true"}
             {{- end }}

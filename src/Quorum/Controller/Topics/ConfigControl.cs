@@ -215,6 +215,12 @@ internal sealed class ConfigControl(ControllerState state)
         List<VersionedRecord> records)
     {
         IReadOnlyDictionary<string, string> current = state.Image.Configs.For(resource);
+        if (current.ContainsKey(TopicConfigs.LiftedRetention)
+            && changes.GetValueOrDefault("retention.ms", "-1") != "-1")
+        {
+            changes[TopicConfigs.LiftedRetention] = null;
+        }
+
         SortedDictionary<string, string> after = new(StringComparer.Ordinal);
         foreach (KeyValuePair<string, string> stored in current)
         {

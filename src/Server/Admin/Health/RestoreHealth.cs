@@ -1,5 +1,4 @@
 using KRaftSharp.Log.Conditions;
-using KRaftSharp.Mirror.State;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Copying;
 using KRaftSharp.Quorum.Metadata;
@@ -13,28 +12,24 @@ internal static class RestoreHealth
 {
     public static IEnumerable<HealthReason> Reasons(MetadataImage image)
     {
-        (string Topic, Lack Lack)[] found =
+        string[] found =
         [
-            .. from copy in image.Mirrors.Topics.Values
-               where copy.Owner.IsRestore && image.Topics.ById.ContainsKey(copy.TopicId)
-               from lack in new TopicLacks(image.Mirrors, copy.TopicId).Entries
-               where lack is { Kind: LackKind.Unfinished, IsInherited: false }
-               select (image.Topics.ById[copy.TopicId].Name, lack),
+            .. image.Mirrors.Topics.Values.Where(copy => copy.Owner.IsRestore)
+                .Select(copy => image.Topics.ById.GetValueOrDefault(copy.TopicId)?.Name).OfType<string>()
+                .Order(StringComparer.Ordinal),
         ];
         if (found.Length == 0)
         {
             yield break;
         }
 
-        found = [.. found.OrderBy(one => one.Topic, StringComparer.Ordinal)];
-        var shown = found.Take(ClusterHealth.MaxExamples).ToList();
+        string[] shown = [.. found.Take(ClusterHealth.MaxExamples)];
         yield return HealthCodes.RestoreUnfinished.Finding(
-            $"The restore of {Amounts.Of(found.Length, "topic")} has not finished",
-            shown.ConvertAll(one => one.Topic)) with
+            $"The restore of {Amounts.Of(found.Length, "topic")} has not finished", shown) with
         {
             Details =
             [
-                .. shown.Select(one => $"Topic {one.Topic}: {LackText.DetailOf(one.Lack)}."),
+                .. shown.Select(topic => $"Topic {topic}: {LackText.DetailOf(new(LackKind.Unfinished))}."),
                 HealthCodes.RestoreUnfinished.Remedy,
             ],
         };

@@ -1,6 +1,7 @@
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Admin.Http;
@@ -33,6 +34,11 @@ internal sealed class RetentionCalls(KafkaGateway kafka, ConfigCalls configs, Of
         return described.ToDictionary(
             one => one.Name, IReadOnlyList<ConfigEntry> (one) => [.. one.Configs.Select(EntryOf)]);
     }
+
+    public async Task<TopicCopies?> FindCopiesAsync(IEnumerable<string> topics) => (await EachAsync(
+        [CopyOrigins.Request(topics)],
+        request => kafka.CallAnyAsync(request, IReadOnlyList<TopicCopies> (MetadataResponse found) => [new(found)])))
+        .FirstOrDefault();
 
     public async Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
         IReadOnlyDictionary<TopicPartition, OffsetSpec> specs)

@@ -59,7 +59,7 @@ public sealed class RetentionChangeTests
         DataLoss? loss =
             await EstimateAsync(cluster, ConfigResource.Topic("t"), ConfigChange.Set("retention.bytes", "2500"));
 
-        Assert.EndsWith("This can delete any of 100 records.", Assert.Single(loss!.Sentences));
+        Assert.EndsWith("The effect on 100 records could not be measured.", Assert.Single(loss!.Sentences));
     }
 
     [Fact]
@@ -103,7 +103,8 @@ public sealed class RetentionChangeTests
             hidden with { HasLeader = false }, ConfigResource.Topic("t"), ConfigChange.Set("retention.ms", "999"));
 
         Assert.Equal((null, null), (reset!.Records, offline!.Records));
-        Assert.EndsWith("could not be read. This can delete any of 100 records.", Assert.Single(reset.Sentences));
+        Assert.EndsWith(
+            "could not be read. The effect on 100 records could not be measured.", Assert.Single(reset.Sentences));
     }
 
     [Theory]
@@ -163,6 +164,9 @@ public sealed class RetentionChangeTests
             IReadOnlyList<ConfigEntry>? entries = type == ConfigResourceType.Topic ? Topic : Broker;
             return Each(names.Where(name => entries is not null && name != "2"), _ => entries!);
         }
+
+        public Task<TopicCopies?> FindCopiesAsync(IEnumerable<string> topics) =>
+            Task.FromResult<TopicCopies?>(new(new()));
 
         public Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(
             IReadOnlyDictionary<TopicPartition, OffsetSpec> specs) => Each(

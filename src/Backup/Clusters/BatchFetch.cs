@@ -32,7 +32,7 @@ internal sealed class BatchFetch(
             catch (KafkaException error) when (ClusterLink.IsUnknownTopic(error.Code))
             {
                 // A broker also gives these errors for a replica that it has not created yet.
-                if ((await topics.ListAsync(cancellation)).Any(one => one.Name == topic.Name
+                if ((await topics.ListAsync(_partition, cancellation)).Any(one => one.Name == topic.Name
                     && !ForeignLog.IsOtherTopic(topic.Id, one.Id) && one.Find(index) is not null))
                 {
                     throw;

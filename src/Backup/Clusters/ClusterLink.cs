@@ -84,7 +84,7 @@ internal sealed class ClusterLink : IAsyncDisposable
                 ? (broker.Address, metadata.Topics.SelectMany(one => one.Partitions).Sum(one => 2L + one.LeaderEpoch))
                 : throw new KafkaException(
                     ErrorCode.BrokerNotAvailable,
-                    $"topic {topics.First()} looks shorter than in the backup, but that can be the outdated view of a "
+                    $"topic {topics.First()} looks shorter than before, but that can be the outdated view of a "
                     + $"broker that is cut off, and broker {broker.Id} does not respond");
         }
     }

@@ -183,7 +183,7 @@ internal sealed class ClusterSource(ClusterLink link) : IBackupSource
                     if (ClusterLink.IsUnknownTopic(result.Error))
                     {
                         // A broker whose metadata lags gives this error too, and the point must not lack the topic.
-                        topics ??= (await _topics.ListAsync(cancellation)).ToDictionary(topic => topic.Name);
+                        topics ??= (await _topics.ListAsync(partition, cancellation)).ToDictionary(one => one.Name);
                         if (topics.GetValueOrDefault(partition.Topic)?.Find(partition.Partition) is null)
                         {
                             continue;

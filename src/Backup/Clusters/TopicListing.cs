@@ -1,3 +1,4 @@
+using KRaftSharp.Client;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Operations.ForeignLogs;
 using KRaftSharp.Protocol.Scheduling;
@@ -14,6 +15,20 @@ internal sealed class TopicListing(ClusterLink link)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private volatile int _doubtMs = ForeignLog.DoubtMs;
+
+    /// <summary>Lists the topics after a broker has not known a partition. If the list has only its topic, that can be
+    /// the view of a broker that is cut off, so every broker is asked.</summary>
+    public async Task<IReadOnlyList<TopicView>> ListAsync(TopicPartition unknown, CancellationToken cancellation)
+    {
+        IReadOnlyList<TopicView> topics = await ListAsync(cancellation);
+        if (!topics.Any(topic => topic.Name == unknown.Topic && topic.Find(unknown.Partition) is null))
+        {
+            return topics;
+        }
+
+        await link.FollowNewestBrokerAsync([unknown.Topic], cancellation);
+        return await ListAsync(cancellation);
+    }
 
     public async Task<IReadOnlyList<TopicView>> ListAsync(CancellationToken cancellation)
     {

@@ -181,18 +181,19 @@ internal sealed class UnattendedPlan(
     {
         Setting[] ofCopy = [.. stored.Configs.Where(config => CopiedConfigs.AlwaysSetKeys.Contains(config.Key))];
         string? retention = RetentionOf(wanted);
-        if (RetentionOf(stored) != "-1" || retention == "-1" || Copies.MirrorOf(stored.Name) is not null)
+        if (RetentionOf(stored) != "-1" || retention == "-1"
+            || ofCopy.Contains(new(RetentionPolicy.PolicyKey, "compact")))
         {
             return wanted;
         }
 
         string[] unlisted = [.. ofCopy.Select(one => one.Key).Except(wanted.Configs.Select(one => one.Key))];
-        if (stored.LiftedRetention is not null)
+        if (stored.LiftedRetention is not null || Copies.MirrorOf(stored.Name) is not null)
         {
             string options = (retention is null ? "" : $" --config {RetentionPolicy.MsKey}={retention}")
                 + string.Concat(unlisted.Select(key => $" --delete-config {key}"));
             context.Warn($"warning: {wanted.Place}: topic '{wanted.Name}' keeps retention.ms=-1, which protects "
-                + $"restored records. To end that: kraftsharp topics alter {wanted.Name}{options}");
+                + $"restored or mirrored records. To end that: kraftsharp topics alter {wanted.Name}{options}");
         }
         else if (ofCopy.Length == CopiedConfigs.AlwaysSetKeys.Count && !wanted.AllowsDestructive
             && await LossAsync(retention) is { } loss

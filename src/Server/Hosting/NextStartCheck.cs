@@ -85,7 +85,9 @@ internal sealed class NextStartCheck(
 
         Volatile.Write(ref _runningSinceMs, services.Time.MonotonicMs());
         string? gone = null;
-        SecurityInputs? before = _passed;
+
+        // The peers can have renewed their stores, which this node cannot see. So an operator gets a whole check.
+        SecurityInputs? before = _passed = isAskedFor ? null : _passed;
         string? mistake = await FindMistakeAsync(path => gone ??= path);
         string? cause = mistake is null ? null : $"The next start would fail: {mistake}";
         _passed = mistake is null ? _passed : null;

@@ -6,7 +6,7 @@ using KRaftSharp.Quorum.Raft;
 namespace KRaftSharp.Server.Hosting;
 
 /// <summary>Everything that a check of a node's TLS and SASL depends on. Such a check decrypts keystores and connects
-/// to other nodes, so <see cref="NextStartCheck"/> repeats it only when one of these has changed.</summary>
+/// to other nodes, so <see cref="NextStartCheck"/> repeats it unasked only after one has changed.</summary>
 /// <param name="Image">Has the dynamic configs, the users, and the other nodes, which register at each start.</param>
 internal sealed record SecurityInputs(NodeConfig Config, MetadataImage Image, VoterSet Voters)
 {

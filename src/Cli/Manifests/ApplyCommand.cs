@@ -46,7 +46,7 @@ internal sealed class ApplyCommand(ToolContext context, KafkaAdmin admin, Manife
         Option<string?> writtenAt = new("--written-at")
         {
             Description = "With --unattended, the time of the file. A topic without settings of its own needs no "
-                + "consent if its first records are newer",
+                + "consent if its first records are newer, and at most an hour old",
             HelpName = "time",
         };
         Confirmation confirmation = new();

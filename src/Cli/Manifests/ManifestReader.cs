@@ -69,6 +69,7 @@ internal static class ManifestReader
         topic.AllowOnly("name", "partitions", "replication-factor", "configs", "allow-destructive");
         IEnumerable<Setting> configs =
             from config in topic["configs"]?.Map() ?? []
+            where config.Key != Quorum.Configs.TopicConfigs.LiftedRetention // an older 'export' writes this note
             let text = string.Join(',', config.Value.OneOrMany().Select(item => item.Text()))
             let value = config.Value.Convert(text, one => ConfigUnits.Resolve(config.Key, one))
             select ClusterReader.IsThrottle(config.Key)

@@ -158,7 +158,8 @@ internal sealed class UnattendedPlan(
     }
 
     // An application that starts together with the provisioning can write first, and so creates the topic with the
-    // brokers' defaults. The file was meant for these records, so its settings need no consent.
+    // brokers' defaults. The file was meant for these records, so its settings need no consent. An old file, as after a
+    // rollback, must not make an old topic count as new, so the records may be at most an hour old.
     private async Task<bool> IsNewerThanFileAsync(TopicEntry stored)
     {
         if (fileTime is not { } time || stored.Configs.Count > 0)
@@ -166,6 +167,7 @@ internal sealed class UnattendedPlan(
             return false;
         }
 
+        time = ((DateTimeOffset[])[time, DateTimeOffset.UtcNow.AddHours(-1)]).Max();
         TopicPartition[] all = [.. (await _records.ListReplicasAsync(stored.Name)).Keys];
         var ends = await _records.ListOffsetsAsync(all.ToDictionary(one => one, _ => OffsetSpec.Latest));
         var newer = await _records.ListOffsetsAsync(all.ToDictionary(one => one, _ => OffsetSpec.At(time)));

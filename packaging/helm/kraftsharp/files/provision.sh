@@ -2,10 +2,7 @@
 # Sets each password and applies the file when they change. In between it only compares, so it undoes no change by hand.
 # The pod is ready while /tmp/ready exists.
 folder=/etc/kafka/provisioning retry_seconds=1800 file='' printed='' apply_until=0
-# 'helm template' gives no time, so that its output stays the same. A rollback or an eviction brings an old time, which
-# must not make an old topic count as new.
-written_at=${WRITTEN_AT:-$EPOCHSECONDS}
-((written_at > EPOCHSECONDS - retry_seconds)) || written_at=$((EPOCHSECONDS - retry_seconds))
+written_at=${WRITTEN_AT:-$EPOCHSECONDS} # 'helm template' gives no time, so that its output stays the same
 declare -A passwords=()
 rm -f /tmp/ready
 apply_help=$(kraftsharp apply --help)

@@ -116,7 +116,8 @@ public sealed partial class MutationPatchTests
     }
 
     [GeneratedRegex("^Run: (sim (quorum|cluster|reassignments|operations|coordinators|moves|consumers|shares|clients"
-        + "|mirrors|chains|backups|trims|setups|stalls|space|recovery|damage|calm|tiering|balance|young|operators|routine"
-        + @"|durable|access|silence|outages)(?=:)|(property|unit) (?<name>\w+)\.(?<name>\w+))(: (?<name>[^:]+))*$")]
+        + "|mirrors|chains|trims|setups|stalls|space|recovery|damage|calm|tiering|balance|young|operators|routine"
+        + @"|durable|access|silence|outages|backups)(?=:)"
+        + @"|(property|unit) (?<name>\w+)\.(?<name>\w+))(: (?<name>[^:]+))*$")]
     private static partial Regex Run();
 }

@@ -1,5 +1,4 @@
 using KRaftSharp.Client.Admin.Calls;
-using KRaftSharp.Client.Coordination;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;

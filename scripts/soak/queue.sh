@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs three queue workers with jobs that outlast their lock, and kills an instance and a node. Each job must be
-# handled, and only an interrupted one may come twice.
+# handled, and only an interrupted one may come twice. Then 600 jobs must outlast an outage with the same kills.
 #   soak.sh queue
 # With KRAFTSHARP_KAFKA_HOME, it then does the same on three nodes of Apache Kafka.
 set -euo pipefail

@@ -8,12 +8,15 @@ using KRaftSharp.Tests.Interop.Cluster;
 namespace KRaftSharp.Tests.Interop.Queues;
 
 /// <summary>Three queue workers handle jobs, some longer than their lock, while an instance and then a node are killed.
-/// Each job must be finished, and only an interrupted one may begin twice.</summary>
+/// Each job must be finished, and only an interrupted one may begin twice. Further jobs fail in an outage that has
+/// both kills too, and are retried with the ACLs that the manual names.</summary>
 internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer producer)
 {
     private const string Name = QueueInstance.Name;
     private const int Partitions = 6;
     private const int ShortJobs = 60;
+    private const int FailingJobs = 600;
+    private const int OutageMs = 40_000;
     private const int LockMs = 20_000;
 
     // A call that has ended this shortly before a kill can still have lost its acknowledgement.
@@ -31,6 +34,7 @@ internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer
         await admin.Configs.AlterAsync(
             ConfigResource.Group(Name), [ConfigChange.Set("share.auto.offset.reset", "earliest")]);
         await admin.Topics.CreateAsync(new NewTopic(Name) { Partitions = Partitions });
+        await AllowRetriesAsync(admin);
         QueueRun run = new(nodes, admin, producer);
         try
         {
@@ -38,6 +42,7 @@ internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer
             await run.RoundAsync("no fault", () => Task.FromResult<Predicate<Call>>(_ => false));
             await run.RoundAsync("a killed instance", run.KillInstanceAsync);
             await run.RoundAsync("a killed node", run.KillNodeAsync);
+            await run.OutageAsync();
         }
         finally
         {
@@ -46,6 +51,22 @@ internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer
     }
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+
+    // Everyone may use a resource without ACLs. So these ACLs limit what the workers may do with the retries.
+    private static async Task AllowRetriesAsync(KafkaAdmin admin)
+    {
+        const string User = "User:ANONYMOUS";
+        AclBinding topics = new(AclResourceType.Topic, $"{Name}.{Name}.", User, AclOperation.Create)
+        {
+            PatternType = AclPatternType.Prefixed,
+        };
+        var created = await admin.Acls.CreateAsync(
+        [
+            topics, topics with { Operation = AclOperation.Read }, topics with { Operation = AclOperation.Write },
+            new(AclResourceType.Group, $"{Name}.retries", User, AclOperation.Read),
+        ]);
+        Assert.All(created.Values, result => result.ThrowIfFailed());
+    }
 
     private MemberProcess StartInstance() => new(
         "dotnet", [typeof(QueueRun).Assembly.Location, "queue-instance", nodes.Bootstrap],
@@ -72,6 +93,25 @@ internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer
         Console.WriteLine($"{title}: {jobs.Length} jobs are handled, {repeated.Length} interrupted ones twice");
     }
 
+    private async Task OutageAsync()
+    {
+        await Task.WhenAll(Enumerable.Range(1, LocalNodes.Count).Select(nodes.StartAsync));
+        long beganMs = Environment.TickCount64;
+        await SendAsync(FailingJobs, durationMs: -(beganMs + OutageMs));
+        await Wait.UntilAsync(() => CallsSince(beganMs).Count() >= FailingJobs / 2);
+        _instances[^1].Kill();
+        _instances.Add(StartInstance());
+        await nodes.KillAsync(1);
+        await nodes.StartAsync(1);
+        await Task.Delay(OutageMs); // also for the session of the killed instance in the group of the retries
+
+        await Wait.UntilAsync(() => Handled() == FailingJobs, () => $"{Handled()} jobs are handled");
+        Console.WriteLine($"an outage with kills: {Handled()} jobs are handled in {CallsSince(beganMs).Count()} calls");
+
+        int Handled() => CallsSince(beganMs).Where(call => call.EndMs is not null)
+            .DistinctBy(call => (call.Partition, call.Offset)).Count();
+    }
+
     private Task<Predicate<Call>> KillInstanceAsync()
     {
         int victim = CallsSince(0).First(call => call.EndMs is null).Instance;
@@ -88,7 +128,7 @@ internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer
         return call => leaders[call.Partition] == leaders[0];
     }
 
-    private async Task SendAsync(int count, int durationMs)
+    private async Task SendAsync(int count, long durationMs)
     {
         byte[] value = Encoding.UTF8.GetBytes($"{durationMs}");
         await Task.WhenAll(Enumerable.Range(0, count).Select(
@@ -124,6 +164,8 @@ internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer
         protected override string Configs => Patience + $"""
             group.share.record.lock.duration.ms={LockMs}
             share.coordinator.state.topic.num.partitions=3
+            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+            allow.everyone.if.no.acl.found=true
             offsets.topic.num.partitions=1
             log.cleaner.dedupe.buffer.size=2000000
             auto.leader.rebalance.enable=false

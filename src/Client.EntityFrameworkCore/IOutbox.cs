@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using KRaftSharp.Protocol.Records;
 using Microsoft.EntityFrameworkCore;
@@ -10,6 +11,7 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// outbox, the event is a row in the order's transaction, and a relay sends it afterwards. The topic and the serdes are
 /// those of <c>AddTopicProducer</c>. If several topics have the same types, inject the outbox with
 /// <c>[FromKeyedServices(TOPIC)]</c>.</remarks>
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The priority keeps each earlier call of Add unambiguous.")]
 public interface IOutbox<TKey, TValue>
 {
     /// <summary>Adds an event to the context of this scope. The next <c>SaveChanges</c> stores it. Do not change the

@@ -240,7 +240,7 @@ public abstract class InboxTests(DatabaseFixture? server) : Shop(server)
                 ConfigResource.Group("g"), [ConfigChange.Set("share.auto.offset.reset", "earliest")]);
         }
 
-        Settings.Add(kind == "queue" ? "Kafka:Workers:g:MaxConcurrency=1" : "Kafka:Workers:g:RetryDelays=00:00:00");
+        Settings.Add("Kafka:Workers:g:RetryDelays=00:00:00");
         return await StartAsync(services =>
         {
             register?.Invoke(services);

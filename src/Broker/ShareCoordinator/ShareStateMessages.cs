@@ -23,6 +23,7 @@ internal static class ShareStateMessages
             new() { Partition = key.Partition, LeaderEpoch = leaderEpoch };
         return new()
         {
+            UnknownTags = OwnMessages.ShareWriter.ToFields(0),
             GroupId = key.GroupId,
             Topics = [new() { TopicId = key.TopicId, Partitions = [partition] }],
         };

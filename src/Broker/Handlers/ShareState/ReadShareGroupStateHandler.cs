@@ -12,11 +12,12 @@ internal sealed class ReadShareGroupStateHandler(ShareStateCoordinator coordinat
     public async ValueTask<IApiMessage?> HandleAsync(RequestContext context, IApiMessage request)
     {
         var requested = (ReadShareGroupStateRequest)request;
+        bool asksForWriter = OwnMessages.ShareWriter.Read(requested.UnknownTags) is not null;
         var topics = await ShareStateRequests.RunAsync(
             requested.GroupId, requested.Topics, static topic => topic.TopicId, static topic => topic.Partitions,
             static partition => partition.Partition,
             (key, partition) => coordinator.ReadAsync(key, partition.LeaderEpoch),
-            static (index, result) => new ReadShareGroupStateResponse.PartitionResult
+            (index, result) => new ReadShareGroupStateResponse.PartitionResult
             {
                 Partition = index,
                 ErrorCode = result.Error,
@@ -24,7 +25,7 @@ internal sealed class ReadShareGroupStateHandler(ShareStateCoordinator coordinat
                 StateEpoch = result.State?.StateEpoch ?? 0,
                 StartOffset = result.State?.StartOffset ?? 0,
                 StateBatches = BatchesOf(result.State),
-                UnknownTags = ShareStateRecords.TagsOf(result.State),
+                UnknownTags = asksForWriter ? ShareStateRecords.TagsOf(result.State) : null,
             });
         ReadShareGroupStateResponse response = new();
         topics.ForEach(topic => response.Results.Add(new() { TopicId = topic.Id, Partitions = topic.Results }));

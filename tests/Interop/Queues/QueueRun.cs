@@ -161,11 +161,20 @@ internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer
 
     private sealed class Nodes : ThreeNodes
     {
+        // Only a super user can reach a controller that has not loaded the ACLs yet, and the workers must not be one.
+        private const string Login = "org.apache.kafka.common.security.plain.PlainLoginModule required "
+            + "username=\"node\" password=\"secret\" user_node=\"secret\";";
+
         protected override string Configs => Patience + $"""
             group.share.record.lock.duration.ms={LockMs}
             share.coordinator.state.topic.num.partitions=3
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
             allow.everyone.if.no.acl.found=true
+            super.users=User:node
+            listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+            sasl.mechanism.controller.protocol=PLAIN
+            listener.name.controller.sasl.enabled.mechanisms=PLAIN
+            listener.name.controller.plain.sasl.jaas.config={Login}
             offsets.topic.num.partitions=1
             log.cleaner.dedupe.buffer.size=2000000
             auto.leader.rebalance.enable=false

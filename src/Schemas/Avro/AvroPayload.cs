@@ -8,7 +8,7 @@ namespace KRaftSharp.Schemas.Avro;
 /// <summary>Checks that bytes are exactly one value of an Avro type. Logical types are not checked.</summary>
 internal sealed class AvroPayload(AvroType root) : PayloadType(root.BranchName)
 {
-    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit)
+    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit, bool isStrict = false)
     {
         // Confluent's serializers write a top-level "bytes" value without its length.
         if (root.Kind == AvroKind.Bytes)

@@ -20,6 +20,10 @@ internal abstract class ParsedSchema
     /// <summary>The records and fields that can carry tags.</summary>
     public abstract IEnumerable<TagTarget> TagTargets { get; }
 
+    /// <summary>A clause for each part of the schema by which a validated topic refuses records that a serializer lets
+    /// pass.</summary>
+    public virtual IEnumerable<string> Caveats => [];
+
     /// <summary>Returns the canonical text, which the registry stores and hashes.</summary>
     public abstract string Print(bool normalize = false);
 

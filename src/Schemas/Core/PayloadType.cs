@@ -10,8 +10,13 @@ internal abstract class PayloadType(string? name)
     /// <summary>The name from which the record name strategies make a subject.</summary>
     public string? Name => name;
 
+    /// <summary>True if a strict check can refuse a payload that a lenient check accepts.</summary>
+    public virtual bool HasStrictRules => false;
+
     /// <summary>Returns the first mismatch with its field, or null. The text has no value from the payload, because it
     /// is also written to the server log.</summary>
+    /// <param name="isStrict">True to apply also the rules that a topic must opt in to, because they could refuse the
+    /// records of its running producers.</param>
     /// <exception cref="FormatException">The limit is exceeded, or the schema has an unsupported pattern.</exception>
-    public abstract string? Check(ReadOnlySpan<byte> payload, WorkLimit limit);
+    public abstract string? Check(ReadOnlySpan<byte> payload, WorkLimit limit, bool isStrict = false);
 }

@@ -380,6 +380,6 @@ internal ref struct JsonValidator
 /// <summary>Checks that bytes are a document of a JSON Schema.</summary>
 internal sealed class JsonPayload(JsonShape root, string? title) : PayloadType(title)
 {
-    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit) =>
+    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit, bool isStrict = false) =>
         JsonValidator.Validate(root, payload, limit, isUserInput: false);
 }

@@ -19,7 +19,7 @@ internal sealed class ProtoPayload(ProtoBlock[] messages) : PayloadType(messages
     private const string InvalidTag = "the data has an invalid Protobuf tag";
     private const string TooLong = "a tag or a length has more than 32 bits";
 
-    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit)
+    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit, bool isStrict = false)
     {
         string? first = null;
         foreach (ProtoBlock message in messages)

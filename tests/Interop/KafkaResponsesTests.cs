@@ -15,7 +15,7 @@ public sealed class KafkaResponsesTests(OneNode node) : IClassFixture<OneNode>
     private static readonly IReadOnlyList<KafkaCase> Recorded =
         KafkaCase.ReadAll(Repository.PathOf("tests", "Interop", "Answers", "kafka-4.4.0.gz"));
 
-    /// <summary>The bugs of Kafka that compatibility.md lists as fixed. A conversation ends at its difference.
+    /// <summary>The bugs of Kafka that protocol.md lists as fixed. A conversation ends at its difference.
     /// </summary>
     private static readonly string[] OnPurpose =
     [

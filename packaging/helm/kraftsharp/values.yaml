@@ -1,4 +1,20 @@
 # docs/operate/kubernetes.md has the procedures. NAME is the name of the objects.
+#
+# Helm must be allowed to list StatefulSets, LimitRanges and ResourceQuotas, or it fails with "error calling lookup".
+# check.enabled=false with jobs.resources avoids the last two.
+# In a quota, the provisioning needs room for one more pod all the time, and so do the tokens of rendered manifests.
+# 'helm test' and each backup job need room while they run.
+# While DNS keeps a replaced pod's old address, usually for 30 seconds, a command in that pod can fail. Try again.
+#
+# Rendered manifests, from 'helm template --no-hooks' or Argo CD, differ from an installation:
+# - The rendering notices neither a changed name nor a skipped step of a transition.
+# - They have no Job, so Kustomize can patch them. A patch of the provisioning's ConfigMap applies after up to two
+#   minutes, or when you restart that Deployment.
+# - Delete the objects that a new rendering lacks. A Deployment NAME-provision that is left over keeps its old values.
+# - The Deployment NAME-tokens creates the tokens with a Role, and then idles. To do without both, set "secret".
+# - Under a LimitRange, set jobs.resources and backup.resources.
+# - A tool that compares them with an installation shows the tokens' objects as changes, unless you set "secret", and
+#   also the annotation kraftsharp/revision of the provisioning's pod.
 
 # NAME is the release's name, or RELEASE-nameOverride, or fullnameOverride. Set one of the two in a parent chart.
 # The claims are named after it, so never change it for an existing installation.
@@ -12,7 +28,7 @@ global:
 
 # One, or three and more. The first three pods vote, and the others are only brokers.
 replicas: 3
-# Stops all pods and suspends the backups. The volumes stay.
+# Stops all pods at once, and suspends the backups and the provisioning. The volumes stay.
 paused: false
 
 image:
@@ -26,6 +42,8 @@ config: {}
 
 # A Secret with admin-token and reader-token for the console and the metrics, and optionally cluster-id.
 # By default it is NAME, which the chart creates if it is missing.
+# Do not edit the generated tokens, because 'helm rollback' would restore the old ones, or fail. To rotate tokens, name
+# your own Secret here.
 secret: ""
 
 tls:
@@ -37,6 +55,8 @@ auth:
   secret: ""
 
 # Adds tls or auth to a running cluster, in three upgrades: with step 1, with step 2, and with step 0.
+# The brokers' port changes, so the next backup job and the plan of a restore warn that this cluster may be a clone.
+# You can ignore that warning.
 transition:
   from: PLAINTEXT
   step: 0
@@ -62,17 +82,35 @@ rack:
   names: []
 
 # The Deployment NAME-provision applies these, and is ready while the cluster matches them.
+# It applies all values when they change, at each 'helm upgrade', and whenever its pod is replaced. In between, it only
+# compares every 30 seconds. While something cannot be applied, it tries every 10 seconds, for half an hour.
+# - It waits 20 seconds for a broker that is down. Give a later one its share with 'kraftsharp balance --execute'.
+# - If a topic, an ACL or a quota is malformed, only the users are applied.
+# - A topic keeps partitions beyond those stated here, and a retention that a restore has turned off.
+# - A topic that an application has created after Helm got these values gets its settings without consent, if its
+#   records are at most an hour old. With 'helm template', they must be newer than the pod.
+# - A mirror does not copy a topic that the provisioning has created first. Leave mirrored topics out of a standby's
+#   values until the promotion.
+# - With an image before 0.7, it applies all lists or none, and allowDestructive also deletes restored records.
 provisioning:
   # The lists topics, acls and quotas are those of 'kraftsharp apply'. "acls: []" removes all ACLs.
   # topics: [{name: orders, partitions: 6}]
   # SCRAM users, such as {name: shop, secret: shop-kafka, key: password}. A user that you remove here stays.
+  # A new password in its Secret applies within about two minutes. Passwords cannot be compared, so one that you change
+  # by hand stays until the values are applied again, and the Deployment stays ready.
   users: []
   # Gives --yes to 'kraftsharp apply'. That allows changes that delete records, such as a shorter retention, and ends
   # a topic's schema validation or deletion protection if these values no longer state it.
   # For one topic alone, add "allow-destructive: true" to its entry.
+  # Without it, a validation or a protection that these values lack, as after a rollback, keeps the Deployment from
+  # becoming ready. 'kraftsharp topics alter NAME --delete-config KEY' ends that setting too.
   allowDestructive: false
 
 # A Job tries the image and the settings before a node is touched.
+# It does not connect to object stores or identity providers, and only warns of unknown names in "config". If a setting
+# needs a missing Secret or volume, it checks only the values of the other settings, and no certificate or login.
+# Helm prints its log from version 3.18 on. If the whole check is skipped, Helm's notes say why. For a dependency, Helm
+# shows them only with --render-subchart-notes.
 check:
   enabled: true
 
@@ -88,6 +126,7 @@ resources:
 terminationGracePeriodSeconds: 3600
 
 # For the Prometheus Operator. The labels must match the podMonitorSelector of your Prometheus.
+# With tls, it needs ca.crt in that Secret, also for a self-signed certificate.
 podMonitor:
   enabled: false
   labels: {}
@@ -95,11 +134,16 @@ podMonitor:
 backup:
   # A Secret with BACKUP_URL and the store's variables, such as AWS_REGION. It turns on both CronJobs.
   # If its keys may not delete, put keys that may into the Secret NAME-backup-prune.
+  # The alert for old backups watches the CronJob kraftsharp-backup, so change its rule for another NAME.
   secret: ""
   schedule: "*/5 * * * *"
   pruneSchedule: "32 3 * * *"
   keep: 14d
   # Suspends both CronJobs and the provisioning, and starts the Deployment NAME-restore for your commands.
+  # A restored topic has at least default.replication.factor replicas. If the provisioning states fewer, it does not
+  # become ready afterwards, so first run 'kraftsharp partitions reassign TOPIC --replication-factor N --execute'.
+  # End a restored topic's retention.ms=-1 with the command in the provisioning's log, which also removes the settings
+  # that the restore has added. If you change only the retention, the provisioning is not ready until you restart it.
   restore: false
   resources:
     requests: {cpu: 100m, memory: 256Mi}
@@ -130,6 +174,7 @@ jobs:
   podAnnotations: {}
   podLabels: {}
   # For all but the backups. By default they request nothing, and take the nodes' amounts where the namespace needs that.
+  # So on a machine without idle CPU, the check and the provisioning can take minutes unless you give them a request.
   resources: {}
 
 # These go to the pods of the nodes.

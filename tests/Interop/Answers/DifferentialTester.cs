@@ -69,7 +69,7 @@ internal static class DifferentialTester
         .SelectMany(file => ("\n" + File.ReadAllText(file)).Split("\ncase: ").Skip(1))
         .ToLookup(NeedOf, text => text[..text.IndexOf('\n')].Trim());
 
-    /// <summary>True for the one answer that compatibility.md lists as a fixed bug: a late commit is fenced.</summary>
+    /// <summary>True for the one answer that protocol.md lists as a fixed bug: a late commit is fenced.</summary>
     private static bool DiffersOnPurpose(JsonNode run) =>
         (string)run["case"]! == "transaction-times-out" && run["differences"] is JsonArray and [{ } only]
         && only.ToJsonString().Contains("PRODUCER_FENCED", StringComparison.Ordinal);

@@ -11,9 +11,11 @@ using LackList = KRaftSharp.Quorum.Metadata.LackList;
 namespace KRaftSharp.Backup.Clusters;
 
 /// <summary>Writes a restore into a KRaftSharp cluster, and keeps the offsets.</summary>
-/// <remarks>A producer cannot choose offsets. So the restore uses requests of our own, with which a leader appends
-/// batches as they are, like a follower. Its topics are closed to producers until the last step opens them all at once.
-/// See docs/internals/mirror.md.</remarks>
+/// <remarks>A producer cannot choose offsets. So the restore uses messages of our own, with which a leader appends
+/// batches as they are, like a follower. They travel as a tagged field of WriteTxnMarkers, because Apache Kafka ignores
+/// an unknown field, but closes the connection for an unknown API. The topics are closed to producers until the last
+/// step opens them all at once. See docs/internals/mirror.md, and "Our own messages" in
+/// docs/internals/protocol.md.</remarks>
 internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
 {
     private const string RetentionKey = "retention.ms";

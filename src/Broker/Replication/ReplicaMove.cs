@@ -8,13 +8,13 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Replication;
 
-/// <summary>Copies a replica's log to another log directory while it stays online, then swaps the logs
-/// (KIP-113).</summary>
-/// <remarks>The copy, which Kafka calls the future log, grows in slices of 1 MiB, outside any strand, while the replica
-/// goes on serving. When about one slice is left, the move waits for its turn (<see cref="MoveTurns"/>). Only then is
-/// the replica detached, the rest is copied, and the copy takes the log's place. During that swap, the broker rejects
-/// requests with NOT_LEADER_OR_FOLLOWER, and clients retry. If the source is truncated during the move, the copy starts
-/// again. See "Moves between directories" in docs/internals/log.md.</remarks>
+/// <summary>Copies a replica's log to another log directory while the replica serves, and then pauses it to swap the
+/// logs (KIP-113).</summary>
+/// <remarks>The copy, which Kafka calls the future log, grows outside any strand, in slices of 1 MiB or of one larger
+/// batch. When it has caught up, the move waits for its turn (<see cref="MoveTurns"/>). Only then is the replica
+/// detached, the rest is copied, and the copy takes the log's place. During that swap, the broker rejects new requests
+/// for the partition with NOT_LEADER_OR_FOLLOWER, and clients retry. If the source is truncated during the move, the
+/// copy starts again. See "Moves between directories" in docs/internals/log.md.</remarks>
 internal sealed class ReplicaMove(
     Partition partition, LogDirectory target, LogManager logs, ReplicaMoves moves, SlicePacer pacer)
 {
@@ -79,8 +79,10 @@ internal sealed class ReplicaMove(
         }
     }
 
-    /// <summary>Ends the move, unless more than a slice is left to copy. That happens if the source has grown or was
-    /// truncated while the move waited for its turn. The replica then goes on serving.</summary>
+    /// <summary>Ends the move, unless the source was truncated or has grown by more than a slice since the copy caught
+    /// up. The replica then goes on serving.</summary>
+    /// <remarks>That does not bound the rest by a slice. The growth is a difference of sizes, which retention can
+    /// lower, and one missing offset never delays the swap.</remarks>
     private async Task<bool> TrySwapAsync(PartitionLog future, long caughtUpAtBytes)
     {
         if (_source.Truncations != _truncations || (future.LogEndOffset + 1 < _source.LogEndOffset
@@ -98,7 +100,8 @@ internal sealed class ReplicaMove(
         return true;
     }
 
-    /// <summary>Copies until a slice reaches the end of the source. Returns the bytes of that slice.</summary>
+    /// <summary>Copies until a slice reaches the end of the source, and returns the bytes of that slice. Returns 0 if a
+    /// slice copies nothing, as after an error, or if the move is cancelled.</summary>
     /// <remarks>It does not wait for an empty slice, because a live source grows between any two turns.</remarks>
     private async Task<int> CatchUpAsync(PartitionLog future)
     {

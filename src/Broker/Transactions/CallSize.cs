@@ -4,13 +4,13 @@ using KRaftSharp.Protocol.Topics;
 
 namespace KRaftSharp.Broker.Transactions;
 
-/// <summary>The size of one or more calls in a request, as its receiver counts it against its memory.</summary>
+/// <summary>An estimate of the memory that the receiver of a request counts for one or more calls in it.</summary>
 /// <param name="Entries">The number of transactions, topics and partitions.</param>
 /// <param name="LongestName">The length in bytes of the longest topic name or transactional id.</param>
 internal readonly record struct CallSize(int Entries, int LongestName)
 {
-    /// <summary>The memory that the receiver counts for these calls. It counts every entry of a request by the longest
-    /// name in it, so one long name makes all entries more expensive.</summary>
+    /// <summary>The estimate in bytes. It prices every entry by the longest name, although the receiver does so only
+    /// for longer lists that follow that name. It leaves out the memory of the names themselves.</summary>
     public long Bytes => (long)Entries * WireReader.ElementBytesAfter(LongestName);
 
     /// <summary>Returns the size of the call of one transaction.</summary>

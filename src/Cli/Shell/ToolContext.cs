@@ -8,7 +8,10 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli;
 
-/// <summary>The context of one command run: arguments, client configuration and output.</summary>
+/// <summary>What one run of a command works with: its parsed arguments, the settings of its clients, and its
+/// output.</summary>
+/// <remarks>They share one object because a run has state that spans them. All its clients use one reading of the
+/// config file and one login, and an item that it skips changes the exit code.</remarks>
 internal sealed class ToolContext(ParseResult arguments, ClusterOptions options, string path)
 {
     private static readonly TimeSpan DefaultDetailTimeout = TimeSpan.FromSeconds(3);

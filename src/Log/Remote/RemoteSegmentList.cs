@@ -6,8 +6,9 @@ namespace KRaftSharp.Log.Remote;
 
 /// <summary>The remote segments of one partition, of every leader and in every state before the end of their deletion.
 /// Immutable. A change or a lookup takes logarithmic time.</summary>
-/// <remarks>Every broker has the lists of the whole cluster, so they are packed. Each read makes a new object: compare
-/// segments by their ids.</remarks>
+/// <remarks>Every broker has the lists of the whole cluster. To save heap, a list holds its segments as bytes
+/// (<see cref="PackedSegments"/>) and not as objects. Each read therefore makes a new object: compare segments by their
+/// ids. See "The catalog" in docs/internals/tiering.md.</remarks>
 public sealed class RemoteSegmentList
 {
     private readonly RemotePartition? _partition;
@@ -33,7 +34,9 @@ public sealed class RemoteSegmentList
     /// <summary>The segments by start offset. The indexer walks from the nearer end.</summary>
     public IReadOnlyList<RemoteSegment> All => new Segments(this);
 
-    /// <summary>The bytes of all finished copies, with overlaps and lost branches. Not for retention.</summary>
+    /// <summary>The bytes of all finished copies. Retention must not use it, because it also counts copies that
+    /// overlap, and records that an unclean election has replaced. See "Lineage" in
+    /// docs/internals/tiering.md.</summary>
     public long FinishedBytes { get; }
 
     internal IEnumerable<RemoteSegment> Backward => _byOffset.Backward().Select(Unpack);

@@ -8,10 +8,12 @@ namespace KRaftSharp.Broker.Replication.Sessions;
 /// <remarks>
 /// <para>A reader of 10,000 partitions should not pay for all of them when one gets a record. So the session watches
 /// each partition, and a fetch reads only the active entries: those for which the request has new values, those whose
-/// partition has changed, and those that are not idle yet, such as one with an error.</para>
+/// partition has changed, and those that are not idle yet, such as one with an error. A periodic scan still makes all
+/// entries active (<see cref="ActiveEntries"/>).</para>
 /// <para>Every fetch has a session. One with an <see cref="Id"/> serves incremental fetches (KIP-227), whose requests
-/// and responses leave out the idle partitions. A consumer such as librdkafka names all partitions in each request. Its
-/// connection keeps a session without an id, against which the next request is compared.</para>
+/// and responses leave out the idle partitions. A consumer such as librdkafka names all partitions in each request.
+/// While <see cref="KeptSessions"/> has room, its connection keeps a session without an id, against which the next
+/// request is compared. Any other session ends with its request.</para>
 /// <para>One request at a time holds the session, from <see cref="TryEnter"/> until its response is built. Only that
 /// request may use the entries. In an incremental fetch, a partition that returned records moves to the end of the
 /// order, so that the size limits starve no partition.</para>
@@ -173,7 +175,7 @@ internal sealed class FetchSession(bool usesTopicIds) : IDisposable
         }
     }
 
-    /// <summary>Returns the entries that a fetch must look at, so that idle ones cost nothing.</summary>
+    /// <summary>Returns the entries that a fetch must look at. Only a scan includes the idle ones.</summary>
     /// <remarks>A periodic scan makes all entries active. A follower's fetch then reports the offsets of its idle
     /// partitions, so that it stays in their ISR. Any fetch then finds a log that has gone offline.</remarks>
     public List<FetchEntry> ActiveEntries(long nowMs, long lagTimeMaxMs)

@@ -5,11 +5,12 @@ using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Quorum.Controller.State;
 
-/// <summary>The latest reports of brokers on their logs of partitions without a leader. They are not in the metadata
-/// log: brokers repeat them until there is a leader.</summary>
-/// <remarks>A report is valid for one leader epoch and one broker epoch, because a log changes only under a leader or
-/// at a restart. The reports on one partition in one leader epoch form a round. <see cref="RecoveryCase"/> decides from
-/// them; see docs/internals/recovery.md.</remarks>
+/// <summary>The latest reports of brokers on their logs of partitions without a leader, and the replicas that have got
+/// a new directory. Both are only in this controller's memory. Brokers repeat their reports until there is a leader,
+/// so the next controller gets them too. It does not get the list of those replicas.</summary>
+/// <remarks>A report is valid for one leader epoch and one broker epoch, because a log can gain records under a leader,
+/// and lose them at a restart. The reports on one partition in one leader epoch form a round.
+/// <see cref="RecoveryCase"/> decides from them; see docs/internals/recovery.md.</remarks>
 internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
 {
     /// <summary>The time for which an election waits for further reports, as in KIP-966.</summary>
@@ -23,7 +24,8 @@ internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
 
     public bool AreReceived { get; init; } = true;
 
-    /// <summary>True unless one of the brokers is Apache Kafka or a release that sends no reports.</summary>
+    /// <summary>False if this controller takes no reports, or if one of the brokers is Apache Kafka or a release that
+    /// sends none.</summary>
     public bool AreSentByAll(IEnumerable<int> brokerIds) => brokerIds.All(AreSentBy);
 
     public void Registered(int brokerId) => _registeredAtMs[brokerId] = nowMs();
@@ -56,11 +58,13 @@ internal sealed class LogReports(Func<MetadataImage> image, Func<long> nowMs)
         }
     }
 
-    /// <summary>True if each of these replicas has got a new directory, and has not been in sync since.</summary>
+    /// <summary>True if this controller has seen each of these replicas get a new directory, and none has been in sync
+    /// since.</summary>
     public bool AreReplaced(Uuid topicId, int index, IEnumerable<int> brokerIds) =>
         brokerIds.All(broker => _replaced.Contains((topicId, index, broker)));
 
-    /// <summary>Forgets the reports on partitions that have a leader again, or are gone.</summary>
+    /// <summary>Forgets the reports on partitions that have another leader epoch or are gone, and the replicas with a
+    /// new directory that are in sync again or no longer assigned.</summary>
     public void RemoveOutdated()
     {
         _replaced.RemoveWhere(one => image().Topics.Partition(one.TopicId, one.Partition) is not { } partition

@@ -10,7 +10,8 @@ namespace KRaftSharp.Quorum.Raft.Core;
 /// </summary>
 /// <remarks>
 /// <para>A replica that knows no leader sends fetches to all voters and bootstrap servers. A node that does not lead
-/// rejects the fetch, but names the leader that it knows. This is how a broker finds a new active controller.</para>
+/// rejects the fetch. It names its leader only if it has itself fetched from that leader, and still trusts it
+/// (<see cref="RoleState.VouchedLeader"/>). This is how a broker finds a new active controller.</para>
 /// <para>A follower has one fetch in flight. A voter sends the next fetch only when it has flushed the records of the
 /// last response, because the leader counts the fetch's offset for its commits. See src/Quorum/Raft/README.md.</para>
 /// </remarks>

@@ -19,7 +19,11 @@ using KRaftSharp.Tiering.Stores;
 
 namespace KRaftSharp.Server.Admin.Services;
 
-/// <summary>The services that routes use: the local node and the Kafka request helpers.</summary>
+/// <summary>The objects that all routes of one node's admin endpoint share.</summary>
+/// <remarks>A route reads this node's state through <see cref="Node"/> and <see cref="Image"/>. It sends Kafka requests
+/// through <see cref="Kafka"/>, or through a helper on top of it such as <see cref="Topics"/>, and asks the endpoints
+/// of other nodes through <see cref="Peers"/>. The properties with an init accessor are parts that the host creates,
+/// such as the mirrors and the balancer.</remarks>
 internal sealed class AdminServices : IDisposable
 {
     private static readonly TimeSpan ImageTimeout = TimeSpan.FromSeconds(10);

@@ -26,7 +26,8 @@ internal sealed class ShortLife(ManualCluster cluster)
     private const int PatienceMs = 3000;
     private const int PauseMs = 100;
 
-    /// <summary>What was acknowledged, and is gone at the end.</summary>
+    /// <summary>The records and the group offset that the cluster acknowledged, but no longer had after the
+    /// run.</summary>
     public List<string> Lost { get; } = [];
 
     /// <exception cref="RefusedException">A step has failed again and again.</exception>

@@ -1,0 +1,91 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace KRaftSharp.Schemas.Avro;
+
+/// <summary>A logical type for a date, a time of day or a timestamp. Avro stores it as a number, and people read and
+/// type it in the form of ISO 8601.</summary>
+/// <param name="Digits">The digits after the seconds: 3 for milliseconds. Unused for a date.</param>
+internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone, int Digits)
+{
+    private const string DateLayout = "yyyy-MM-dd";
+    private const int SecondsPerDay = 86_400;
+
+    private static readonly int EpochDay = DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber;
+
+    private static readonly Dictionary<(string, AvroKind), AvroTime> Known = new()
+    {
+        [("date", AvroKind.Int)] = new(true, false, false, 0),
+        [("time-millis", AvroKind.Int)] = new(false, true, false, 3),
+        [("time-micros", AvroKind.Long)] = new(false, true, false, 6),
+        [("timestamp-millis", AvroKind.Long)] = new(true, true, true, 3),
+        [("timestamp-micros", AvroKind.Long)] = new(true, true, true, 6),
+        [("timestamp-nanos", AvroKind.Long)] = new(true, true, true, 9),
+        [("local-timestamp-millis", AvroKind.Long)] = new(true, true, false, 3),
+        [("local-timestamp-micros", AvroKind.Long)] = new(true, true, false, 6),
+        [("local-timestamp-nanos", AvroKind.Long)] = new(true, true, false, 9),
+    };
+
+    /// <summary>A valid text, for error messages.</summary>
+    public string Example => ToText(0)!;
+
+    private long UnitsPerSecond => (long)Math.Pow(10, Digits);
+
+    private long UnitsPerDay => HasTime ? SecondsPerDay * UnitsPerSecond : 1;
+
+    /// <summary>Returns null for any other type.</summary>
+    public static AvroTime? Of(AvroType type) =>
+        type.Properties.Get("logicalType") is string name ? Known.GetValueOrDefault((name, type.Kind)) : null;
+
+    /// <summary>Returns a text of fixed length, so that texts sort as their times do. Returns null for a number outside
+    /// the years 1 to 9999, or for a time of day outside the day.</summary>
+    public string? ToText(long number)
+    {
+        (long day, long units) = Math.DivRem(number, UnitsPerDay);
+        (day, units) = units < 0 ? (day - 1, units + UnitsPerDay) : (day, units);
+        if (HasDate ? day < -EpochDay || day > DateOnly.MaxValue.DayNumber - EpochDay : day != 0)
+        {
+            return null;
+        }
+
+        string date = DateOnly.FromDayNumber((int)day + EpochDay).ToString(DateLayout, CultureInfo.InvariantCulture);
+        (long seconds, long fraction) = Math.DivRem(units, UnitsPerSecond);
+        string time = $"{TimeSpan.FromSeconds(seconds):c}.{$"{fraction}".PadLeft(Digits, '0')}";
+        return (HasDate, HasTime) switch
+        {
+            (_, false) => date,
+            (false, _) => time,
+            _ => $"{date}T{time}{(HasZone ? "Z" : "")}",
+        };
+    }
+
+    /// <summary>Returns null unless the text has exactly the parts of this type, and the type holds it without loss.
+    /// The seconds may be left out.</summary>
+    public long? ToNumber(string text)
+    {
+        GroupCollection parts = Iso().Match(text).Groups;
+        string fraction = parts["fraction"].Value.TrimEnd('0');
+        DateOnly date = DateOnly.FromDayNumber(EpochDay);
+        if ((parts["date"].Success, parts["hours"].Success, parts["zone"].Success) != (HasDate, HasTime, HasZone)
+            || fraction.Length > Digits || (HasDate && !DateOnly.TryParseExact(
+                parts["date"].Value, DateLayout, CultureInfo.InvariantCulture, DateTimeStyles.None, out date)))
+        {
+            return null;
+        }
+
+        long zone = (parts["zone"].Value.StartsWith('-') ? -1 : 1) * ((60 * Part("zoneHours")) + Part("zoneMinutes"));
+        long seconds = (60 * ((60 * Part("hours")) + Part("minutes") - zone)) + Part("seconds");
+        Int128 number = ((Int128)(date.DayNumber - EpochDay) * UnitsPerDay) + (seconds * UnitsPerSecond)
+            + Number(fraction.PadRight(Digits, '0'));
+        return number == (long)number ? (long)number : null;
+
+        long Part(string name) => Number(parts[name].Value);
+
+        static long Number(string digits) => digits is "" ? 0 : long.Parse(digits, CultureInfo.InvariantCulture);
+    }
+
+    [GeneratedRegex(@"\A(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})?(?:(?:\A|(?!\A)[T ])(?<hours>[01][0-9]|2[0-3]):"
+        + @"(?<minutes>[0-5][0-9])(?::(?<seconds>[0-5][0-9])(?:\.(?<fraction>[0-9]+))?)?"
+        + @"(?<zone>Z|[+-](?<zoneHours>[01][0-9])(?::?(?<zoneMinutes>[0-5][0-9]))?)?)?\z")]
+    private static partial Regex Iso();
+}

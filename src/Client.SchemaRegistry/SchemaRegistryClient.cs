@@ -148,6 +148,12 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
         [.. (await GetAsync<List<object?>>($"{PathOf(subject)}/topics", cancellation).ConfigureAwait(false))
             .OfType<string>()];
 
+    /// <summary>Asks for the subject of a topic's keys or values. Only our registry has this route.</summary>
+    internal async Task<string?> FindSubjectAsync(
+        string topic, bool isKey, string query, CancellationToken cancellation) => (await GetAsync<JsonMap>(
+            $"topics/{Uri.EscapeDataString(topic)}/subjects/{(isKey ? "key" : "value")}?{query}", cancellation)
+        .ConfigureAwait(false)).String("subject");
+
     private static List<int> Numbers(object json) =>
         (json as List<object?> ?? [json]).ConvertAll(number => (int)((JsonNumber)number!).Value);
 

@@ -24,11 +24,13 @@ public sealed class RecordDecoder
     private readonly RegistryState _state;
     private readonly SchemaCache _cache;
     private readonly DecodeBuffers _buffers;
+    private readonly Func<string, bool, SubjectRule> _ruleOf;
     private readonly ConcurrentDictionary<(string Topic, bool IsKey, SchemaFrame Frame), Known?> _known = new();
     private int _lookups;
 
-    internal RecordDecoder(RegistryState state, SchemaCache cache, DecodeBuffers buffers) =>
-        (_state, _cache, _buffers) = (state, cache, buffers);
+    internal RecordDecoder(
+        RegistryState state, SchemaCache cache, DecodeBuffers buffers, Func<string, bool, SubjectRule> ruleOf) =>
+        (_state, _cache, _buffers, _ruleOf) = (state, cache, buffers, ruleOf);
 
     /// <summary>False if the registry's topic could not be read, so that some or all schemas may be missing.</summary>
     public bool IsCurrent { get; init; }
@@ -91,7 +93,7 @@ public sealed class RecordDecoder
             return known;
         }
 
-        SchemaVersion? version = _state.Find(frame, SubjectNames.OfTopic(topic, isKey));
+        SchemaVersion? version = _ruleOf(topic, isKey).Find(_state, frame);
         if (Interlocked.Increment(ref _lookups) % MaxKnownIds == 0)
         {
             _known.Clear();

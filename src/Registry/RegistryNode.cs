@@ -103,7 +103,7 @@ public sealed class RegistryNode(
     public async Task<RecordDecoder> CreateDecoderAsync()
     {
         bool isCurrent = await RefreshAsync() is null;
-        return new RecordDecoder(_loader.Current ?? new RegistryState(), _cache, _buffers) { IsCurrent = isCurrent };
+        return new(_loader.Current ?? new RegistryState(), _cache, _buffers, options.RuleOf) { IsCurrent = isCurrent };
     }
 
     /// <summary>Creates a validator that follows the loaded schemas. It never reads the log by itself.</summary>
@@ -125,17 +125,18 @@ public sealed class RegistryNode(
         }
     }
 
-    /// <summary>Returns the type of a subject's latest version, such as JSON, or null if it has none. The caller needs
-    /// this only for a warning, so the method waits for the log only briefly, and then accepts the last known state.
-    /// </summary>
-    public async ValueTask<string?> TypeOfSubjectAsync(string subject)
+    /// <summary>Returns the subject of a topic's keys or values with the type of its latest version, such as JSON, or
+    /// null if there is none. The caller needs this only for a warning, so the method waits for the log only briefly,
+    /// and then accepts the last known state.</summary>
+    public async ValueTask<(string Subject, string Type)?> SubjectOfAsync(string topic, bool isKey)
     {
         if (_loader.Recent(options.ReadLease) is null)
         {
             await RefreshAsync(_loader.Current is null ? FirstHintWait : HintWait);
         }
 
-        return _loader.Current?.Latest(subject)?.Content.Type;
+        return _loader.Current is { } state && options.RuleOf(topic, isKey).SubjectIn(state, null) is { } subject
+            && state.Latest(subject) is { } latest ? (subject, latest.Content.Type) : null;
     }
 
     /// <summary>Converts JSON in UTF-8 to the wire format of a schema.</summary>

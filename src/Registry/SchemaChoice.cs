@@ -36,8 +36,6 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
     /// </summary>
     public byte[]? IdHeader { get; init; }
 
-    private string TopicSubject => SubjectNames.OfTopic(Topic, IsKey);
-
     /// <exception cref="FormatException">The schema does not exist, or two parts name different schemas.</exception>
     internal SchemaVersion Find(RegistryChange registry)
     {
@@ -46,7 +44,8 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
             throw new FormatException($"the subject name strategy must be {ByTopic}, {ByRecord} or {ByBoth}");
         }
 
-        string subject = registry.State.Unalias(Subject ?? TopicSubject);
+        SubjectRule rule = registry.Options.RuleOf(Topic, IsKey);
+        string? subject = Subject is null ? null : registry.State.Unalias(Subject);
         SchemaFrame? frame = this switch
         {
             { IdHeader: { } header } => SchemaFrame.Require([], header),
@@ -54,10 +53,10 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
             _ => null,
         };
         SchemaVersion? byId = frame is { } named
-            ? registry.State.Find(named, subject)
+            ? (subject is null ? rule.Find(registry.State, named) : registry.State.Find(named, subject))
                 ?? throw new FormatException($"schema {named.Guid?.ToString() ?? $"{named.Id}"} does not exist")
             : null;
-        if (byId is not null && Subject is not null
+        if (byId is not null && subject is not null
             && SubjectNames.LocalName(byId.Subject) != SubjectNames.LocalName(subject))
         {
             throw new FormatException($"schema {byId.Id} is no version of subject '{Subject}'");
@@ -65,7 +64,7 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
 
         SchemaVersion found = byId is not null && Version is null && Text is null
             ? byId
-            : FindInSubject(registry, SubjectOf(registry, byId), withDeleted: byId is not null);
+            : FindInSubject(registry, Subject ?? SubjectOf(registry, rule, byId), withDeleted: byId is not null);
         if (byId is not null && byId.Guid != found.Guid)
         {
             throw new FormatException(
@@ -87,19 +86,33 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
             : throw new FormatException($"schema {found.Id} has the type {found.Content.Type}, not {Type}");
     }
 
-    private string SubjectOf(RegistryChange registry, SchemaVersion? byId)
+    private string SubjectOf(RegistryChange registry, SubjectRule ofTopic, SchemaVersion? byId)
     {
-        if (Subject is not null || Strategy is null or ByTopic)
+        if (byId is not null && Strategy is null or ByTopic)
         {
-            return Subject ?? byId?.Subject ?? TopicSubject;
+            return byId.Subject;
         }
 
-        SchemaContent content = byId?.Content ?? (Text is not null
-            ? SchemaContent.From(Body())
-            : throw new FormatException($"{Strategy} needs the subject, or the schema's id or text"));
-        string name = Message ?? registry.WithParsed(byId?.Subject ?? TopicSubject, content, schema => schema.Name)
-            ?? throw new FormatException($"{Strategy} needs a schema with a name");
-        return Strategy == ByRecord ? name : $"{Topic}-{name}";
+        SubjectRule rule = Strategy switch
+        {
+            null => ofTopic,
+            ByTopic => ofTopic with { Strategy = SubjectStrategy.TopicName },
+            ByRecord => ofTopic with { Strategy = SubjectStrategy.RecordName },
+            _ => ofTopic with { Strategy = SubjectStrategy.TopicRecordName },
+        };
+        string? typeName = null;
+        if (rule.Strategy != SubjectStrategy.TopicName && (byId is not null || Text is not null))
+        {
+            typeName = Message ?? registry.WithParsed(
+                    byId?.Subject ?? SubjectNames.Qualify(rule.StoredContext, Topic),
+                    byId?.Content ?? SchemaContent.From(Body()), schema => schema.Name)
+                ?? throw new FormatException($"{Strategy ?? "the topic's strategy"} needs a schema with a name");
+        }
+
+        // A request that names a strategy by the record's type must name the type too.
+        return (typeName is null && Strategy is ByRecord or ByBoth ? null : rule.SubjectIn(registry.State, typeName))
+            ?? throw new FormatException(
+                $"{Strategy ?? "the topic's subject name strategy"} needs the subject, or the schema's id or text");
     }
 
     private SchemaVersion FindInSubject(RegistryChange registry, string name, bool withDeleted)

@@ -4,6 +4,7 @@ using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas;
+using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Cli.Records;
@@ -66,7 +67,7 @@ internal sealed class ProduceSchemaOptions
             "hex" => RecordParser.FromHex,
             null when encoding == RecordEncoding.Hex => RecordParser.FromHex,
             "schema" => await KeyEncoderAsync(schemas, topic, warn: null) ?? throw new ToolException(
-                $"there is no subject '{SubjectNames.OfTopic(topic, isKey: true)}'",
+                $"there is no subject '{(await schemas.SubjectAsync(topic, isKey: true)).Name}'",
                 "register the schema of the keys with 'kraftsharp schemas register'"),
             null when type is not null && hasKeys => await DefaultKeyEncoderAsync(context, schemas, topic),
             _ => RecordParser.Unchanged,
@@ -90,9 +91,10 @@ internal sealed class ProduceSchemaOptions
     private static async Task<PartEncoder> DefaultKeyEncoderAsync(
         ToolContext context, RemoteSchemas schemas, string topic)
     {
-        string subject = SubjectNames.OfTopic(topic, isKey: true);
+        string? subject = SubjectNames.OfTopic(topic, isKey: true);
         try
         {
+            subject = await schemas.SubjectNameAsync(topic, isKey: true);
             if (await KeyEncoderAsync(schemas, topic, context.Warn) is { } encoder)
             {
                 context.Warn($"the keys are encoded by subject '{subject}'; --key-format string sends them as text");
@@ -112,7 +114,8 @@ internal sealed class ProduceSchemaOptions
     /// </param>
     private static async Task<PartEncoder?> KeyEncoderAsync(RemoteSchemas schemas, string topic, Action<string>? warn)
     {
-        if (await schemas.LatestAsync(SubjectNames.OfTopic(topic, isKey: true)) is not { } latest)
+        if (await schemas.SubjectNameAsync(topic, isKey: true) is not { } subject
+            || await schemas.LatestAsync(subject) is not { } latest)
         {
             return null;
         }
@@ -165,23 +168,32 @@ internal sealed class ProduceSchemaOptions
         ToolContext context, RemoteSchemas schemas, string topic, SchemaType type, CancellationToken cancellation)
     {
         SchemaRegistryClient registry = await schemas.ConnectAsync();
-        string subject = context.Value(_subject) ?? SubjectNames.OfTopic(topic, isKey: false);
+        string? subject = context.Value(_subject);
         RegisteredSchema used;
         if (context.Value(_file) is { } path)
         {
             // A mistake in the file or in the name of the message must show before the schema is registered.
             SchemaDefinition schema = SchemaFiles.Read(path, type, context.Value(_references));
-            SchemaCodec.PrefixOf(await registry.ParseAsync(schema, subject, cancellation), 0, context.Value(_message));
-            used = await registry.RegisterAsync(subject, schema, normalize: false, cancellation);
+
+            // The references are in the topic's context, which is the same for each name of a type.
+            string scope = subject ?? (await schemas.SubjectNameAsync(topic, isKey: false, typeName: topic))!;
+            ParsedSchema parsed = await registry.ParseAsync(schema, scope, cancellation);
+            string? name = SchemaCodec.TypeNameOf(parsed, SchemaCodec.PrefixOf(parsed, 0, context.Value(_message)), []);
+            subject ??= await schemas.SubjectNameAsync(topic, isKey: false, name);
+            used = await registry.RegisterAsync(Known(subject), schema, normalize: false, cancellation);
         }
         else
         {
-            used = await registry.GetVersionAsync(subject, null, cancellation);
+            subject ??= await schemas.SubjectNameAsync(topic, isKey: false);
+            used = await registry.GetVersionAsync(Known(subject), null, cancellation);
         }
 
         return used.Schema.Type == type
             ? EncoderOf(await schemas.ParseAsync(used), context.Value(_message), isKey: false)
             : throw new ArgumentException(
                 $"{used.Subject} needs --format {SchemaFiles.Formats[(int)used.Schema.Type]}");
+
+        string Known(string? name) => name ?? throw new ToolException(
+            $"topic '{topic}' has a subject for each type of record", "name the one that you mean with --subject");
     }
 }

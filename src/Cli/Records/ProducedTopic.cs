@@ -172,10 +172,11 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     {
         // The look-up for the keys follows that for the values, so that both use one connection to the registry.
         await _ofValues;
-        if ((await schemas.SubjectAsync(name, isKey)).Type is { } type
+        if (await schemas.SubjectAsync(name, isKey) is { Type: { } type, Name: var subject }
             && (isKey || type != SchemaType.Json || await LimitsAsync(cancellation) is not { AllowsPlainJson: true }))
         {
-            context.Warn($"warning: {RecordEffects.OfPlainData(name, isKey).Text} To encode it, use {option}.");
+            context.Warn(
+                $"warning: {RecordEffects.OfPlainData(name, isKey, subject).Text} To encode it, use {option}.");
         }
     }
 

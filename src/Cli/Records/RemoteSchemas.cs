@@ -1,3 +1,4 @@
+using System.Net;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
@@ -35,7 +36,7 @@ internal sealed record LoadedSchema(RegisteredSchema Registered, ParsedSchema Pa
 /// <summary>The subject of a topic's keys or values.</summary>
 /// <param name="IsKnown">False if the registry is slow, cannot be reached, or is closed to the user.</param>
 /// <param name="Type">That of the latest version; null if no subject was found.</param>
-internal readonly record struct TopicSubject(bool IsKnown, SchemaType? Type)
+internal readonly record struct TopicSubject(string Name, bool IsKnown, SchemaType? Type)
 {
     public bool Exists => Type is not null;
 }
@@ -57,6 +58,7 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
     private Task<SchemaRegistryClient>? _connecting;
     private Task<bool>? _isExpected;
     private int _unknownIds;
+    private bool _isForeign;
 
     /// <summary>True for an error of the search for the registry, or of a request to it.</summary>
     public static bool IsFailure(Exception error) => error is IOException or ToolException or KafkaException;
@@ -94,7 +96,7 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
                 _known.Clear();
             }
 
-            _known[(frame, topic, isKey)] = schema = LoadAsync(frame, SubjectNames.OfTopic(topic, isKey));
+            _known[(frame, topic, isKey)] = schema = LoadAsync(frame, topic, isKey);
         }
 
         return schema.GetAwaiter().GetResult();
@@ -121,20 +123,29 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
         }
     }
 
+    /// <summary>Returns the subject by which to encode a topic's keys or values, as its <see cref="SubjectRule"/> says.
+    /// Returns null if that depends on the name of the record's type.</summary>
+    /// <param name="typeName">That name, if the user has given a schema to register.</param>
+    public Task<string?> SubjectNameAsync(string topic, bool isKey, string? typeName = null) =>
+        AskAsync(topic, isKey, typeName is null ? "" : $"type={Uri.EscapeDataString(typeName)}");
+
     /// <summary>Looks for the subject of a topic's keys or values, for a limited time.</summary>
     public async Task<TopicSubject> SubjectAsync(string topic, bool isKey)
     {
+        TopicSubject none = new(SubjectNames.OfTopic(topic, isKey), IsKnown: true, Type: null);
         try
         {
-            return new(IsKnown: true, await LookAsync().WaitAsync(context.DetailTimeout, cancellation));
+            return await LookAsync().WaitAsync(context.DetailTimeout, cancellation);
         }
         catch (Exception error) when (IsFailure(error) || error is TimeoutException or ArgumentException)
         {
-            return default;
+            return none with { IsKnown = false };
         }
 
-        async Task<SchemaType?> LookAsync() =>
-            await IsExpectedAsync() ? (await LatestAsync(SubjectNames.OfTopic(topic, isKey)))?.Schema.Type : null;
+        async Task<TopicSubject> LookAsync() =>
+            await IsExpectedAsync() && await SubjectNameAsync(topic, isKey) is { } name
+                ? none with { Name = name, Type = (await LatestAsync(name))?.Schema.Type }
+                : none;
     }
 
     /// <summary>Returns true if the registry confirms that a schema is a version of a subject.</summary>
@@ -169,7 +180,27 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
                 .Any(topic => topic.Name == SchemasTopic.Name);
     }
 
-    private async Task<LoadedSchema?> LoadAsync(SchemaFrame frame, string subject)
+    // Another registry than ours, or an older release, knows no topics. The subject is then the usual one.
+    private async Task<string?> AskAsync(string topic, bool isKey, string query)
+    {
+        SchemaRegistryClient registry = await ConnectAsync();
+        try
+        {
+            if (!_isForeign)
+            {
+                return await registry.FindSubjectAsync(topic, isKey, query, cancellation);
+            }
+        }
+        catch (SchemaRegistryException error) when (error.InnerException is not HttpRequestException
+        { StatusCode: null or HttpStatusCode.TooManyRequests or > HttpStatusCode.NotImplemented })
+        {
+            _isForeign = true;
+        }
+
+        return SubjectNames.OfTopic(topic, isKey);
+    }
+
+    private async Task<LoadedSchema?> LoadAsync(SchemaFrame frame, string topic, bool isKey)
     {
         SchemaRegistryClient registry = await ConnectAsync();
         RegisteredSchema schema;
@@ -177,7 +208,7 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
         {
             schema = await (frame.Guid is { } guid
                 ? registry.GetByGuidAsync(guid, cancellation)
-                : registry.GetByIdAsync(frame.Id, subject, cancellation));
+                : registry.GetByIdAsync(frame.Id, await AskAsync(topic, isKey, $"id={frame.Id}"), cancellation));
         }
         catch (SchemaRegistryException error) when (!error.IsTransient)
         {

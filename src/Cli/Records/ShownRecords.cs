@@ -4,7 +4,6 @@ using System.Text.Json;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
-using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Server.Admin.Search.Decoding;
@@ -113,7 +112,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
                 return Find(topic, isKey, stored, header);
             }
 
-            string subject = SubjectNames.OfTopic(topic, isKey);
+            string subject = SubjectOf(topic, isKey).Name;
             if (SubjectOf(topic, isKey).Exists)
             {
                 WarnOnce(AsPlainJson(isKey, $"the subject '{subject}' does not have their schema"));
@@ -177,7 +176,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         return _isVersion.TryGetValue(key, out bool known)
             ? known
             : _isVersion[key] = SubjectOf(topic, isKey).Exists && schemas
-                .IsVersionAsync(schema.Registered, SubjectNames.OfTopic(topic, isKey)).GetAwaiter().GetResult();
+                .IsVersionAsync(schema.Registered, SubjectOf(topic, isKey).Name).GetAwaiter().GetResult();
     }
 
     private ReadOnlyMemory<byte> ToMessagePack(byte[] json, ReadOnlyMemory<byte> original, byte[] stored)

@@ -70,16 +70,26 @@ public sealed record SchemaValidation(ValidationMode Mode, string? Context, IRea
             bool? needsId = bool.TryParse(Value(side.RedpandaSwitch) ?? Value(side.Switch), out bool on) ? on : null;
             if (needsId ?? (!isKey && mode is not null))
             {
-                string strategy = (Value(side.RedpandaStrategy) ?? Value(side.Strategy) ?? ByTopic).Split('.')[^1];
-                sides.Add(new(isKey, strategy, needsId is null && mode != ValidationMode.Id));
+                sides.Add(new(isKey, StrategyOf(configs, isKey), needsId is null && mode != ValidationMode.Id));
             }
         }
 
-        string? context = Value(ContextKey) is { } name and not DefaultContext ? name : null;
-        return sides.Count == 0 ? null : new(mode ?? ValidationMode.Id, context, sides);
+        return sides.Count == 0 ? null : new(mode ?? ValidationMode.Id, ContextOf(configs), sides);
 
         string? Value(string key) => configs.GetValueOrDefault(key)?.Trim();
     }
+
+    /// <summary>Returns the short name of the strategy for a topic's keys or values, validated or not.</summary>
+    public static string StrategyOf(IReadOnlyDictionary<string, string> configs, bool isKey)
+    {
+        SideKeys side = isKey ? OfKeys : OfValues;
+        return (configs.GetValueOrDefault(side.RedpandaStrategy) ?? configs.GetValueOrDefault(side.Strategy) ?? ByTopic)
+            .Trim().Split('.')[^1];
+    }
+
+    /// <summary>Returns the context that has a topic's subjects, or null for the default one.</summary>
+    public static string? ContextOf(IReadOnlyDictionary<string, string> configs) =>
+        configs.GetValueOrDefault(ContextKey)?.Trim() is { } name and not DefaultContext ? name : null;
 
     /// <summary>Returns the reason why a topic cannot have the validation in its configs, or null.</summary>
     public static string? Check(string topic, IReadOnlyDictionary<string, string> configs)

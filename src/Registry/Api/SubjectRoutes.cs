@@ -14,6 +14,8 @@ internal static class SubjectRoutes
         new("DELETE", "subjects/*", call =>
             Deletions.DeleteSubject(WarnIfEnforced(call), call.Subject, call.Flag("permanent"))),
         new("GET", "subjects/*/topics", EnforcingTopics),
+        new("GET", "topics/*/subjects/key", call => OfTopic(call, isKey: true)),
+        new("GET", "topics/*/subjects/value", call => OfTopic(call, isKey: false)),
         new("GET", "subjects/*/metadata", ByMetadata),
         new("GET", "subjects/*/versions", Versions),
         new("POST", "subjects/*/versions", Register),
@@ -42,6 +44,17 @@ internal static class SubjectRoutes
         .. call.Counted(call.Change.Options.EnforcedRules()).Where(rule => rule.MayNeed(call.State, call.Subject))
             .Select(rule => rule.Topic).Distinct(),
     ];
+
+    /// <summary>Names the subject that has the query's schema <c>id</c> for a topic, or else the subject for a new
+    /// record of the query's <c>type</c>. The response is an empty object if there is none to name.</summary>
+    private static JsonMap OfTopic(RegistryCall call, bool isKey)
+    {
+        SubjectRule rule = call.Change.Options.RuleOf(call.Arguments[0], isKey);
+        rule = call.Target.NamesContext ? rule with { Context = call.Target.Context } : rule;
+        return new JsonMap().Set("subject", call.Query("id") is { } id
+            ? rule.Find(call.State, new(RegistryCall.Number(id), null))?.Subject
+            : rule.SubjectIn(call.State, call.Query("type")));
+    }
 
     /// <summary>Adds a warning to the response of a deletion if topics validate their records against the subject.
     /// Returns the call's change, to which the deletion adds its records.</summary>

@@ -16,6 +16,10 @@ public sealed record RegistryOptions(string ClusterId)
     /// <summary>Lists the rules of the topics that refuse records without a registered schema.</summary>
     public Func<IEnumerable<SubjectRule>> EnforcedRules { get; init; } = static () => [];
 
+    /// <summary>Returns the rule for the keys (true) or the values of any topic, from its current configs.</summary>
+    public Func<string, bool, SubjectRule> RuleOf { get; init; } =
+        static (topic, isKey) => new(topic, isKey, SubjectStrategy.TopicName);
+
     public RegistryLimits Limits { get; init; } = new();
 
     /// <summary>The time for which a node serves known ids without reading the log. A permanent deletion waits that

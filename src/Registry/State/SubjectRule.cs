@@ -1,3 +1,5 @@
+using KRaftSharp.Schemas.Core;
+
 namespace KRaftSharp.Registry.State;
 
 /// <summary>The subject name strategies of Confluent's serializers.</summary>
@@ -8,7 +10,8 @@ public enum SubjectStrategy
     TopicRecordName,
 }
 
-/// <summary>The subjects whose schemas a validated topic accepts for its keys or for its values.</summary>
+/// <summary>The rule that finds the subjects of a topic's keys or values. Validation, the search and the writes over
+/// HTTP use it, and the CLI asks it through the registry's API.</summary>
 /// <param name="Context">Null for the default context.</param>
 public sealed record SubjectRule(string Topic, bool IsKey, SubjectStrategy Strategy, string? Context = null)
 {
@@ -45,6 +48,38 @@ public sealed record SubjectRule(string Topic, bool IsKey, SubjectStrategy Strat
             where Strategy == SubjectStrategy.TopicName && one.Resource.Name == Topic && one.Type == Side
             select one.Subject ?? name;
         return [.. associated.Prepend(SubjectNames.Qualify(StoredContext, name)).Select(state.Unalias)];
+    }
+
+    /// <summary>Returns the subject by which to encode a record whose writer names none. It need not exist. Returns
+    /// null if that depends on the name of the record's type.</summary>
+    /// <param name="typeName">Null if the writer has no schema at hand. The subject must then exist to be of use, so
+    /// the topic's subject by the default rule is the last choice.</param>
+    internal string? SubjectIn(RegistryState state, string? typeName)
+    {
+        string[] own = Strategy switch
+        {
+            _ when Strategy == SubjectStrategy.TopicName || typeName is not null => SubjectsIn(state, typeName),
+            SubjectStrategy.TopicRecordName when !IsKey && state.Subjects.Keys.Where(IsOfAType).Take(2).ToArray()
+                is [var only] => [only],
+            _ => [],
+        };
+        return own.Concat(typeName is null ? [state.Unalias(SubjectNames.OfTopic(Topic, IsKey))] : [])
+            .FirstOrDefault(subject => state.Latest(subject) is not null) ?? own.FirstOrDefault();
+
+        bool IsOfAType(string subject) => MayNeed(state, subject) && state.Latest(subject) is not null
+            && subject.Split('-')[^1] is not ("key" or "value");
+    }
+
+    /// <summary>Finds the version that a stored record names. Each context counts its own ids, so the topic's subjects
+    /// come first, and then its context. The record can be older than the topic's configs, so the default rule is the
+    /// last choice.</summary>
+    internal SchemaVersion? Find(RegistryState state, SchemaFrame frame)
+    {
+        bool isByTopic = Strategy == SubjectStrategy.TopicName;
+        return (isByTopic ? SubjectsIn(state, null) : [])
+            .Select(subject => state.FindIn(subject, frame)).FirstOrDefault(one => one is not null)
+            ?? (isByTopic && Context is null ? null : state.Find(frame, SubjectNames.Qualify(StoredContext, "")))
+            ?? state.Find(frame, SubjectNames.OfTopic(Topic, IsKey));
     }
 
     /// <summary>True if records of the topic may need a subject. Under the record name strategies, that is each subject

@@ -40,20 +40,23 @@ internal sealed class LocalRegistry(KafkaNode node)
             ? new(
                 [
                     .. validation.Sides.Select(side => Api.CreateValidator(
-                        RuleOf(topic, validation, side), validation.Mode != ValidationMode.Id, side.AllowsPlainJson)),
+                        RuleOf(topic, side.IsKey, configs), validation.Mode != ValidationMode.Id,
+                        side.AllowsPlainJson)),
                 ],
                 validation.Mode == ValidationMode.Report)
             : null;
 
-    private static SubjectRule RuleOf(string topic, SchemaValidation validation, ValidatedSide side) => new(
-        topic, side.IsKey,
-        side.Strategy switch
+    private static SubjectRule RuleOf(string topic, bool isKey, ConfigsImage image)
+    {
+        IReadOnlyDictionary<string, string> configs = image.For(ConfigResource.Topic(topic));
+        SubjectStrategy strategy = SchemaValidation.StrategyOf(configs, isKey) switch
         {
             SchemaValidation.ByRecord => SubjectStrategy.RecordName,
             SchemaValidation.ByBoth => SubjectStrategy.TopicRecordName,
             _ => SubjectStrategy.TopicName,
-        },
-        validation.Context);
+        };
+        return new(topic, isKey, strategy, SchemaValidation.ContextOf(configs));
+    }
 
     private RegistryNode Create()
     {
@@ -69,7 +72,8 @@ internal sealed class LocalRegistry(KafkaNode node)
                 from one in ValidatedTopics(node.Image)
                 where one.Validation.Mode != ValidationMode.Report
                 from side in one.Validation.Sides
-                select RuleOf(one.Topic, one.Validation, side),
+                select RuleOf(one.Topic, side.IsKey, node.Image.Configs),
+            RuleOf = (topic, isKey) => RuleOf(topic, isKey, node.Image.Configs),
             OnRuleSetDropped = () =>
             {
                 if (!Interlocked.Exchange(ref _hasWarned, true))

@@ -9,7 +9,6 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry;
 using KRaftSharp.Registry.Api;
-using KRaftSharp.Registry.State;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Server.Admin.Services;
@@ -141,11 +140,10 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
     {
         if (!_warnings.TryGetValue(isKey, out string? warning))
         {
-            string subject = SubjectNames.OfTopic(topic, isKey);
-            if (MayReadSchemas && await services.Registry.Api.TypeOfSubjectAsync(subject) is { } type
+            if (MayReadSchemas && await services.Registry.Api.SubjectOfAsync(topic, isKey) is var (subject, type)
                 && (isKey || type != "JSON" || !AllowsPlainJson))
             {
-                warning = Warn($"{RecordEffects.OfPlainData(topic, isKey).Text} To encode it, give "
+                warning = Warn($"{RecordEffects.OfPlainData(topic, isKey, subject).Text} To encode it, give "
                     + $"\"subject\":\"{subject}\" in place of the type.");
             }
 

@@ -11,6 +11,7 @@ namespace KRaftSharp.Client.SchemaRegistry;
 internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDisposable
 {
     private const string MediaType = "application/vnd.schemaregistry.v1+json";
+    private const string WarningHeader = "KRaftSharp-Warning";
     private const int Rounds = 6;
     private const int FirstBackoffMs = 50;
 
@@ -29,6 +30,9 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
 
     /// <summary>The number of requests that the registry has refused for its rate limit.</summary>
     public int ThrottledCount => Volatile.Read(ref _throttledCount);
+
+    /// <summary>Receives each warning that a KRaftSharp node has put into the headers of a response.</summary>
+    public Action<string>? OnWarning { get; set; }
 
     /// <param name="field">A field that the response must have. Without it, the JSON comes from a server that is no
     /// schema registry.</param>
@@ -154,6 +158,13 @@ internal sealed class RegistryConnection(SchemaRegistryOptions options) : IDispo
         byte[] content = await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false);
         try
         {
+            if (OnWarning is { } warn && response.Headers.TryGetValues(WarningHeader, out IEnumerable<string>? quoted))
+            {
+                // Each is a JSON string, and a proxy may have joined them with commas.
+                ((List<object?>)JsonText.Parse(Encoding.UTF8.GetBytes($"[{string.Join(',', quoted)}]"))!)
+                    .OfType<string>().ToList().ForEach(warn);
+            }
+
             return ((int)response.StatusCode, JsonText.Parse(content), RetryAfter(response.Headers));
         }
         catch (FormatException)

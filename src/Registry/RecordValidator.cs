@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Registry.Rules;
 using KRaftSharp.Registry.State;
-using KRaftSharp.Registry.Storage;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
@@ -12,13 +12,26 @@ public enum VerdictKind
     Valid,
     Invalid,
 
+    /// <summary>Valid, but a topic with stricter settings would refuse it.</summary>
+    Reported,
+
     /// <summary>Invalid for the schemas that this node has loaded. A newer registration can make it valid.</summary>
     Unknown,
     OverBudget,
 }
 
-/// <param name="Reason">For an invalid or unknown key or value: a clause that names its subject and field.</param>
+/// <param name="Reason">Unless it is valid or over the budget: a clause that names its subject and field.</param>
 public readonly record struct Verdict(VerdictKind Kind, string? Reason = null);
+
+/// <summary>What a <see cref="RecordValidator"/> demands in addition to the id of a schema in the subject.</summary>
+/// <param name="IsStrict">True to refuse by the rules that other topics only report.</param>
+/// <param name="ForbidsId">True if a value must not begin with an id, because its readers expect plain JSON.</param>
+public sealed record RecordChecks(bool ChecksPayload, bool AllowsPlainJson, bool IsStrict, bool ForbidsId);
+
+/// <summary>What the registry shows about a topic's validation before any record is checked.</summary>
+/// <param name="Missing">The subject, if it has no schema by which a record could pass.</param>
+/// <param name="Caveats">See <see cref="ParsedSchema.Caveats"/>. They are those of the latest version.</param>
+public sealed record SubjectSurvey(string? Missing, IEnumerable<string> OtherSubjects, string[] Caveats);
 
 /// <summary>Checks either the keys or the values of one topic against the schemas that this node has loaded. If a key
 /// or value is valid, and its schema was used before, the check allocates nothing. Thread-safe.</summary>
@@ -26,18 +39,23 @@ public sealed class RecordValidator
 {
     private const int StepsPerLookup = 20;
     private const int MaxPathsOfAnId = 256;
+    private const string HasId = "begins with a schema id, which a reader of plain JSON cannot parse";
 
     private readonly SubjectRule _rule;
-    private readonly StateLoader _loader;
+    private readonly RecordChecks _checks;
+    private readonly Func<RegistryState?> _state;
     private readonly SchemaCache _cache;
-    private readonly bool _checksPayload;
-    private readonly bool _allowsPlainJson;
-    private Lookups _lookups = new(new RegistryState());
+    private readonly RegistryOptions _options;
+    private Lookups _lookups;
+    private bool _hasTakenPlainJson;
 
+    /// <param name="state">Returns null while nothing is loaded.</param>
     internal RecordValidator(
-        SubjectRule rule, bool checksPayload, bool allowsPlainJson, StateLoader loader, SchemaCache cache) =>
-        (_rule, _checksPayload, _allowsPlainJson, _loader, _cache) =
-            (rule, checksPayload, allowsPlainJson, loader, cache);
+        SubjectRule rule, RecordChecks checks, Func<RegistryState?> state, SchemaCache cache, RegistryOptions options)
+    {
+        (_rule, _checks, _state, _cache, _options) = (rule, checks, state, cache, options);
+        _lookups = new(new RegistryState(), options);
+    }
 
     public bool IsKey => _rule.IsKey;
 
@@ -45,16 +63,28 @@ public sealed class RecordValidator
     public Verdict Check(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, ValidationBudget budget)
     {
         Lookups lookups = Volatile.Read(ref _lookups);
-        if (_loader.Current is { } state && !lookups.IsFor(state))
+        if (_state() is { } state && !lookups.IsFor(state))
         {
-            Volatile.Write(ref _lookups, lookups = new(state));
+            Volatile.Write(ref _lookups, lookups = new(state, _options));
         }
 
         try
         {
-            return SchemaFrame.Read(data, header) is { } frame
-                ? CheckFramed(lookups, frame, data, header, budget)
-                : CheckPlain(lookups, data, budget);
+            if (SchemaFrame.Read(data, header) is not { } frame)
+            {
+                return CheckPlain(lookups, data, budget);
+            }
+
+            if (header.IsEmpty && _checks.ForbidsId)
+            {
+                return Refuse(VerdictKind.Invalid, HasId);
+            }
+
+            // Only the user knows what the readers expect. But if a topic gets both forms, one of them stops them.
+            Verdict verdict = CheckFramed(lookups, frame, data, header, budget);
+            return verdict.Kind == VerdictKind.Valid && header.IsEmpty && _hasTakenPlainJson
+                ? new(VerdictKind.Reported, $"the value {HasId}, and other values of the topic are plain JSON")
+                : verdict;
         }
         catch (Exception error) when (error is LimitException or OperationCanceledException)
         {
@@ -62,12 +92,39 @@ public sealed class RecordValidator
         }
         catch (FormatException error)
         {
-            const int StepsPerException = 200;
-            budget.Limit.ReleaseTo(0);
-            budget.Charge(StepsPerException);
-            return Refuse(VerdictKind.Invalid, $"cannot be checked against {Expected(lookups)}: {error.Message}");
+            return Uncheckable(Expected(lookups), error, budget);
         }
     }
+
+    /// <summary>Under the record name strategies, only a record tells the subject, so the survey finds nothing.
+    /// </summary>
+    public SubjectSurvey Survey()
+    {
+        RegistryState state = _state() ?? new();
+        string[] subjects = _rule.Strategy == SubjectStrategy.TopicName ? _rule.SubjectsIn(state, null) : [];
+        SchemaVersion? latest = LatestOf(state, subjects);
+        bool isUsable = _checks.ForbidsId ? IsJson(latest) : subjects.Any(state.Subjects.ContainsKey);
+        return new(
+            isUsable ? null : subjects.FirstOrDefault(), state.Subjects.Keys.Except(subjects),
+            latest is not null && _checks.ChecksPayload ? CaveatsOf(latest) : []);
+
+        string[] CaveatsOf(SchemaVersion version)
+        {
+            try
+            {
+                return [.. Parse(state, version, new(ValidationBudget.MaxSteps, 0)).Caveats];
+            }
+            catch (FormatException error)
+            {
+                return [error.Message];
+            }
+        }
+    }
+
+    private static SchemaVersion? LatestOf(RegistryState state, string[] subjects) =>
+        subjects.Select(state.Latest).LastOrDefault(one => one is not null);
+
+    private static bool IsJson(SchemaVersion? version) => version?.Content.Type == SchemaLanguage.Json.Upper();
 
     private static bool HasPayloadType(Accepted accepted, out PayloadType? type)
     {
@@ -76,6 +133,14 @@ public sealed class RecordValidator
     }
 
     private Verdict Refuse(VerdictKind kind, string reason) => new(kind, $"the {_rule.Side} {reason}");
+
+    private Verdict Uncheckable(string against, FormatException error, ValidationBudget budget)
+    {
+        const int StepsPerException = 200;
+        budget.Limit.ReleaseTo(0);
+        budget.Charge(StepsPerException);
+        return Refuse(VerdictKind.Invalid, $"cannot be checked against {against}: {error.Message}");
+    }
 
     private string Expected(Lookups lookups) => _rule.Strategy == SubjectStrategy.TopicName
         ? $"subject '{_rule.SubjectsIn(lookups.State, null)[0]}'"
@@ -123,7 +188,8 @@ public sealed class RecordValidator
         out string? reason)
     {
         RegistryState state = lookups.State;
-        (type, string? typeName, int end) = (null, null, frame.Length);
+        (type, int end) = (null, frame.Length);
+        string?[] typeNames = [null];
         string id = frame.Guid is { } guid ? $"guid {guid}" : $"id {frame.Id}";
         if (_rule.Strategy != SubjectStrategy.TopicName)
         {
@@ -133,11 +199,13 @@ public sealed class RecordValidator
                 return null;
             }
 
-            typeName = TypeOf(state, any, frame, named, budget, out end).Name
+            // Confluent's serializer for JavaScript takes the first message of a Protobuf file for the name of each.
+            string name = TypeOf(state, any, frame, named, budget, out end).Name
                 ?? throw new FormatException($"schema {any.Id} has no title, from which to make the subject");
+            typeNames = [name, Parse(state, any, budget).Name ?? name];
         }
 
-        string[] subjects = _rule.SubjectsIn(state, typeName);
+        string[] subjects = [.. typeNames.SelectMany(name => _rule.SubjectsIn(state, name))];
         if (subjects.Select(subject => state.FindIn(subject, frame)).FirstOrDefault(one => one is not null)
             is not { } version)
         {
@@ -145,7 +213,7 @@ public sealed class RecordValidator
             return null;
         }
 
-        (type, reason) = (_checksPayload ? TypeOf(state, version, frame, named, budget, out end) : null, null);
+        (type, reason) = (_checks.ChecksPayload ? TypeOf(state, version, frame, named, budget, out end) : null, null);
         return new(version, named[..end].ToArray(), type is null ? null : new(type));
     }
 
@@ -164,45 +232,91 @@ public sealed class RecordValidator
             ?? throw new FormatException($"this node cannot parse schema {version.Id}: {cached.Error}");
     }
 
+    // A mismatch is Unknown instead of Invalid, because the producer may know a newer version than this node.
     private Verdict CheckPlain(Lookups lookups, ReadOnlySpan<byte> data, ValidationBudget budget)
     {
-        if (lookups.LatestJson is not { } latest || !HasPayloadType(latest, out PayloadType? type))
+        Accepted? last = lookups.LastPlain;
+        Verdict? ofLast = last is not null && HasPayloadType(last, out PayloadType? known)
+            ? CheckPayload(last, known, data, VerdictKind.Unknown, budget)
+            : null;
+        if (ofLast?.Kind == VerdictKind.Valid || (ofLast?.Kind == VerdictKind.Reported && !last!.IsSuperseded))
         {
-            if (!budget.MayParse)
-            {
-                return new(VerdictKind.OverBudget);
-            }
-
-            RegistryState state = lookups.State;
-            budget.Limit.Step(StepsPerLookup + state.Associations.Count);
-            bool mayBeJson = _allowsPlainJson && _rule.Strategy == SubjectStrategy.TopicName;
-            if ((mayBeJson ? _rule.SubjectsIn(state, null).Select(state.Latest).LastOrDefault(one => one is not null)
-                : null) is not { } version || version.Content.Type != SchemaLanguage.Json.Upper())
-            {
-                const string NoId = "has no schema id, neither in front nor in a header";
-                return mayBeJson
-                    ? Refuse(VerdictKind.Unknown, $"{NoId}, and {Expected(lookups)} has no JSON Schema for plain JSON")
-                    : Refuse(VerdictKind.Invalid, $"{NoId}. Write it with a serializer for {Expected(lookups)}");
-            }
-
-            type = Parse(state, version, budget).TypeAt([]);
-            lookups.LatestJson = latest = new(version, [], new(type));
+            return ofLast.Value;
         }
 
-        // A mismatch is Unknown instead of Invalid, because the producer may know a newer version than this node.
-        return CheckPayload(latest, type, data, VerdictKind.Unknown, budget);
+        if (!budget.MayParse)
+        {
+            return new(VerdictKind.OverBudget);
+        }
+
+        RegistryState state = lookups.State;
+        budget.Limit.Step(StepsPerLookup + state.Associations.Count);
+        bool mayBeJson = _checks.AllowsPlainJson && _rule.Strategy == SubjectStrategy.TopicName;
+        if ((mayBeJson ? LatestOf(state, _rule.SubjectsIn(state, null)) : null) is not { } latest || !IsJson(latest))
+        {
+            const string NoId = "has no schema id, neither in front nor in a header";
+            return mayBeJson
+                ? Refuse(VerdictKind.Unknown, $"{NoId}, and {Expected(lookups)} has no JSON Schema for plain JSON")
+                : Refuse(VerdictKind.Invalid, $"{NoId}. Write it with a serializer for {Expected(lookups)}");
+        }
+
+        Verdict? ofLatest = null;
+        foreach (SchemaVersion version in lookups.PlainVersions.From(latest, budget))
+        {
+            budget.Limit.Step(StepsPerLookup);
+            PayloadType type = Parse(state, version, budget).TypeAt([]);
+            Accepted accepted = new(version, [], new(type)) { IsSuperseded = ofLatest is not null };
+            Verdict verdict = (version.Key == last?.Version.Key ? ofLast : null)
+                ?? CheckPayload(accepted, type, data, VerdictKind.Unknown, budget);
+            if (verdict.Kind is VerdictKind.Valid or VerdictKind.Reported)
+            {
+                (lookups.LastPlain, _hasTakenPlainJson) = (accepted, true);
+                return verdict;
+            }
+
+            ofLatest ??= verdict;
+        }
+
+        return ofLatest!.Value;
     }
 
     private Verdict CheckPayload(
         Accepted accepted, PayloadType? type, ReadOnlySpan<byte> payload, VerdictKind ifWrong, ValidationBudget budget)
     {
-        SchemaVersion version = accepted.Version;
-        return type?.Check(payload, budget.Limit) is { } mismatch
-            ? Refuse(
-                ifWrong,
-                $"does not match version {version.Version} of subject '{version.Subject}' (id {version.Id}): "
-                + Shorten(mismatch))
-            : default;
+        if (type is null)
+        {
+            return default;
+        }
+
+        // A lenient topic applies the strict rules only to report. That work must not make a batch too costly, so it is
+        // left out of the last attempt, which has the largest budget.
+        bool reports = !_checks.IsStrict && type.HasStrictRules && budget.Steps < ValidationBudget.MaxSteps;
+        Verdict verdict = Match(payload, _checks.IsStrict || reports);
+        if (verdict.Kind == VerdictKind.Valid || !reports)
+        {
+            return verdict;
+        }
+
+        Verdict lenient = Match(payload, isStrict: false);
+        return lenient.Kind == VerdictKind.Valid ? verdict with { Kind = VerdictKind.Reported } : lenient;
+
+        Verdict Match(ReadOnlySpan<byte> bytes, bool isStrict)
+        {
+            SchemaVersion version = accepted.Version;
+            try
+            {
+                return type.Check(bytes, budget.Limit, isStrict) is { } mismatch
+                    ? Refuse(
+                        ifWrong,
+                        $"does not match version {version.Version} of subject '{version.Subject}' (id {version.Id}): "
+                        + Shorten(mismatch))
+                    : default;
+            }
+            catch (FormatException error) when (error is not LimitException)
+            {
+                return Uncheckable($"subject '{version.Subject}'", error, budget);
+            }
+        }
 
         // Keep the end of a long message, because it names the innermost field and the cause.
         static string Shorten(string text) => text.Length <= 500 ? text : $"...{text[^500..]}";
@@ -212,16 +326,23 @@ public sealed class RecordValidator
     /// <param name="Prefix">The id, followed by the indexes of a Protobuf message if they matter.</param>
     /// <param name="Type">Null if only the id is checked. Weak, so that a topic keeps no schema that has left the
     /// cache.</param>
-    private sealed record Accepted(SchemaVersion Version, byte[] Prefix, WeakReference<PayloadType>? Type);
+    private sealed record Accepted(SchemaVersion Version, byte[] Prefix, WeakReference<PayloadType>? Type)
+    {
+        /// <summary>For plain JSON: true if the subject has a newer version.</summary>
+        public bool IsSuperseded { get; init; }
+    }
 
     /// <summary>The schemas that records have used since the registry last changed.</summary>
-    private sealed class Lookups(RegistryState state)
+    private sealed class Lookups(RegistryState state, RegistryOptions options)
     {
         public RegistryState State => state;
 
         public ConcurrentDictionary<SchemaFrame, Accepted[]> ById { get; } = new(concurrencyLevel: 1, capacity: 4);
 
-        public Accepted? LatestJson { get; set; }
+        public PlainJsonVersions PlainVersions { get; } = new(state, options);
+
+        /// <summary>The version that plain JSON has last matched, which the next record tries first.</summary>
+        public Accepted? LastPlain { get; set; }
 
         public bool IsFor(RegistryState other) => ReferenceEquals(other.Subjects, state.Subjects)
             && ReferenceEquals(other.Configs, state.Configs) && ReferenceEquals(other.Associations, state.Associations);

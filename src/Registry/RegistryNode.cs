@@ -107,8 +107,9 @@ public sealed class RegistryNode(
     }
 
     /// <summary>Creates a validator that follows the loaded schemas. It never reads the log by itself.</summary>
-    public RecordValidator CreateValidator(SubjectRule rule, bool checksPayload, bool allowsPlainJson) =>
-        new(rule, checksPayload, allowsPlainJson, _loader, _cache);
+    /// <param name="snapshot">Other schemas than the loaded ones.</param>
+    public RecordValidator CreateValidator(SubjectRule rule, RecordChecks checks, RegistrySnapshot? snapshot = null) =>
+        new(rule, checks, () => snapshot?.State ?? _loader.Current, _cache, options);
 
     /// <summary>Loads all that was committed before this call. Returns the error, or null on success.</summary>
     public async Task<Exception?> RefreshAsync(TimeSpan? wait = null)

@@ -39,15 +39,15 @@ public sealed class ValidationBudget(long maxSteps, long maxBytes)
     /// next record.</summary>
     internal void Charge(long steps) => _otherSteps += steps;
 
-    /// <summary>Runs a parse, which has a limit of its own, and charges for it.</summary>
+    /// <summary>Runs a parse or a comparison of schemas, which has a limit of its own, and charges for it.</summary>
     /// <exception cref="OperationCanceledException">The parse exceeds a budget that is not the largest.</exception>
-    internal CachedSchema Parse(Func<Action, CachedSchema> parse)
+    internal T Parse<T>(Func<Action, T> parse)
     {
         long steps = 0;
 
         // Stop a long parse with OperationCanceledException. SchemaCache would take a LimitException for an error in
         // the schema, and would cache that error.
-        CachedSchema parsed = parse(() =>
+        T parsed = parse(() =>
         {
             if ((steps += WorkLimit.StepsPerCheck) > maxSteps && maxSteps < MaxSteps)
             {

@@ -57,7 +57,17 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
         var topics = (cluster.Topics?.Entries ?? []).ToDictionary(topic => topic.Name);
         foreach (Step.AlterConfigs step in steps.OfType<Step.AlterConfigs>())
         {
-            effects.AddRange(await OfConfigsAsync(step, topics[step.Name].Configs));
+            IReadOnlyList<Setting> stored = topics[step.Name].Configs;
+            effects.AddRange(await OfConfigsAsync(step, stored));
+            effects.AddRange(await ConfigEdits.OfValidationAsync(
+                context, step.Name, stored.Select(one => (one.Key, (string?)one.Value)), step.Changes, cancellation));
+        }
+
+        foreach (Step.CreateTopic step in steps.OfType<Step.CreateTopic>())
+        {
+            effects.AddRange(await ConfigEdits.OfValidationAsync(
+                context, step.Name, null, step.Topic.Configs.Select(one => ConfigChange.Set(one.Key, one.Value)),
+                cancellation));
         }
 
         return effects;
@@ -122,10 +132,8 @@ internal sealed class PlanEffects(ToolContext context, Manifest file, NodeFacts 
             configs[change.Name] = change.Value!;
         }
 
-        SchemaValidation? kept = SchemaValidation.Of(configs);
-        SchemaValidation? after = SchemaValidation.Of(configs.ExceptBy(unlisted, one => one.Key).ToDictionary());
-        return (kept?.Mode, kept?.Context) != (after?.Mode, after?.Context)
-            || !(kept?.Sides ?? []).SequenceEqual(after?.Sides ?? []);
+        return SchemaValidation.Of(configs)
+            != SchemaValidation.Of(configs.ExceptBy(unlisted, one => one.Key).ToDictionary());
     }
 
     private static IEnumerable<Effect> At(string place, IEnumerable<Effect> effects) =>

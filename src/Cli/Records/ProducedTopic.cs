@@ -32,6 +32,8 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     private Task<TopicLimits>? _limits;
     private Task _ofValues = Task.CompletedTask;
     private Task _ofKeys = Task.CompletedTask;
+    private Task _ofIds = Task.CompletedTask;
+    private bool _hasCheckedIds;
     private bool _isMissing;
     private bool _hasWarnedOfAge;
     private bool _hasWarnedOfPlacement;
@@ -100,13 +102,20 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     }
 
     /// <summary>Warns of the first key and the first value without a schema, if the topic has a subject for them
-    /// and is not meant for plain JSON. The records do not wait for the registry's answer.</summary>
+    /// and is not meant for plain JSON. If it is, warns of the first value with an id. The records do not wait for the
+    /// registry's answer.</summary>
     public void CheckSchemas(ProducerRecord record, CancellationToken cancellation)
     {
         if (!_hasCheckedValues && IsPlain(record.Value, record, isKey: false))
         {
             _hasCheckedValues = true;
             _ofValues = WarnOfPlainAsync(isKey: false, "--format avro, json-schema or protobuf", cancellation);
+        }
+
+        if (!_hasCheckedIds && record.Value is { } value && SchemaFrame.IsLikely(value.Span, header: []))
+        {
+            _hasCheckedIds = true;
+            _ofIds = WarnOfIdAsync(cancellation);
         }
 
         if (!_hasCheckedKeys && IsPlain(record.Key, record, isKey: true))
@@ -117,7 +126,7 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     }
 
     /// <summary>Waits a moment for the warnings of <see cref="CheckSchemas"/>, or as long as the user allows.</summary>
-    public async Task EndChecksAsync(CancellationToken cancellation) => await Task.WhenAll(_ofValues, _ofKeys)
+    public async Task EndChecksAsync(CancellationToken cancellation) => await Task.WhenAll(_ofValues, _ofKeys, _ofIds)
         .WaitAsync(context.HasTimeout ? context.DetailTimeout : LastWait, cancellation)
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -177,6 +186,15 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
         {
             context.Warn(
                 $"warning: {RecordEffects.OfPlainData(name, isKey, subject).Text} To encode it, use {option}.");
+        }
+    }
+
+    private async Task WarnOfIdAsync(CancellationToken cancellation)
+    {
+        if (await LimitsAsync(cancellation) is { AllowsPlainJson: true }
+            && await schemas.SubjectAsync(name, isKey: false) is { Type: SchemaType.Json })
+        {
+            Confirmation.Tell(context, ValidationEffects.OfIdInPlainJson(name));
         }
     }
 

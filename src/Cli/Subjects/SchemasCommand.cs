@@ -113,19 +113,49 @@ internal sealed class SchemasCommand(ClusterOptions options)
     private Command Register()
     {
         Option<bool> normalize = new("--normalize") { Description = "Sort the parts whose order has no meaning" };
-        Command command = new("register", "Register a schema") { _subject, _file, _format, _references, normalize };
+        Confirmation confirmation = new();
+        Command command = new("register", "Register a schema")
+        {
+            _subject, _file, _format, _references, normalize, confirmation.Yes,
+        };
         return With(command, async (context, registry, cancellation) =>
         {
             SchemaDefinition schema = ReadFile(context);
             IReadOnlyList<int> before = await VersionsAsync(registry, context.Required(_subject), cancellation) ?? [];
+
+            // The registry warns of a version in its check and in its registration. Only a person who can still say no
+            // needs the warnings beforehand.
+            List<Effect> effects = [];
+            registry.Connection.OnWarning = text => effects.Add(Effect.Loss(text));
+            if (context.Configuration.CanAsk && !context.Value(confirmation.Yes)
+                && await IsCheckedAsync(registry, context.Required(_subject), schema, cancellation))
+            {
+                await confirmation.ReviewAsync(context, effects, isDryRun: false, cancellation);
+                (effects, registry.Connection.OnWarning) = ([], null);
+            }
+
             (int id, _, string subject, int version, _) = await registry.RegisterAsync(
                 context.Required(_subject), schema, context.Value(normalize), cancellation);
             Confirmation.Tell(context, before.Contains(version)
                 ? [Effect.Notice($"Nothing to register: {subject} already has this schema.")]
-                : []);
+                : effects);
             context.Done($"{subject} version {version} has id {id}", ("subject", subject), ("version", version),
                 ("id", id));
         });
+    }
+
+    /// <summary>Returns false if the registry rejects the check, which need not keep it from registering.</summary>
+    private static async Task<bool> IsCheckedAsync(
+        SchemaRegistryClient registry, string subject, SchemaDefinition schema, CancellationToken cancellation)
+    {
+        try
+        {
+            return await registry.CheckAsync(subject, schema, cancellation) is [];
+        }
+        catch (SchemaRegistryException error) when (error.ErrorCode != 0)
+        {
+            return false;
+        }
     }
 
     /// <summary>Returns no versions for an unknown subject, and null if the registry does not tell them.</summary>
@@ -151,6 +181,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
         async (context, registry, cancellation) =>
         {
             string subject = context.Required(_subject);
+            registry.Connection.OnWarning = text => Confirmation.Tell(context, Effect.Notice(text));
             IReadOnlyList<string> reasons = await registry.CheckAsync(subject, ReadFile(context), cancellation);
             if (reasons.Count > 0)
             {

@@ -1,8 +1,11 @@
+using System.Text.Json;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
+using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Cli.Topics;
 
@@ -91,8 +94,32 @@ internal static class ConfigEdits
                     changes.Select(one => (one.Name, one.Value)))
                 : [],
             .. ConfigEffects.Of(await LossAsync(context, resource, changes, cancellation)),
+            .. resource.Type == ConfigResourceType.Topic
+                ? await OfValidationAsync(
+                    context, resource.Name, ConfigEffects.SetOn(resource, current.IsOk ? current.Value : null), changes,
+                    cancellation)
+                : [],
         ];
         PrintInWords(context, changes);
         return effects;
     }
+
+    /// <inheritdoc cref="ValidationEffects.OfChangeAsync"/>
+    public static Task<Effect[]> OfValidationAsync(
+        ToolContext context, string topic, IEnumerable<(string, string?)>? stored, IEnumerable<ConfigChange> changes,
+        CancellationToken cancellation) => ValidationEffects.OfChangeAsync(topic, stored, changes, async query =>
+        {
+            await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout + ValidationTrial.Timeout);
+            try
+            {
+                byte[] question = JsonSerializer.SerializeToUtf8Bytes(query, ActivityJson.Default.ValidationQuery);
+                return await side.Cluster.AskAsync(OwnMessages.ValidationTrial, question, cancellation) is { } json
+                    ? JsonSerializer.Deserialize(json, ActivityJson.Default.ValidationFindings)!
+                    : new(Skipped: "the broker is of another product or of an older release");
+            }
+            catch (KafkaException error)
+            {
+                return new(Skipped: error.Message);
+            }
+        });
 }

@@ -49,6 +49,12 @@ internal static class TopicsCreateCommand
             Confirmation.Tell(context, results.Where(one => one.Value.IsOk).SelectMany(one =>
                 TopicEffects.OfCreation(one.Key).Concat(TopicEffects.OfMinIsr(
                     one.Key, one.Value.Value.ReplicationFactor, settings.Select(set => (set.Name, set.Value))))));
+            foreach (string name in results.Where(one => one.Value.IsOk).Select(one => one.Key))
+            {
+                Confirmation.Tell(
+                    context, await ConfigEdits.OfValidationAsync(context, name, null, settings, cancellation));
+            }
+
             if (context.Value(ifNotExists))
             {
                 await WarnOfDifferencesAsync(

@@ -21,7 +21,12 @@ internal static class ConfigEffects
         changes.Select(change => change.Operation == ConfigOperation.Delete
             ? OfReset(resource, current, change.Name)
             : OfUnreadKey(resource, change.Name, node, change.Value) ?? OfSameValue(resource, current, change))
-        .Append(OfIdleValidation(resource, current, [.. changes])).OfType<Effect>();
+        .OfType<Effect>();
+
+    /// <summary>Returns those of a resource's configs that are set on the resource itself.</summary>
+    public static IEnumerable<(string Key, string? Value)> SetOn(
+        ConfigResource resource, IReadOnlyList<ConfigEntry>? current) =>
+        from one in current ?? [] where IsSetOn(resource, one) select (one.Name, one.Value);
 
     public static IEnumerable<Effect> Of(DataLoss? loss) => loss?.Sentences.Select(text => new Effect(
         loss switch
@@ -75,25 +80,6 @@ internal static class ConfigEffects
             ? ConfigValue.Normalize(known, one) == ConfigValue.Normalize(known, other)
             : one == other;
 
-    private static Effect? OfIdleValidation(
-        ConfigResource resource, IReadOnlyList<ConfigEntry>? current, ConfigChange[] changes)
-    {
-        if (resource.Type != ConfigResourceType.Topic || !changes.Any(one => SchemaValidation.IsKey(one.Name)))
-        {
-            return null;
-        }
-
-        Dictionary<string, string> after = changes.Select(one => (one.Name, one.Value))
-            .Concat(from one in current ?? [] where IsSetOn(resource, one) select (one.Name, one.Value))
-            .DistinctBy(one => one.Name).Where(one => one.Value is not null)
-            .ToDictionary(one => one.Name, one => one.Value!);
-        return after.ContainsKey(SchemaValidation.ModeKey) && SchemaValidation.Of(after) is null
-            ? Effect.Notice(
-                $"The setting '{SchemaValidation.ModeKey}' has no effect while another one turns the validation of "
-                + "values off.")
-            : null;
-    }
-
     private static Effect? OfReset(ConfigResource resource, IReadOnlyList<ConfigEntry>? current, string key)
     {
         if (current is null || resource.Type == ConfigResourceType.BrokerLogger
@@ -102,7 +88,7 @@ internal static class ConfigEffects
             return null;
         }
 
-        string[] set = [.. current.Where(entry => IsSetOn(resource, entry)).Select(entry => entry.Name)];
+        string[] set = [.. SetOn(resource, current).Select(entry => entry.Key)];
 
         // Another vendor's broker describes keys that our tables lack.
         bool isKnown = IsKnown(resource.Type, key) || current.Any(entry => entry.Name == key);

@@ -108,6 +108,9 @@ public static class OwnMessages
     public static readonly OwnMessage<byte[], byte[]> NodeActivity =
         new(ApiKey.DescribeCluster, 10_200, OwnRight.ClusterAction, Bytes, Bytes) { Prefix = 2 };
 
+    public static readonly OwnMessage<byte[], byte[]> ValidationTrial =
+        new(ApiKey.DescribeCluster, 10_200, OwnRight.OfCarrier, Bytes, Bytes) { Prefix = 3 };
+
     public static readonly OwnMessage<AcceptLossData, AcceptLossResultData> AcceptLoss =
         new(ApiKey.DescribeLogDirs, 10_101, OwnRight.Alter, Schema<AcceptLossData>(), Schema<AcceptLossResultData>());
 
@@ -160,7 +163,7 @@ public static class OwnMessages
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
         AcceptLoss, TierIncarnation, Founding, StopNotice, WritesDuringMoves, GrowthConsent,
-        ShareWriter, ShareTruncation,
+        ShareWriter, ShareTruncation, ValidationTrial,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

@@ -10,6 +10,16 @@ public enum ValidationMode
     Report,
 }
 
+/// <summary>The values of <see cref="SchemaValidation.StrictKey"/>.</summary>
+public enum Strictness
+{
+    Lenient,
+    Strict,
+
+    /// <summary>Strict, and a value must not begin with a schema id.</summary>
+    PlainJson,
+}
+
 /// <summary>The validation of either the keys or the values of a topic.</summary>
 /// <param name="Strategy">The short name of the subject name strategy.</param>
 /// <param name="AllowsPlainJson">True if JSON without a schema id is checked, rather than refused.</param>
@@ -22,6 +32,8 @@ public sealed record ValidatedSide(bool IsKey, string Strategy, bool AllowsPlain
 public sealed record SchemaValidation(ValidationMode Mode, string? Context, IReadOnlyList<ValidatedSide> Sides)
 {
     public const string ModeKey = "kraftsharp.schema.validation";
+    public const string StrictKey = "kraftsharp.schema.validation.strict";
+    public const string PlainJsonValue = "plain-json";
     public const string ByTopic = "TopicNameStrategy";
     public const string ByRecord = "RecordNameStrategy";
     public const string ByBoth = "TopicRecordNameStrategy";
@@ -47,8 +59,15 @@ public sealed record SchemaValidation(ValidationMode Mode, string? Context, IRea
             new(ModeKey, ConfigType.String, null, new ConfigValidator.OneOf("id", "payload", "report"),
                 "What a validated topic checks: the schema id alone, or also the payload. With report, it checks both "
                 + "and refuses nothing. Setting this also validates the values, unless their own setting is false."),
+            new(StrictKey, ConfigType.String, "false", new ConfigValidator.OneOf("false", "true", PlainJsonValue),
+                "With true, a topic that checks payloads also refuses what it otherwise only reports: invalid logical "
+                + "types of Avro, and violations of the newer keywords of JSON Schema. With plain-json, it also "
+                + "refuses a value that begins with a schema id."),
         ],
         static key => key with { IsInternal = true });
+
+    /// <summary>Goes only as far as the other settings allow: a topic that checks only ids is lenient.</summary>
+    public Strictness Strictness { get; private init; }
 
     /// <summary>True if the values may be JSON without a schema id, provided that their subject has a JSON Schema.
     /// </summary>
@@ -74,7 +93,14 @@ public sealed record SchemaValidation(ValidationMode Mode, string? Context, IRea
             }
         }
 
-        return sides.Count == 0 ? null : new(mode ?? ValidationMode.Id, ContextOf(configs), sides);
+        SchemaValidation rules = new(mode ?? ValidationMode.Id, ContextOf(configs), sides);
+        Strictness strictness = Value(StrictKey) switch
+        {
+            PlainJsonValue when rules.AllowsPlainJson => Strictness.PlainJson,
+            PlainJsonValue or "true" when rules.Mode != ValidationMode.Id => Strictness.Strict,
+            _ => Strictness.Lenient,
+        };
+        return sides.Count == 0 ? null : rules with { Strictness = strictness };
 
         string? Value(string key) => configs.GetValueOrDefault(key)?.Trim();
     }
@@ -110,6 +136,11 @@ public sealed record SchemaValidation(ValidationMode Mode, string? Context, IRea
                 + "letters that it refuses."
             : null;
     }
+
+    public bool Equals(SchemaValidation? other) => other is not null && Sides.SequenceEqual(other.Sides)
+        && (Mode, Context, Strictness) == (other.Mode, other.Context, other.Strictness);
+
+    public override int GetHashCode() => HashCode.Combine(Mode, Context, Strictness);
 
     private sealed record SideKeys(
         string Name, string Switch, string RedpandaSwitch, string Strategy, string RedpandaStrategy)

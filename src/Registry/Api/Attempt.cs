@@ -68,6 +68,7 @@ internal sealed record Attempt(RegistryResponse Response, RegistryChange? Change
         {
             Changes = call.Change.Records.ConvertAll(SubjectChange.Of),
             Warning = call.Warning,
+            Proposal = call.Proposal,
         };
         long size = Footprint.Of(value);
         if (size > ResponseChunks.MaxWholeBytes && call.Request.Budget is not null)

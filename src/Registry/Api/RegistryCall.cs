@@ -42,6 +42,9 @@ internal sealed record RegistryCall(
     /// <summary>Becomes the <see cref="RegistryResponse.Warning"/>.</summary>
     public string? Warning { get; set; }
 
+    /// <summary>Becomes the <see cref="RegistryResponse.Proposal"/>.</summary>
+    public SchemaProposal? Proposal { get; set; }
+
     /// <summary>The subject in the path, or the whole context if the path has none.</summary>
     public string Scope => SubjectNames.Qualify(Target.Context, Arguments.FirstOrDefault() ?? "");
 

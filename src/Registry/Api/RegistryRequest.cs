@@ -1,3 +1,4 @@
+using KRaftSharp.Registry.Rules;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas.Text;
 
@@ -39,6 +40,9 @@ public sealed record RegistryResponse(int Status, string ContentType, byte[] Bod
 
     /// <summary>A caveat for the caller, which the body of Confluent's API has no place for.</summary>
     public string? Warning { get; init; }
+
+    /// <summary>The new version that the request has registered, or has found compatible.</summary>
+    public SchemaProposal? Proposal { get; init; }
 
     /// <summary>The changes that the request has made. Registering a known schema changes nothing.</summary>
     public IReadOnlyList<SubjectChange> Changes { get; init; } = [];

@@ -132,7 +132,9 @@ internal static class SubjectRoutes
     {
         SchemaCandidate candidate =
             new(call.Change, RegistryChange.Valid(call.Subject), body, call.Flag("normalize"), call.Flag("force"));
+        RegistryState before = call.State;
         SchemaVersion version = candidate.Register();
+        call.Proposal = call.Change.Records.Count > 0 ? candidate.ProposalOf(before, call.State) : null;
         return call.Describe(version, withStatus: candidate.IsLooseMatch).Set("subject", null);
     }
 
@@ -173,6 +175,7 @@ internal static class SubjectRoutes
                 : new SchemaCandidate(call.Change, call.Subject, body, call.Flag("normalize"));
             candidate.Validate();
             messages = candidate.Check(versions, inherits: false);
+            call.Proposal = messages.Count == 0 ? candidate.Propose() : null;
             if (call.State.Latest(call.Subject) is null)
             {
                 call.Warning = $"Nothing was compared, because there is no subject '{call.Subject}'";

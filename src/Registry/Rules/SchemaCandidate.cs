@@ -130,6 +130,37 @@ internal sealed class SchemaCandidate
             : throw RegistryError.InvalidSchema.With("Version is not one more than previous version");
     }
 
+    /// <summary>Describes the schema as the next version of its subject, but does not store it. Returns null if the
+    /// subject has it already.</summary>
+    public SchemaProposal? Propose() => ForWarning(() =>
+    {
+        // The numbers only appear in warnings, so the highest possible one need not be an error.
+        int version = Math.Min(State.VersionsOf(_subject, true).LastOrDefault()?.Version ?? 0, int.MaxValue - 1) + 1;
+        int id = Math.Min(State.MaxIds.GetValueOrDefault(SubjectNames.ContextOf(_subject)), int.MaxValue - 1) + 1;
+        return FindRegistered() is null
+            ? ProposalOf(State, State.Apply(SchemaRecord.Version(_subject, version, id, _given, isDeleted: false)))
+            : null;
+    });
+
+    /// <summary>Describes the change from one state to another that has this schema.</summary>
+    public SchemaProposal ProposalOf(RegistryState before, RegistryState after) => new(
+        _subject, new(before), new(after), ForWarning(() => _parsed?.FindFlaw(new() { Check = _change.Limit.Check })),
+        [.. _parsed?.Caveats ?? []]);
+
+    // Work that only leads to a warning must not make the request fail.
+    private static T? ForWarning<T>(Func<T?> find)
+        where T : class
+    {
+        try
+        {
+            return find();
+        }
+        catch (LimitException)
+        {
+            return null;
+        }
+    }
+
     private static int Next(int last, string name) => last < int.MaxValue
         ? last + 1
         : throw RegistryError.NotPermitted.With($"The highest possible {name} is in use");

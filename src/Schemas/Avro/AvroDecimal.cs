@@ -8,8 +8,9 @@ namespace KRaftSharp.Schemas.Avro;
 /// <param name="Size">The size of a fixed type, or null for bytes.</param>
 internal readonly record struct AvroDecimal(int Precision, int Scale, int? Size)
 {
+    public const int MaxBytes = 400;
+
     private const int MaxDigits = 900;
-    private const int MaxBytes = 400;
 
     /// <summary>Returns the decimal that a type describes. Returns null for another type, and for a decimal whose
     /// precision, scale or size is invalid or too large. The caller then treats the value as plain bytes.</summary>

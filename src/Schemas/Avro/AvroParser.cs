@@ -27,6 +27,8 @@ internal sealed class AvroParser(WorkLimit limit)
     /// <summary>The named types that are not imported.</summary>
     public IEnumerable<AvroType> OwnTypes => _named.Values.Where(type => !type.IsImported);
 
+    public bool HasLogicalTypes { get; private set; }
+
     public AvroType Parse(string text, IReadOnlyList<SchemaImport> imports, bool isStrict)
     {
         _isImport = true;
@@ -42,14 +44,11 @@ internal sealed class AvroParser(WorkLimit limit)
             throw new FormatException($"the type {undefined.BranchName} is not defined and not among the references");
         }
 
-        foreach (AvroField field in OwnTypes.SelectMany(type => type.Fields.Values))
+        if (isStrict && new AvroDefaults(limit, checksSymbols: false).FindInvalid(OwnTypes) is { } field)
         {
-            if (isStrict && field.HasDefault && !IsValidDefault(field.Type, field.Default))
-            {
-                throw new FormatException(
-                    $"the default of field {field.Name} is {JsonText.Describe(field.Default)}, which is not of type "
-                    + field.Type.BranchName);
-            }
+            throw new FormatException(
+                $"the default of field {field.Name} is {JsonText.Describe(field.Default)}, which is not of type "
+                + field.Type.BranchName);
         }
 
         return root;
@@ -122,7 +121,10 @@ internal sealed class AvroParser(WorkLimit limit)
                 AvroType element = Read(json.Get(key) ?? throw Missing(key), space);
                 return new AvroType { Kind = kind, Children = [element], Properties = Others(json, TypeKeys) };
             case AvroKind kind:
-                return new AvroType { Kind = kind, Properties = Others(json, TypeKeys) };
+                AvroType primitive = new() { Kind = kind, Properties = Others(json, TypeKeys) };
+                primitive.Logical = AvroLogicalType.Of(primitive);
+                HasLogicalTypes |= primitive.Logical is not null;
+                return primitive;
         }
     }
 
@@ -235,26 +237,5 @@ internal sealed class AvroParser(WorkLimit limit)
                 $"'{name}' is not a valid name: use ASCII letters, digits and _, and no leading digit, or set "
                 + "validateNewSchemas to false in the subject's config");
         }
-    }
-
-    private bool IsValidDefault(AvroType type, object? value)
-    {
-        limit.Step();
-        return (type.Kind, value) switch
-        {
-            (AvroKind.Null, null) or (AvroKind.Boolean, bool) => true,
-            (AvroKind.String or AvroKind.Bytes or AvroKind.Enum or AvroKind.Fixed, string) => true,
-            (AvroKind.Float or AvroKind.Double, JsonNumber or "NaN" or "Infinity" or "-Infinity") => true,
-            (AvroKind.Int, JsonNumber number) => int.TryParse(number.Text, CultureInfo.InvariantCulture, out _),
-            (AvroKind.Long, JsonNumber number) => long.TryParse(number.Text, CultureInfo.InvariantCulture, out _),
-            (AvroKind.Array, List<object?> items) => items.All(item => IsValidDefault(type.Children[0], item)),
-            (AvroKind.Map, JsonMap map) => map.Values.All(item => IsValidDefault(type.Children[0], item)),
-            (AvroKind.Union, _) => type.Children.Any(branch => IsValidDefault(branch, value)),
-            (AvroKind.Record, JsonMap map) => type.Fields.Values.All(field =>
-                map.TryGetValue(limit.Charge(field.Name), out object? given)
-                    ? IsValidDefault(field.Type, given)
-                    : field.HasDefault && IsValidDefault(field.Type, field.Default)),
-            _ => false,
-        };
     }
 }

@@ -29,6 +29,13 @@ internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone
     /// <summary>A valid text, for error messages.</summary>
     public string Example => ToText(0)!;
 
+    /// <summary>The start of the year 1, or of the day. The dates of .NET and Python have no earlier one.</summary>
+    public long Min => long.CreateSaturating((HasDate ? -EpochDay : 0) * (Int128)UnitsPerDay);
+
+    /// <summary>The end of the year 9999, or of the day.</summary>
+    public long Max => long.CreateSaturating(
+        ((HasDate ? DateOnly.MaxValue.DayNumber - EpochDay + 1 : 1) * (Int128)UnitsPerDay) - 1);
+
     private long UnitsPerSecond => (long)Math.Pow(10, Digits);
 
     private long UnitsPerDay => HasTime ? SecondsPerDay * UnitsPerSecond : 1;
@@ -43,7 +50,7 @@ internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone
     {
         (long day, long units) = Math.DivRem(number, UnitsPerDay);
         (day, units) = units < 0 ? (day - 1, units + UnitsPerDay) : (day, units);
-        if (HasDate ? day < -EpochDay || day > DateOnly.MaxValue.DayNumber - EpochDay : day != 0)
+        if (number < Min || number > Max)
         {
             return null;
         }

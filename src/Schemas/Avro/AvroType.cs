@@ -66,6 +66,9 @@ internal sealed class AvroType
 
     public JsonMap Properties { get; set; } = [];
 
+    /// <summary>Null unless a logical type narrows the values of this type.</summary>
+    public AvroLogicalType? Logical { get; set; }
+
     /// <summary>The name that identifies this type within a union.</summary>
     public string BranchName => Name?.Full ?? Kind.Lower();
 

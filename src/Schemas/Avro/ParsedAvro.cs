@@ -17,7 +17,7 @@ internal sealed class ParsedAvro : ParsedSchema
         AvroParser parser = new(limit);
         _root = parser.Parse(text, imports, isStrict);
         _ownTypes = [.. parser.OwnTypes];
-        _payload = new AvroPayload(_root);
+        _payload = new AvroPayload(_root, parser.HasLogicalTypes);
     }
 
     public override string? Name => _root.Name?.Full;
@@ -27,6 +27,12 @@ internal sealed class ParsedAvro : ParsedSchema
     public override IEnumerable<TagTarget> TagTargets => _ownTypes.SelectMany(type => type.Fields.Values
         .Select(member => TagTarget.Of($"{type.BranchName}.{member.Name}", true, member.Properties))
         .Prepend(TagTarget.Of(type.BranchName, false, type.Properties)));
+
+    public override string? FindFlaw(WorkLimit limit) =>
+        new AvroDefaults(limit, checksSymbols: true).FindInvalid(_ownTypes) is { } field
+            ? $"the default of field {JsonInput.Brief(field.Name)} is {JsonText.Describe(field.Default)}, which is no "
+                + "value of its type. A reader fails when it needs this default"
+            : null;
 
     public override string Print(bool normalize = false) => new AvroPrinter(normalize, false).Print(_root);
 

@@ -24,6 +24,9 @@ internal abstract class ParsedSchema
     /// pass.</summary>
     public virtual IEnumerable<string> Caveats => [];
 
+    /// <summary>Returns a clause on a mistake in the schema that Confluent's registry accepts, or null.</summary>
+    public virtual string? FindFlaw(WorkLimit limit) => null;
+
     /// <summary>Returns the canonical text, which the registry stores and hashes.</summary>
     public abstract string Print(bool normalize = false);
 

@@ -76,13 +76,18 @@ internal sealed class ParsedProtobuf : ParsedSchema
     }
 
     public ProtoBlock MessageAt(int[] path) =>
-        Find(path) ?? throw new FormatException($"the schema has no message at index {string.Join('.', path)}");
+        Meant(path) ?? throw new FormatException($"the schema has no message at index {string.Join('.', path)}");
 
-    /// <remarks>The indexes can have each of the meanings of <see cref="PathsOf"/>.</remarks>
+    /// <remarks>The indexes can have each of the meanings of <see cref="PathsOf"/> and <see cref="FindBesideMaps"/>.
+    /// </remarks>
     public override PayloadType TypeAt(int[] messagePath) => _payloads.GetOrAdd(string.Join('.', messagePath), _ =>
     {
         int[] reversed = [.. Enumerable.Reverse(messagePath)];
-        ProtoBlock?[] found = [Find(messagePath), FindInClass(messagePath), Find(reversed), FindInClass(reversed)];
+        ProtoBlock?[] found =
+        [
+            Meant(messagePath), Find(messagePath), FindInClass(messagePath), FindBesideMaps(messagePath),
+            Find(reversed), FindInClass(reversed),
+        ];
         return new(found.OfType<ProtoBlock>().Distinct().ToArray() is [_, ..] all ? all : [MessageAt(messagePath)]);
     });
 
@@ -107,6 +112,15 @@ internal sealed class ParsedProtobuf : ParsedSchema
     /// <summary>Finds a message by the indexes of its generated class, which count the entries of maps first.</summary>
     private ProtoBlock? FindInClass(int[] path) => path.Aggregate((ProtoBlock?)_file.Root, (scope, index) =>
         scope?.Messages.ElementAtOrDefault(index - scope.Fields.Count(member => member.MapKey is not null)));
+
+    /// <summary>Finds a message by the indexes of Confluent's serializer for JavaScript. It registers a descriptor,
+    /// which declares a message for the entries of each map, but it does not count those messages.</summary>
+    private ProtoBlock? FindBesideMaps(int[] path) => path.Aggregate((ProtoBlock?)_file.Root, (scope, index) =>
+        scope?.Messages.Where(message => !message.IsMapEntry).ElementAtOrDefault(index));
+
+    // The entry of a map is never a whole record. So if the indexes lead to one, their writer has not counted it.
+    private ProtoBlock? Meant(int[] path) =>
+        Find(path) is { IsMapEntry: false } message ? message : FindBesideMaps(path) ?? Find(path);
 
     private int[]? FindPath(Func<ProtoBlock, bool> isWanted) =>
         Walk(_file.Root, []).FirstOrDefault(one => isWanted(one.Message)).Path;

@@ -67,7 +67,7 @@ internal static class AdminRoutes
             .. new EventRoutes(services, hub).Routes,
             .. new ActivityRoutes(services).Routes,
             .. services.Faults is { } faults ? new FaultRoutes(services, faults).Routes : [],
-            .. RegistryExchange.Routes(services.Registry, services.Node.Watching.Events),
+            .. RegistryExchange.Routes(services),
             .. ConsoleRoutes.Routes,
         ];
         Lazy<byte[]> document = new(() => OpenApiDocument.Of(routes.Where(route => !IsUnlisted(route))));

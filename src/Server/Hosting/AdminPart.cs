@@ -92,6 +92,8 @@ internal sealed class AdminPart(
         own.Serve(ListenerKind.Broker, OwnMessages.Health, (_, _) => ReportAsync(isFull: true));
         own.Serve(ListenerKind.Broker, OwnMessages.RestartCheck, (id, _) => Task.Run(() => CheckRestartAsync(id)));
         own.Serve(ListenerKind.Broker, OwnMessages.StopNotice, (id, _) => AnnounceStopAsync(id));
+        own.Serve(ListenerKind.Broker, OwnMessages.ValidationTrial, (json, context) =>
+            Task.Run(() => ValidationTrial.RespondAsync(_services.Value, json, context)));
         foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
         {
             own.Serve(kind, OwnMessages.NodeSample, (question, _) => Task.Run(() => SampleAsync(question)));
@@ -104,7 +106,7 @@ internal sealed class AdminPart(
 
         new ClusterActivity(node, TimeProvider.System).Serve(own, logins.Security);
         StartAdmin();
-        RegistryEndpoint endpoint = new(node, registry, options, logins, budget, logger);
+        RegistryEndpoint endpoint = new(node, _services, options, logins, budget, logger);
         _registryServer = new(node.Config, endpoint, logger);
         _registryServer.Start(node.Conditions);
     }

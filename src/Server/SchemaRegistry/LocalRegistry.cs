@@ -35,20 +35,31 @@ internal sealed class LocalRegistry(KafkaNode node)
         select (resource.Name, validation);
 
     /// <summary>Returns null for a topic that validates nothing.</summary>
-    public TopicValidator? NewValidator(string topic, ConfigsImage configs) =>
-        SchemaValidation.Of(configs.For(ConfigResource.Topic(topic))) is { } validation
-            ? new(
-                [
-                    .. validation.Sides.Select(side => Api.CreateValidator(
-                        RuleOf(topic, side.IsKey, configs), validation.Mode != ValidationMode.Id,
-                        side.AllowsPlainJson)),
-                ],
-                validation.Mode == ValidationMode.Report)
-            : null;
-
-    private static SubjectRule RuleOf(string topic, bool isKey, ConfigsImage image)
+    /// <param name="configs">The configs that are set on the topic.</param>
+    /// <param name="snapshot">Other schemas than those that this node has loaded.</param>
+    public TopicValidator? NewValidator(
+        string topic, IReadOnlyDictionary<string, string> configs, RegistrySnapshot? snapshot = null)
     {
-        IReadOnlyDictionary<string, string> configs = image.For(ConfigResource.Topic(topic));
+        if (SchemaValidation.Of(configs) is not { } rules)
+        {
+            return null;
+        }
+
+        IEnumerable<RecordValidator> sides =
+            from side in rules.Sides
+            let checks = new RecordChecks(
+                rules.Mode != ValidationMode.Id, side.AllowsPlainJson, rules.Strictness != Strictness.Lenient,
+                ForbidsId: !side.IsKey && rules.Strictness == Strictness.PlainJson)
+            select Api.CreateValidator(RuleOf(topic, side.IsKey, configs), checks, snapshot);
+        return new([.. sides], rules.Mode == ValidationMode.Report);
+    }
+
+    /// <summary>Returns the configs that are set on a topic.</summary>
+    public IReadOnlyDictionary<string, string> ConfigsOf(string topic) =>
+        node.Image.Configs.For(ConfigResource.Topic(topic));
+
+    public static SubjectRule RuleOf(string topic, bool isKey, IReadOnlyDictionary<string, string> configs)
+    {
         SubjectStrategy strategy = SchemaValidation.StrategyOf(configs, isKey) switch
         {
             SchemaValidation.ByRecord => SubjectStrategy.RecordName,
@@ -72,8 +83,8 @@ internal sealed class LocalRegistry(KafkaNode node)
                 from one in ValidatedTopics(node.Image)
                 where one.Validation.Mode != ValidationMode.Report
                 from side in one.Validation.Sides
-                select RuleOf(one.Topic, side.IsKey, node.Image.Configs),
-            RuleOf = (topic, isKey) => RuleOf(topic, isKey, node.Image.Configs),
+                select RuleOf(one.Topic, side.IsKey, ConfigsOf(one.Topic)),
+            RuleOf = (topic, isKey) => RuleOf(topic, isKey, ConfigsOf(topic)),
             OnRuleSetDropped = () =>
             {
                 if (!Interlocked.Exchange(ref _hasWarned, true))

@@ -58,8 +58,14 @@ internal sealed class RecordValidation(
         }
 
         ValidationBudget budget = new(steps, RecordReader.MaxHeldBytes);
-        bool passes = validator.Check(view, budget, IfUnknown.Stop) is { End: CheckEnd.Complete, Count: 0 };
+        BatchCheck check = validator.Check(view, budget, IfUnknown.Stop);
+        bool passes = check is { End: CheckEnd.Complete, Count: 0 };
         context.Batch.ValidationSteps += passes ? budget.UsedSteps : steps;
+        if (passes)
+        {
+            ReportStricter(context, partition, check);
+        }
+
         return passes;
     }
 
@@ -75,15 +81,29 @@ internal sealed class RecordValidation(
             return new(ErrorCode.NotLeaderOrFollower, ErrorCodes.Message(ErrorCode.NotLeaderOrFollower), []);
         }
 
-        (BatchRefusal? refusal, int count) = await JudgeAsync(validator, batch, context.ReceivedAtMs);
-        return refusal is not null && validator.OnlyReports ? Report(context, partition, refusal, count) : refusal;
+        (BatchRefusal? refusal, BatchCheck check) = await JudgeAsync(validator, batch, context.ReceivedAtMs);
+        if (refusal is not null && !validator.OnlyReports)
+        {
+            return refusal;
+        }
+
+        if (refusal is not null)
+        {
+            Report(context, partition, check.Count, $"without {SchemaValidation.ModeKey}=report", refusal.Message);
+        }
+
+        ReportStricter(context, partition, check);
+        return null;
     }
 
     /// <summary>Returns the refusal that a leader would give, or null. Counts and reports nothing.</summary>
     public async Task<BatchRefusal?> DryRunAsync(string topic, ReadOnlyMemory<byte> batch) =>
-        registry.NewValidator(topic, node.Image.Configs) is { OnlyReports: false } validator
+        registry.NewValidator(topic, registry.ConfigsOf(topic)) is { OnlyReports: false } validator
             ? (await JudgeAsync(validator, batch, time.MonotonicMs())).Refusal
             : null;
+
+    /// <summary>Loads all that was registered before this call. Returns the reason if that fails, or null.</summary>
+    public Task<string?> ReadRegistryAsync() => _reads.ReadAfterAsync(time.MonotonicMs());
 
     /// <summary>Returns null in a single-threaded environment.</summary>
     private static FairQueue? NewThreads(NodeEnvironment environment, TimeProvider time) =>
@@ -109,7 +129,7 @@ internal sealed class RecordValidation(
             "The batch is too costly to check against its schemas. Send fewer records in one batch.", []),
     };
 
-    private async ValueTask<(BatchRefusal? Refusal, int Count)> JudgeAsync(
+    private async ValueTask<(BatchRefusal? Refusal, BatchCheck Check)> JudgeAsync(
         TopicValidator validator, ReadOnlyMemory<byte> batch, long receivedAtMs)
     {
         if (_reads.IsOutdatedAt(receivedAtMs))
@@ -131,7 +151,7 @@ internal sealed class RecordValidation(
                 // NOT_ENOUGH_REPLICAS is used because all clients retry it. Kafka also uses it while a transaction's
                 // coordinator is unavailable.
                 string cause = $"The schema of a record cannot be looked up in the topic {SchemasTopic.Name}: {outage}";
-                return (new(ErrorCode.NotEnoughReplicas, cause, []), 0);
+                return (new(ErrorCode.NotEnoughReplicas, cause, []), check);
             }
 
             check = await CheckAsync(
@@ -141,7 +161,7 @@ internal sealed class RecordValidation(
         // A batch with a wrong checksum was corrupted on its way, so its records may be valid. Leave it to the log,
         // which refuses it with an error that the producer retries.
         bool passes = check is { End: CheckEnd.Complete, Count: 0 } || !ViewOf(batch.Span).IsCrcValid();
-        return (passes ? null : RefusalOf(check), check.Count);
+        return (passes ? null : RefusalOf(check), check);
     }
 
     private async Task<BatchCheck> CheckAsync(
@@ -179,17 +199,23 @@ internal sealed class RecordValidation(
         }
     }
 
-    /// <summary>For a topic that only reports: counts the invalid records and adds an event. Returns null, so that the
-    /// batch is accepted.</summary>
-    private BatchRefusal? Report(RequestContext context, Partition partition, BatchRefusal refusal, int count)
+    private void ReportStricter(RequestContext context, Partition partition, BatchCheck check)
+    {
+        if (check.FirstReport is { } why)
+        {
+            Report(context, partition, check.Reported, $"with a stricter {SchemaValidation.StrictKey}", why);
+        }
+    }
+
+    /// <summary>Counts invalid records that the topic takes, and adds an event.</summary>
+    /// <param name="condition">The setting with which the topic would refuse them.</param>
+    private void Report(RequestContext context, Partition partition, int count, string condition, string? why)
     {
         partition.Traffic.SchemaMismatched(count);
         string topic = partition.TopicPartition.Topic;
-        NodeEvent told = NodeEvent.OfTopic(
-            EventKinds.Refusal, topic, $"took a batch that it would refuse without {SchemaValidation.ModeKey}=report");
+        NodeEvent told = NodeEvent.OfTopic(EventKinds.Refusal, topic, $"took a batch that it would refuse {condition}");
         node.Watching.Events.Add(
-            told.By(context.Actor) with { Why = refusal.Message }, ReportPace, $"{topic} {context.Actor}");
-        return null;
+            told.By(context.Actor) with { Why = why }, ReportPace, $"{topic} {context.Actor} {condition}");
     }
 
     private TopicValidator? ValidatorOf(Partition partition)
@@ -201,7 +227,8 @@ internal sealed class RecordValidation(
         }
 
         return known.ByTopic.GetOrAdd(
-            partition.TopicPartition.Topic, static (topic, from) => from.registry.NewValidator(topic, from.configs),
+            partition.TopicPartition.Topic,
+            static (topic, from) => from.registry.NewValidator(topic, from.configs.For(ConfigResource.Topic(topic))),
             (registry, configs));
     }
 

@@ -28,16 +28,28 @@ internal enum IfUnknown
 
 /// <param name="Errors">The first invalid records; null if there is none.</param>
 /// <param name="Count">The number of invalid records.</param>
-internal readonly record struct BatchCheck(CheckEnd End, List<RecordError>? Errors, int Count);
+internal readonly record struct BatchCheck(CheckEnd End, List<RecordError>? Errors, int Count)
+{
+    /// <summary>The number of valid records that a stricter topic would refuse.</summary>
+    public int Reported { get; init; }
+
+    /// <summary>The reason for the first of those records.</summary>
+    public string? FirstReport { get; init; }
+}
 
 /// <summary>Checks the batches of one validated topic, record by record. Thread-safe.</summary>
 internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
 {
+    public const string TooCostly =
+        "it is too costly to check against its schema. Make it smaller, or let the topic check only the id";
+
     private const int MaxListedErrors = 1000;
 
     private long _stepsPerRecord = 1;
 
     public bool OnlyReports => onlyReports;
+
+    public IEnumerable<RecordValidator> Sides => sides;
 
     /// <summary>Forecasts the work for a batch from the last one that was read to its end.</summary>
     public long ExpectedSteps(RecordBatchView batch) => Math.Max(1, batch.RecordCount) * _stepsPerRecord;
@@ -56,6 +68,10 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
             {
                 case VerdictKind.Valid:
                 case VerdictKind.Unknown when ifUnknown == IfUnknown.Pass:
+                    continue;
+                case VerdictKind.Reported:
+                    string first = result.FirstReport ?? Sentence(index, verdict.Reason!);
+                    result = result with { Reported = result.Reported + 1, FirstReport = first };
                     continue;
                 case VerdictKind.Unknown when ifUnknown == IfUnknown.Stop:
                     return result with { End = CheckEnd.Unknown };
@@ -93,7 +109,7 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
                 return result with { End = CheckEnd.OverBudget };
             }
 
-            Add("it is too costly to check against its schema. Make it smaller, or let the topic check only the id");
+            Add(TooCostly);
             return result;
         }
 
@@ -102,10 +118,35 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
             result = result with { Errors = result.Errors ?? [], Count = result.Count + 1 };
             if (result.Count <= MaxListedErrors)
             {
-                result.Errors!.Add(new(index, $"Record {index} of the batch: {reason}."));
+                result.Errors!.Add(new(index, Sentence(index, reason)));
             }
         }
     }
+
+    public Verdict Check(in RecordView record, ValidationBudget budget)
+    {
+        if (!budget.TryRead(record.SizeInBytes, record.HeaderCount))
+        {
+            return new(VerdictKind.OverBudget);
+        }
+
+        // A tombstone passes with any key, as at Confluent. Otherwise an invalid key could never be deleted.
+        Verdict result = default;
+        foreach (RecordValidator side in sides)
+        {
+            if (result.Kind is VerdictKind.Valid or VerdictKind.Reported
+                && record.HasValue && (!side.IsKey || record.HasKey)
+                && side.Check(side.IsKey ? record.Key : record.Value, IdHeaderOf(record, side.IsKey), budget) is
+                { Kind: not VerdictKind.Valid } verdict)
+            {
+                result = verdict;
+            }
+        }
+
+        return result;
+    }
+
+    private static string Sentence(int index, string reason) => $"Record {index} of the batch: {reason}.";
 
     // The last header of a name counts, as in Confluent's deserializers.
     private static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey)
@@ -117,26 +158,5 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
         }
 
         return found;
-    }
-
-    private Verdict Check(in RecordView record, ValidationBudget budget)
-    {
-        if (!budget.TryRead(record.SizeInBytes, record.HeaderCount))
-        {
-            return new(VerdictKind.OverBudget);
-        }
-
-        // A tombstone passes with any key, as at Confluent. Otherwise an invalid key could never be deleted.
-        foreach (RecordValidator side in sides)
-        {
-            if (record.HasValue && (!side.IsKey || record.HasKey)
-                && side.Check(side.IsKey ? record.Key : record.Value, IdHeaderOf(record, side.IsKey), budget) is
-                { Kind: not VerdictKind.Valid } verdict)
-            {
-                return verdict;
-            }
-        }
-
-        return default;
     }
 }

@@ -37,6 +37,22 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
     }
 
     [Fact]
+    public async Task Validation_ForAUserWhoMayNotReadTheTopic_TriesNoRecord()
+    {
+        const string Line = "topics alter classified -c confluent.value.schema.validation=true --dry-run";
+        SaslOptions keeper = await node.Cluster.Security.CreateUserAsync("keeper");
+        await node.AllowAsync("keeper", AclOperation.AlterConfigs, "classified");
+        await node.AllowAsync("keeper", AclOperation.Describe, "classified");
+
+        ToolRun run = await RunAsync(Line, keeper);
+        await SucceedAsync("acls remove --principal User:keeper --execute");
+
+        Assert.Contains("needs the permission READ", run.Error);
+        Assert.DoesNotContain("offset", run.Error);
+        Assert.Contains("such as offset 0", (await SucceedAsync(Line)).Error);
+    }
+
+    [Fact]
     public async Task OwnRights_AtEveryDoor_NeedConsent()
     {
         const string Harm = "This locks you out: User:ci loses ALTER on the cluster";

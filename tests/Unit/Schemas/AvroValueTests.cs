@@ -54,6 +54,52 @@ public sealed class AvroValueTests
             $"{Convert.ToHexString(bytes)}: {verdict} {error}");
     });
 
+    [Theory]
+    [InlineData("int", "date")]
+    [InlineData("int", "time-millis")]
+    [InlineData("long", "time-micros")]
+    [InlineData("long", "timestamp-millis")]
+    [InlineData("long", "timestamp-micros")]
+    [InlineData("long", "local-timestamp-millis")]
+    [InlineData("long", "local-timestamp-micros")]
+    public void StrictCheck_NumberOfALogicalType_AgreesWithApache(string type, string logical)
+    {
+        string text = $"{{'type':'{type}','logicalType':'{logical}'}}";
+        (Schema theirs, PayloadType ours) = (Schema.Parse(text.Replace('\'', '"')), Parse("AVRO", text).TypeAt([]));
+
+        // The days of the years 1, 1970 and 10000, and the day after the first of 1970, in each unit.
+        IEnumerable<long> numbers =
+            from day in (long[])[-719_162, 0, 1, 2_932_897]
+            from unit in (long[])[1, TimeSpan.MillisecondsPerDay, TimeSpan.MicrosecondsPerDay]
+            from number in (long[])[(day * unit) - 1, day * unit]
+            where type == "long" || number == (int)number
+            select number;
+        Assert.All(numbers, number =>
+        {
+            byte[] bytes = Write(Schema.Parse("\"long\""), number);
+            Assert.Null(ours.Check(bytes, new()));
+            Assert.Equal(Record.Exception(() => Read(theirs, bytes)) is null, ours.Check(bytes, new(), true) is null);
+        });
+    }
+
+    [Theory]
+    [InlineData("{'type':'string','logicalType':'uuid'}", "E44F2482-7d05-4efe-88e4-b7f69d5eb62e", 1, null)]
+    [InlineData("{'type':'string','logicalType':'uuid'}", "order-7", 1, "uuid")]
+    [InlineData("{'type':'string','logicalType':'uuid'}", "e", 36, "uuid")]
+    [InlineData("{'type':'bytes','logicalType':'uuid'}", "order-7", 1, null)]
+    [InlineData(Price, "1", 400, null)]
+    [InlineData(Price, "1", 401, "decimal")]
+    [InlineData(Price, "", 1, "decimal")]
+    public void StrictCheck_BytesOfALogicalType_NamesTheField(string type, string text, int times, string? logical)
+    {
+        PayloadType ours =
+            Parse("AVRO", $"{{'type':'record','name':'R','fields':[{{'name':'f','type':{type}}}]}}").TypeAt([]);
+        byte[] bytes = Write(Schema.Parse("\"string\""), string.Concat(Enumerable.Repeat(text, times)));
+
+        Assert.Null(ours.Check(bytes, new()));
+        Assert.Equal(logical is null ? null : $"field f: it is not a valid {logical}", ours.Check(bytes, new(), true));
+    }
+
     [Fact]
     public void Encode_PlainIntegerForAnyUnionWithLong_IsReadExactly()
     {

@@ -77,6 +77,21 @@ public sealed class PayloadCheckTests
         Assert.Equal("message O.B: field b: it is not of type bool", type.Check([0x0D, 0, 0, 0, 0], new()));
     }
 
+    [Fact]
+    public void Indexes_ThatSkipTheDeclaredEntriesOfAMap_PassAndDecode()
+    {
+        ParsedSchema schema = Parse(
+            "PROTOBUF",
+            "syntax = 'proto3'; message O { repeated TagsEntry tags = 1; message TagsEntry { option map_entry = true; "
+            + "string key = 1; string value = 2; } message A { int32 a = 1; } message B { fixed32 b = 1; } }");
+
+        Assert.Equal("O.A", schema.TypeAt([0, 0]).Name);
+        Assert.Equal("{\"a\":3}", schema.Decode([0x08, 3], [0, 0]));
+        Assert.Null(schema.TypeAt([0, 1]).Check([0x08, 3], new()));
+        Assert.Null(schema.TypeAt([0, 1]).Check([0x0D, 0, 0, 0, 0], new()));
+        Assert.NotNull(schema.TypeAt([0, 2]).Check([0x08, 3], new()));
+    }
+
     [Theory]
     [InlineData(new[] { 1, 0 }, "B.C")]
     [InlineData(new[] { 0, 1 }, "B.C")]

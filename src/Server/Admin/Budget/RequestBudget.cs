@@ -29,6 +29,14 @@ internal sealed class RequestBudget(HttpBudget budget, WorkKey key, Cancellation
     /// <inheritdoc cref="TurnQueue.RunAsync"/>
     public Task<T> RunAsync<T>(Func<T> work) => budget.ShortTurns.RunAsync(key, work, aborted);
 
+    /// <summary>Runs work that can take seconds. The caller's share is checked again, because its earlier requests may
+    /// have used it up while this one waited for its turn.</summary>
+    public Task<T> RunLongAsync<T>(Func<T> work) => budget.LongTurns.RunAsync(LongKey, () =>
+    {
+        budget.LongTurns.Admit(LongKey);
+        return work();
+    }, aborted);
+
     /// <summary>Repeats a step until the budget has room for it. It is for a response that has started, and so can no
     /// longer be rejected with a status.</summary>
     /// <exception cref="BudgetException">There is no room for too long.</exception>

@@ -71,4 +71,6 @@ internal sealed record ClientsData(IReadOnlyList<ClientReport> Clients, IReadOnl
 [JsonSerializable(typeof(EventsData))]
 [JsonSerializable(typeof(ClientsData))]
 [JsonSerializable(typeof(NodeFacts))]
+[JsonSerializable(typeof(ValidationQuery))]
+[JsonSerializable(typeof(ValidationFindings))]
 internal sealed partial class ActivityJson : JsonSerializerContext;

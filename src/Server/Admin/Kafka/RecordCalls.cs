@@ -75,10 +75,11 @@ internal sealed class RecordCalls(
     }
 
     /// <summary>Passes the records of a single fetch to a visitor, in a turn of the request.</summary>
+    /// <param name="isCostly">True if the visitor can take seconds.</param>
     /// <exception cref="AdminHttpException">The first record is too large, or the partition is unavailable.</exception>
     public async Task<RecordPage> ReadAsync(
         RequestBudget budget, TopicPartition from, long offset, bool onlyCommitted, RecordVisitor visit,
-        int fetchBytes = FetchBytes)
+        int fetchBytes = FetchBytes, bool isCostly = false)
     {
         using MemoryLease memory = budget.NewLease();
         int bytes = memory.TryResize(fetchBytes) ? fetchBytes : SmallFetchBytes;
@@ -93,8 +94,10 @@ internal sealed class RecordCalls(
                 data.Records = (data.Records ?? default).ToArray();
                 return data;
             }));
-        long next = await budget.RunAsync(() => Read(fetched, offset, budget.Node.MaxPageBytes, visit));
+        long next = await (isCostly ? budget.RunLongAsync(Visit) : budget.RunAsync(Visit));
         return new RecordPage(next, fetched.LogStartOffset, fetched.HighWatermark, fetched.LastStableOffset);
+
+        long Visit() => Read(fetched, offset, budget.Node.MaxPageBytes, visit);
     }
 
     /// <summary>Sends a fetch for one partition. Repeats it while the leader waits for tiered storage or for its

@@ -42,7 +42,7 @@ internal sealed class TopicMetrics(KafkaNode node) : IMetricsSource
         topics.ForEach(one => refused.Add(one.SchemaRefusals, one.Topic));
         MetricFamily reported = sink.Begin(
             "kraftsharp_schema_reported_records_total", "counter",
-            "Invalid records that a topic took, because its schema validation only reports.", "topic");
+            "Invalid records that a topic took, because its schema validation only reports or is not strict.", "topic");
         topics.ForEach(one => reported.Add(one.SchemaMismatches, one.Topic));
     }
 

@@ -13,21 +13,12 @@ internal sealed class RegistryBudget(RequestBudget request) : IRequestBudget, ID
 
     public long MaxWorkBytes => request.Node.MaxWorkBytes;
 
-    public Task<T> RunAsync<T>(Func<T> work, bool isLong) => isLong
-        ? request.Node.LongTurns.RunAsync(request.LongKey, () => RunLong(work), request.Aborted)
-        : request.RunAsync(work);
+    public Task<T> RunAsync<T>(Func<T> work, bool isLong) =>
+        isLong ? request.RunLongAsync(work) : request.RunAsync(work);
 
     public void Spend(long steps) => TurnMeter.Spend(steps * RequestWork.BytesPerStep);
 
     public void Keep(long bytes) => _results.Resize(bytes);
 
     public void Dispose() => _results.Dispose();
-
-    // The caller's share is checked again, because its earlier requests may have used it up while this one waited for
-    // its turn.
-    private T RunLong<T>(Func<T> work)
-    {
-        request.Node.LongTurns.Admit(request.LongKey);
-        return work();
-    }
 }

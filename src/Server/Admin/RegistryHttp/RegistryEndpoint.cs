@@ -3,6 +3,7 @@ using System.Net.Security;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
+using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.SchemaRegistry;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -11,7 +12,8 @@ namespace KRaftSharp.Server.Admin.RegistryHttp;
 
 /// <summary>Applies the cluster's logins and ACLs to the requests on the registry's own listeners.</summary>
 internal sealed class RegistryEndpoint(
-    KafkaNode node, LocalRegistry registry, AdminOptions admin, UserLogins logins, HttpBudget budget, ILogger logger)
+    KafkaNode node, Lazy<AdminServices> services, AdminOptions admin, UserLogins logins, HttpBudget budget,
+    ILogger logger)
 {
     public HttpBudget Budget => budget;
 
@@ -32,7 +34,7 @@ internal sealed class RegistryEndpoint(
             string kind = HttpMethods.IsGet(http.Request.Method) ? "GET of the registry" : "POST of the registry";
             using AdminCall call = new(http, caller, RegistryExchange.MaxBodyBytes, budget, kind, logger);
             call.Admit();
-            await RegistryExchange.RunAsync(call, registry, node.Watching.Events, 0);
+            await RegistryExchange.RunAsync(call, services.Value, 0);
         }
         catch (Exception) when (http.Response.HasStarted)
         {

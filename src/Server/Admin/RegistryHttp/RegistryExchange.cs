@@ -8,7 +8,7 @@ using KRaftSharp.Registry.State;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Fields;
 using KRaftSharp.Server.Admin.Http;
-using KRaftSharp.Server.SchemaRegistry;
+using KRaftSharp.Server.Admin.Services;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -28,16 +28,16 @@ internal static class RegistryExchange
     private static readonly string[] Common = ["format", "referenceFormat", "findTags", "context", "dryRun", "forward"];
 
     /// <summary>The registry's API as routes of the admin endpoint, for the console.</summary>
-    public static IEnumerable<AdminRoute> Routes(LocalRegistry registry, EventLog events) =>
+    public static IEnumerable<AdminRoute> Routes(AdminServices services) =>
         from method in (string[])["GET", "POST", "PUT", "DELETE"]
         select new AdminRoute(method, AdminPattern, Right.OfRegistry, "The schema registry's API.", async call =>
         {
-            await RunAsync(call, registry, events, 2);
+            await RunAsync(call, services, 2);
             return AdminResponse.Written;
         });
 
     /// <param name="skipped">The number of path segments before the registry's own.</param>
-    public static async Task RunAsync(AdminCall call, LocalRegistry registry, EventLog events, int skipped)
+    public static async Task RunAsync(AdminCall call, AdminServices services, int skipped)
     {
         HttpContext http = call.Http;
 
@@ -46,7 +46,7 @@ internal static class RegistryExchange
         skipped += raw.StartsWith('/') ? 1 : 3;
         string target = raw.Split('/', skipped + 1).ElementAtOrDefault(skipped) ?? "";
         using RegistryBudget budget = new(call.Budget);
-        RegistryEvents news = new(call, events);
+        RegistryEvents news = new(call, services.Node.Watching.Events);
         RegistryRequest request = new(http.Request.Method, target)
         {
             ContentType = http.Request.ContentType,
@@ -58,9 +58,14 @@ internal static class RegistryExchange
             CheckBody = body => CheckAsync(call, body),
             Budget = budget,
         };
-        RegistryResponse response = await registry.Api.HandleAsync(request);
+        RegistryResponse response = await services.Registry.Api.HandleAsync(request);
         news.Tell(response);
         http.Warn(response.Warning is { } warning ? [warning] : []);
+        if (response.Proposal is { } version)
+        {
+            call.Review(await ValidationTrial.For(services, call).OfVersionAsync(version));
+        }
+
         if (response.Status is StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed)
         {
             NameRoutes(http, target);

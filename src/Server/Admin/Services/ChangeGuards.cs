@@ -48,8 +48,17 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
                     changes.Select(one => (one.Name, one.Value)))
                 : [],
             .. ConfigEffects.Of(loss),
+            .. resource.Type == ConfigResourceType.Topic
+                ? await OfValidationAsync(
+                    resource.Name, ConfigEffects.SetOn(resource, current.GetValueOrDefault(resource.Name)), changes)
+                : [],
         ]);
     }
+
+    /// <inheritdoc cref="ValidationEffects.OfChangeAsync"/>
+    public Task<Effect[]> OfValidationAsync(
+        string topic, IEnumerable<(string, string?)>? stored, IEnumerable<ConfigChange> changes) =>
+        ValidationEffects.OfChangeAsync(topic, stored, changes, ValidationTrial.For(services, call).OfConfigsAsync);
 
     public Task<DataLoss?> EstimateAsync(ConfigResource resource, ConfigChange[] changes) =>
         RetentionChange.EstimateAsync(Retention(), resource, changes, services.Time.GetUtcNow());

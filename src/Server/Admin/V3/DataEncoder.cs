@@ -64,12 +64,13 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
             || (isJson && !body.NamesSchema && await IsKnownAsync(isKey, idHeader)))
         {
             EncodedRecord record = await BySchemaAsync(what, ChoiceOf(isKey, body, idHeader), data, work);
+            bool isOutOfPlace = record.Type == "JSON" && !isKey && idHeader is null && AllowsPlainJson;
             return (record.Bytes, new(record.Type == "JSON" ? JsonSchema : record.Type, record.Bytes.Length)
             {
                 Subject = record.Subject,
                 SchemaId = record.Id,
                 SchemaVersion = record.Version,
-            }, null);
+            }, isOutOfPlace ? Warn(ValidationEffects.OfIdInPlainJson(topic).Text) : null);
         }
 
         byte[] bytes = Plain(what, body.Type, data);

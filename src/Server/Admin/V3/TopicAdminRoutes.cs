@@ -95,6 +95,8 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         call.Review(TopicEffects.OfCreation(body.TopicName).Concat(
             TopicEffects.OfMinIsr(body.TopicName, replicas, topic.Configs.Select(one => (one.Name, one.Value)))));
         await services.Topics.CreateAsync(topic, isDryRun);
+        call.Review(await services.Guards(call).OfValidationAsync(
+            body.TopicName, null, topic.Configs.Select(one => Client.Admin.ConfigChange.Set(one.Name, one.Value!))));
         string path = $"topics/{V3Scope.Escape(body.TopicName)}";
         if (isDryRun)
         {

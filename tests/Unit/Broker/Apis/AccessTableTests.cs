@@ -84,8 +84,10 @@ public sealed partial class AccessTableTests
     {
         SampleRequests samples = new("secret", _secretId, "g");
 
-        // Every client may learn the time, and that the cluster has no controller. Events are filtered one by one.
-        OwnMessage[] open = [OwnMessages.Outage, OwnMessages.Clock, OwnMessages.ClusterActivity];
+        // Every client may learn the time, and that the cluster has no controller. Events are filtered one by one,
+        // and a trial needs permissions on its topic.
+        OwnMessage[] open =
+            [OwnMessages.Outage, OwnMessages.Clock, OwnMessages.ClusterActivity, OwnMessages.ValidationTrial];
         Assert.All(OwnMessages.All.Except(open), message =>
         {
             short version = ApiTable.Get(message.Carrier)!.HighestVersion;

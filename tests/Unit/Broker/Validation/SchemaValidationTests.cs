@@ -18,6 +18,7 @@ public sealed class SchemaValidationTests
 {
     private const string ById = "confluent.value.schema.validation=true";
     private const string ByPayload = "kraftsharp.schema.validation=payload";
+    private const string Strict = "kraftsharp.schema.validation.strict";
     private const string Subject = "orders-value";
     private const string Avro = "{'type':'record','name':'shop.Order','fields':[{'name':'count','type':'int'}]}";
     private const string Json = "{'title':'Order','properties':{'count':{'type':'integer'}}}";
@@ -154,6 +155,75 @@ public sealed class SchemaValidationTests
         Assert.Contains("version 2", Why(number));
         Alter("confluent.value.schema.validation", "true");
         Assert.Contains("no schema id", Why(text));
+    }
+
+    [Theory]
+    [InlineData("BACKWARD", ",'default':'EUR'", true)]
+    [InlineData("FULL_TRANSITIVE", ",'default':'EUR'", true)]
+    [InlineData("NONE", ",'default':'EUR'", true)]
+    [InlineData("FORWARD", "", true)]
+    [InlineData("NONE", "", false)]
+    public void PlainJson_OfAnEarlierVersion_PassesAfterCompatibleChangesUntilItIsDeleted(
+        string level, string more, bool isCompatible)
+    {
+        _cluster.WithOrders(ByPayload);
+        Call($"PUT /config/{Subject}", $"{{'compatibility':'{level}'}}");
+        string loose = "{'type':'object','properties':{'currency':{'type':'string'" + more + "}}}";
+        string tight = loose.Replace("'properties'", "'required':['currency'],'properties'");
+        Array.ForEach([loose, tight, "{'title':'T'," + tight[1..]], schema => Register(Subject, schema, "JSON"));
+        byte[] mixed = Batch([Text("{}"), Text("{'currency':'CHF'}"), Text("{}")]);
+
+        Assert.Equal(isCompatible ? 0 : 2, Send(mixed).RecordErrors.Count);
+        Assert.Contains("version 3", Why(Batch([Text("{'currency':1}")])));
+        Call($"DELETE /subjects/{Subject}/versions/1");
+        _cluster.Advance(1100);
+        Assert.Contains("currency is missing", Why(mixed));
+    }
+
+    [Fact]
+    public void LogicalType_Invalid_IsReportedUntilTheTopicIsStrict()
+    {
+        _cluster.WithOrders(ByPayload);
+        int id = Register(Subject, Avro.Replace("'int'", "{'type':'int','logicalType':'time-millis'}"));
+        byte[] batch = Batch([Framed(id, 2), Framed(id, 1), Framed(id, 3)]);
+
+        // The first batch waits for the registry, and the second is checked on the connection's thread.
+        Assert.All([Send(batch), Send(batch)], result => Assert.Equal(ErrorCode.None, result.ErrorCode));
+        Assert.Equal(4, Traffic.SchemaMismatches);
+        Assert.Contains("not a valid time-millis", Assert.Single(Refusals, one => one.Client == "test").Why);
+        Assert.Contains("the data ends", Why(Batch([Framed(id, 1), Framed(id)])));
+        Alter(Strict, "true");
+        Assert.Equal([1, 2], Send(batch).RecordErrors.Select(one => one.BatchIndex));
+        Assert.Equal(4, Traffic.SchemaMismatches);
+    }
+
+    [Fact]
+    public void Id_BesidePlainJson_IsReportedUntilTheTopicForbidsIt()
+    {
+        _cluster.WithOrders($"{ByPayload} {Strict}=true");
+        int id = Register(Subject, Json, "JSON");
+        byte[] framed = Batch([Framed(id, Text("{}"))]);
+        using RecordBatchBuilder inHeader = new();
+        inHeader.Append(0, null, Text("{}"), [new("__value_schema_id", Framed(id))]);
+
+        Assert.Equal((ErrorCode.None, 0), (Send(framed).ErrorCode, Traffic.SchemaMismatches));
+        Send(Batch([Text("{}")]));
+        Assert.Equal((ErrorCode.None, 1), (Send(framed).ErrorCode, Traffic.SchemaMismatches));
+        Alter(Strict, "plain-json");
+        Assert.Contains("the value begins with a schema id", Why(framed));
+        Assert.Equal(ErrorCode.None, Send(inHeader.Build().ToArray()).ErrorCode);
+    }
+
+    [Fact]
+    public void Message_OfAFileThatIsRegisteredUnderItsFirstMessage_Passes()
+    {
+        _cluster.WithOrders($"{ById} {ByPayload} confluent.value.subject.name.strategy=TopicRecordNameStrategy");
+        int id = Register(
+            "orders-p.First", "syntax = 'proto3'; package p; message First {} message Second { int32 n = 1; }",
+            "PROTOBUF");
+
+        Assert.Equal(ErrorCode.None, Send(Batch([Framed(id, 2, 2, 0x08, 1)])).ErrorCode);
+        Assert.Contains("message p.Second: field n", Why(Batch([Framed(id, 2, 2, 0x0A, 0)])));
     }
 
     [Fact]

@@ -1,5 +1,5 @@
 // Actions on the schema registry.
-import { call, get, url } from '../lib/api.js';
+import { call, change, get, url } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { pretty } from '../lib/json.js';
 import { codeEditor, referenceEditor } from '../ui/editor.js';
@@ -12,9 +12,9 @@ const LEVELS = [...['BACKWARD', 'FORWARD', 'FULL'].flatMap(level => [level, `${l
 const bodyOf = ({ schemaType, schema, references }) => ({ schemaType, schema, references });
 
 async function check(values) {
-  const { is_compatible, messages } =
-    await call('POST', REGISTRY + url`/compatibility/subjects/${values.subject}/versions?verbose=true`, bodyOf(values));
-  if (is_compatible) return;
+  const path = REGISTRY + url`/compatibility/subjects/${values.subject}/versions?verbose=true`;
+  const { result: { is_compatible, messages }, warnings } = await change('POST', path, bodyOf(values));
+  if (is_compatible) return warnings;
   const reasons = await call('POST', '/v1/schema-reasons', { messages });
   throw Object.assign(new Error('The schema is not compatible.'),
     { details: h('ul', reasons.map(({ text, remedy }) => h('li', text, remedy && [' ', h('b', remedy)]))) });
@@ -37,7 +37,8 @@ export const register = base => ({
   ],
   request: values => ['POST', REGISTRY + url`/subjects/${values.subject}/versions`, bodyOf(values)],
   check,
-  preview: () => note('good', 'The schema is valid and compatible.'),
+  preview: warnings =>
+    [note('good', 'The schema is valid and compatible.'), warnings.map(text => note('warn', text))],
   done: ({ id }, { subject }) => {
     location.hash = url`#/schemas/${subject}`;
     return `Registered the schema with id ${id}.`;

@@ -1,6 +1,6 @@
 // The configs of a topic or a broker, edited in place.
 import { fill, h } from '../lib/dom.js';
-import { call, change, get, getAll, url } from '../lib/api.js';
+import { change, get, getAll, url } from '../lib/api.js';
 import { changeButton, changed, clusterRights, openAction, requiring } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
 import { showWords } from '../ui/units.js';
@@ -14,8 +14,11 @@ const IMPORTANT = ['retention.ms', 'retention.hours', 'retention.bytes', 'cleanu
   'min.compaction.lag.ms', 'max.compaction.lag.ms', 'unclean.leader.election.enable'];
 // Brokers describe these keys only while they are set.
 const HIDDEN = [['kraftsharp.deletion.protection', 'false'], ['kraftsharp.schema.validation', null],
-  ['confluent.key.schema.validation', 'false'], ['confluent.value.schema.validation', 'false']]
+  ['kraftsharp.schema.validation.strict', 'false'], ['confluent.key.schema.validation', 'false'],
+  ['confluent.value.schema.validation', 'false']]
   .map(([name, value]) => ({ name, value, is_default: true, synonyms: [] }));
+// After a change of these keys a topic can refuse records, so the node's warnings are shown before it is made.
+const VALIDATION = /\.schema\.(id\.)?validation|\.subject\.name\.strategy/;
 let schema;
 
 const rank = row => IMPORTANT.indexOf(row.name.replace(/^log\./, '')) + 1 || (row.ignored ? 200 : 100 + row.is_default);
@@ -43,15 +46,15 @@ export function configsTab(view, resource, owner) {
       return `${value === null ? 'Reset' : 'Saved'} ${row.name}.`;
     };
     try {
-      const loss = await call('POST', `${target}?dry_run=true&estimate=true`, body);
+      const { result: loss, warnings: doubts } = await change('POST', `${target}?dry_run=true&estimate=true`, body);
       if (document.querySelector('dialog[open]')) return; // after a double click
-      if (loss) {
+      if (loss || (doubts.length && VALIDATION.test(row.name))) {
         return openAction({
           title: `Change ${row.name}`, submit: 'Change', danger: true, done,
-          confirm: loss.records === 0 ? undefined : resource === 'topic' ? owner : row.name,
+          confirm: !loss || loss.records === 0 ? undefined : resource === 'topic' ? owner : row.name,
           request: () => ['POST', target, body],
           check: () => loss,
-          preview: () => loss.sentences.map(text => note('warn', text)),
+          preview: () => (loss?.sentences ?? doubts).map(text => note('warn', text)),
         });
       }
       const { warnings } = await change('POST', target, body);

@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Registry.Rules;
+using KRaftSharp.Registry.State;
+using KRaftSharp.Schemas;
+using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
+
+namespace KRaftSharp.Registry;
+
+/// <summary>Finds the versions of a subject that JSON without a schema id may match. Thread-safe.</summary>
+/// <remarks>A pipeline registers a version before its producers are deployed, and a compatible version can still refuse
+/// their records, for example by a required property with a default. Such a record does not name its version. So it may
+/// match the latest one, or an earlier one as long as each version since then was a compatible change.</remarks>
+internal sealed class PlainJsonVersions(RegistryState state, RegistryOptions options)
+{
+    private readonly ConcurrentDictionary<VersionKey, bool> _isCompatible = new(concurrencyLevel: 1, capacity: 1);
+
+    /// <summary>Returns the versions, the newest first. It compares two only when the caller asks for the older one.
+    /// </summary>
+    public IEnumerable<SchemaVersion> From(SchemaVersion latest, ValidationBudget budget)
+    {
+        SchemaVersion newer = latest;
+        yield return latest;
+        foreach (SchemaVersion older in state.VersionsOf(latest.Subject).Reverse().Skip(1))
+        {
+            if (older.Content.Type != SchemaLanguage.Json.Upper()
+                || !budget.Parse(check => _isCompatible.GetOrAdd(newer.Key, _ => IsCompatible(older, newer, check))))
+            {
+                yield break;
+            }
+
+            yield return newer = older;
+        }
+    }
+
+    // The versions are compared here, because they may have been registered by force, or under the level NONE.
+    private bool IsCompatible(SchemaVersion older, SchemaVersion newer, Action check)
+    {
+        WorkLimit limit = new(WorkLimit.RequestSteps, options.Limits.MaxCachedBytes) { Check = check };
+        SubjectConfig config = new RegistryChange(state, options, 0, limit).ConfigOf(newer.Subject);
+        ComparisonOptions how = new(
+            config.Direction == CompatibilityLevel.Forward, config.Policy?.Known == CompatibilityPolicy.Lenient, limit);
+        (SchemaVersion reader, SchemaVersion writer) = how.IsForward ? (older, newer) : (newer, older);
+        try
+        {
+            return state.Parse(reader.Subject, reader.Content, limit)
+                .CheckReads(state.Parse(writer.Subject, writer.Content, limit), how) is [];
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+}

@@ -14,7 +14,7 @@ internal sealed record GreedyPattern(string Name, int Connections, Func<byte[]> 
     public const string ValidatedTopic = "validated";
 
     /// <summary>The schema of that topic. Its pattern takes twice as long for each further letter of a text.</summary>
-    public const string CostlySchema = """{"pattern":"^(a+)+$"}""";
+    public const string CostlySchema = """{"pattern":"^(a+)+\\1$"}""";
     public const int WidePartitions = 200;
 
     public bool ReadsResponses { get; init; } = true;

@@ -21,7 +21,7 @@ internal sealed record HttpPattern(string Name, int Connections, byte[] Bytes)
     [
         Check("objects", "none", $$"""{"schema":"\"int\"","x":[{{Repeat("{\"a\":1}", 520_000)}}]}"""),
         Check("fields", "wide", Body("AVRO", WideRecord(fields: 15_000, "other"))),
-        Check("pattern", "names", Body("JSON", """{"patternProperties":{"^(\\w+_?)*$":{"type":"string"}}}""")),
+        Check("pattern", "names", Body("JSON", """{"patternProperties":{"^(\\w+_?)*\\1$":{"type":"string"}}}""")),
         new("schemas", 2, Request("GET /schemas")) { UsesRegistryPort = true },
         new("page", 4, Request(Page)),
         new("unread", 4, Request(Page)) { ReadsResponse = false, Hoards = true },

@@ -40,15 +40,6 @@ internal static class JsonKeys
     public static ExactNumber? NumberIn(string key) =>
         key[0] == '#' && char.IsAsciiDigit(key[^1]) ? ExactNumber.Parse(ContentOf(key)) : null;
 
-    public static bool AreUnique(JsonElement items, WorkLimit limit)
-    {
-        long held = limit.HeldBytes;
-        HashSet<string> keys = [];
-        bool areUnique = items.EnumerateArray().All(item => keys.Add(Of(item, limit)));
-        limit.ReleaseTo(held);
-        return areUnique;
-    }
-
     private static string ContentOf(string key) => key[(key.IndexOf(':') + 1)..];
 
     private static void Append(StringBuilder key, JsonElement value, WorkLimit limit, int maxLength)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Json.Patterns;
 using KRaftSharp.Schemas.Text;
@@ -9,6 +10,7 @@ internal enum JsonKind
     True,
     False,
     Reference,
+    Unevaluated,
     AllOf,
     AnyOf,
     OneOf,
@@ -31,9 +33,22 @@ internal abstract class JsonShape(JsonKind kind, JsonMap keywords)
 
     public JsonMap Keywords { get; } = keywords;
 
-    /// <summary>True if a keyword that the validator does not check could make a value invalid.</summary>
-    public bool HasUncheckedKeyword { get; } = keywords.ContainsKey("format")
-        || keywords.ContainsKey("unevaluatedProperties") || keywords.ContainsKey("unevaluatedItems");
+    /// <summary>Set if a keyword that the validator does not check could make a value invalid.</summary>
+    public Doubt Doubt { get; set; }
+
+    /// <summary>True if the specification may refuse a null here, but the serializers let it pass.</summary>
+    public bool ToleratesNull { get; set; }
+
+    /// <summary>The "enum" or "const" that every value must match, if there is one near by.</summary>
+    public EnumShape? List => ListWithin(references: 2);
+
+    private EnumShape? ListWithin(int references) => this switch
+    {
+        ReferenceShape reference when references > 0 => reference.Target.ListWithin(references - 1),
+        CombinationShape { Kind: JsonKind.AllOf, Branches: [var first, ..] parts } =>
+            first.ListWithin(references) ?? parts.ElementAtOrDefault(1) as EnumShape,
+        _ => this as EnumShape,
+    };
 }
 
 /// <summary>A schema that accepts every value, or none.</summary>
@@ -50,6 +65,25 @@ internal sealed class CombinationShape(JsonKind kind, JsonMap keywords, List<Jso
     : JsonShape(kind, keywords)
 {
     public List<JsonShape> Branches => branches;
+
+    /// <summary>True if it stands for a list in the keyword "type".</summary>
+    public bool IsTypeList { get; init; }
+}
+
+/// <summary>A schema with "unevaluatedProperties" or "unevaluatedItems". Their rules apply to the members that no
+/// other keyword has evaluated. Only the strict reading has this shape.</summary>
+/// <param name="inner">The other keywords of the schema.</param>
+internal sealed class UnevaluatedShape(JsonMap keywords, JsonShape inner, JsonShape? properties, JsonShape? items)
+    : JsonShape(JsonKind.Unevaluated, keywords)
+{
+    public JsonShape Inner => inner;
+
+    public JsonShape? RuleFor(JsonTokenType container) => container switch
+    {
+        JsonTokenType.StartObject => properties,
+        JsonTokenType.StartArray => items,
+        _ => null,
+    };
 }
 
 internal sealed class NegationShape(JsonMap keywords, JsonShape negated) : JsonShape(JsonKind.Not, keywords)
@@ -73,14 +107,33 @@ internal sealed class EnumShape(JsonKind kind, JsonMap keywords, HashSet<string>
 
     public int MaxKeyLength { get; } = keys.Select(key => key.Length).DefaultIfEmpty().Max();
 
-    // These two are built when the first value needs them. Threads that race build equal ones.
-    public HashSet<string> Texts => field ??= [.. Keys.Select(JsonKeys.TextIn).OfType<string>()];
-
+    // This set and the texts are built when the first value needs them. Threads that race build equal ones.
     public HashSet<decimal> SmallNumbers => field ??=
     [
         .. Keys.Select(JsonKeys.NumberIn).OfType<ExactNumber>().Select(one => ComparableNumber.Of(one).Small)
             .OfType<decimal>(),
     ];
+
+    private HashSet<string> Texts => field ??= [.. Keys.Select(JsonKeys.TextIn).OfType<string>()];
+
+    public bool Lists(ReadOnlySpan<char> text)
+    {
+        const int MaxComparedInTurn = 4;
+        if (Texts.Count > MaxComparedInTurn)
+        {
+            return Texts.GetAlternateLookup<ReadOnlySpan<char>>().Contains(text);
+        }
+
+        foreach (string one in Texts)
+        {
+            if (text.SequenceEqual(one))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }
 
 /// <summary>A JSON type with its keywords. Null and boolean have none, and need no class of their own.</summary>
@@ -111,6 +164,16 @@ internal class TypeShape(JsonKind kind, JsonMap keywords) : JsonShape(kind, keyw
 
     /// <summary>True when the type is implied by keywords, so that values of other types are valid.</summary>
     public bool IsImplied { get; set; }
+
+    public bool Describes(JsonTokenType token) => Kind == token switch
+    {
+        JsonTokenType.StartObject => JsonKind.Object,
+        JsonTokenType.StartArray => JsonKind.Array,
+        JsonTokenType.Number => JsonKind.Number,
+        JsonTokenType.True or JsonTokenType.False => JsonKind.Boolean,
+        JsonTokenType.Null => JsonKind.Null,
+        _ => JsonKind.String,
+    };
 
     /// <summary>Returns the number of a keyword such as "minimum".</summary>
     public ExactNumber? Bound(string keyword)
@@ -177,6 +240,9 @@ internal abstract class ContainerShape(JsonKind kind, JsonMap keywords) : TypeSh
 
     public JsonShape? Unevaluated { get; init; }
 
+    /// <summary>True if it has a keyword for all unlisted members, even if that keyword is <c>true</c>.</summary>
+    public bool EvaluatesAll { get; init; }
+
     /// <summary>The schema that unlisted members must match. Null if all or none are allowed.</summary>
     public JsonShape? Cover => (Additional ?? Unevaluated) is { Kind: not JsonKind.False } rule ? rule : null;
 
@@ -195,10 +261,21 @@ internal sealed class ArrayShape(JsonMap keywords) : ContainerShape(JsonKind.Arr
     public JsonBound[] ContainsRange => field ??= RangeOf("minContains", "maxContains");
 
     public bool IsUnique { get; } = keywords.Get("uniqueItems") is true;
+
+    /// <summary>True if the items that match "contains" count as evaluated, as they do since draft 2020-12.</summary>
+    public bool ContainsEvaluates { get; init; }
+
+    public JsonShape? RuleAt(int index) => Tuple.Count switch
+    {
+        0 => Items,
+        var count => index < count ? Tuple[index] : Additional,
+    };
 }
 
 internal sealed class ObjectShape(JsonMap keywords) : ContainerShape(JsonKind.Object, keywords)
 {
+    public const int MaxTags = 4;
+
     public required HashSet<string> Required { get; init; }
 
     public JsonShape? PropertyNames { get; init; }
@@ -216,11 +293,19 @@ internal sealed class ObjectShape(JsonMap keywords) : ContainerShape(JsonKind.Ob
     public Dictionary<string, (JsonShape? Shape, bool IsRequired)> Members => field ??= Properties.Keys.Union(Required)
         .ToDictionary(name => name, name => (Properties.GetValueOrDefault(name), Required.Contains(name)));
 
+    /// <summary>The properties by which the branches of a union usually differ: those with a constant, and the first
+    /// with an enum. Built at its first use.</summary>
+    public (string Name, EnumShape List)[] Tags => field ??=
+        [.. Lists.Where(one => one.List.Keys.Count == 1).Concat(Lists.Take(1)).Distinct().Take(MaxTags)];
+
     /// <summary>True if a keyword other than "properties" and "required" judges the names.</summary>
     public bool HasRulesForNames => PatternProperties.Count + DependentNames.Count + DependentShapes.Count > 0
         || PropertyNames is not null;
 
     public override bool IsOpen => base.IsOpen && PatternProperties.Count == 0;
+
+    private IEnumerable<(string Name, EnumShape List)> Lists =>
+        from property in Properties let list = property.Value.List where list is not null select (property.Key, list);
 
     /// <summary>Returns the schemas of the patterns that a name matches.</summary>
     public IEnumerable<JsonShape> ByPattern(string name, WorkLimit limit) => PatternProperties.Count == 0

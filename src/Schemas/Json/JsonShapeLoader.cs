@@ -26,15 +26,23 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
     private static readonly (string Keyword, JsonKind Kind)[] Combinations =
         [("allOf", JsonKind.AllOf), ("anyOf", JsonKind.AnyOf), ("oneOf", JsonKind.OneOf)];
 
-    private readonly Dictionary<JsonMap, JsonShape> _loaded = [];
-    private readonly Queue<(ReferenceShape Shape, string Reference)> _unresolved = [];
+    private static readonly string[] ReferenceKeywords = ["$ref", "$dynamicRef", "$recursiveRef"];
+
+    private readonly Dictionary<(JsonMap, DynamicScope), JsonShape> _loaded = [];
+    private readonly Queue<(ReferenceShape Shape, string Keyword, DynamicScope Scope)> _unresolved = [];
+    private DynamicScope _scope = new([]);
+
+    public List<EcmaPattern> Patterns { get; } = [];
 
     public JsonShape LoadRoot(object? document)
     {
         JsonShape root = Load(document);
         while (_unresolved.TryDequeue(out var next))
         {
-            next.Shape.Target = Load(resources.Resolve(next.Shape.Keywords, next.Reference));
+            (JsonMap json, _scope) = (next.Shape.Keywords, next.Scope);
+            string reference = json.String(next.Keyword)!;
+            object target = resources.Resolve(json, reference);
+            next.Shape.Target = Load(next.Keyword == "$ref" ? target : _scope.Redirect(reference, target));
         }
 
         return root;
@@ -59,19 +67,22 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
                 : throw new FormatException($"a schema must be an object or a boolean, not {JsonText.Describe(node)}");
         }
 
-        if (_loaded.TryGetValue(json, out JsonShape? known))
+        DynamicScope outer = _scope;
+        _scope = resources.IsStrict ? resources.Anchors.Enter(outer, resources.ResourceOf(json)) : outer;
+        if (!_loaded.TryGetValue((json, _scope), out JsonShape? shape))
         {
-            return known;
+            _loaded[(json, _scope)] = shape = Build(resources.InEffect(json));
         }
 
+        _scope = outer;
+        return shape;
+    }
+
+    private JsonShape Build(JsonMap json)
+    {
         Expect<string>(json, "a string", "$ref", "title", "description");
         List<JsonShape> parts = [];
-        if ((json.Get("$ref") ?? json.Get("$dynamicRef") ?? json.Get("$recursiveRef")) is string reference)
-        {
-            ReferenceShape shape = new(json);
-            parts.Add(shape);
-            _unresolved.Enqueue((shape, reference));
-        }
+        AddReferences(json, parts);
 
         // Up to draft 7, the keywords beside $ref are ignored.
         if (parts.Count == 0 || resources.IsModern(json))
@@ -80,12 +91,40 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
             AddTypes(json, parts);
         }
 
-        return _loaded[json] = parts switch
+        JsonShape shape = parts switch
         {
             [] => new TrivialShape(accepts: true, json),
             [var only] => only,
             _ => new CombinationShape(JsonKind.AllOf, json, parts),
         };
+        bool isUnchecked = json.ContainsKey("unevaluatedProperties") || json.ContainsKey("unevaluatedItems");
+        if (isUnchecked && resources.IsModern(json) && resources.ReadsStrictly())
+        {
+            // The validator remembers results only behind a reference, and it asks for this one more than once.
+            UnevaluatedShape whole = new(
+                json, shape, Optional(json, "unevaluatedProperties"), Optional(json, "unevaluatedItems"));
+            (shape, isUnchecked) = (new ReferenceShape(json) { Target = whole }, false);
+        }
+
+        shape.Doubt = isUnchecked || json.ContainsKey("format") ? Doubt.Unchecked : Doubt.None;
+
+        // OpenAPI has these two keywords, and the serializers for JavaScript and .NET obey them.
+        shape.ToleratesNull |= json.Get("nullable") is true || json.Get("x-nullable") is true;
+        return shape;
+    }
+
+    private void AddReferences(JsonMap json, List<JsonShape> parts)
+    {
+        foreach (string keyword in ReferenceKeywords)
+        {
+            if (json.Get(keyword) is string
+                && ((keyword != "$ref" && resources.IsModern(json) && resources.ReadsStrictly()) || parts.Count == 0))
+            {
+                ReferenceShape shape = new(json);
+                parts.Add(shape);
+                _unresolved.Enqueue((shape, keyword, _scope));
+            }
+        }
     }
 
     private JsonShape? Optional(JsonMap json, string keyword) =>
@@ -107,7 +146,11 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
         {
             if (json.List(keyword) is { } branches)
             {
-                parts.Add(new CombinationShape(kind, json, branches.ConvertAll(Load)));
+                // The serializers for .NET and Java write "or null" as a branch of "oneOf", even if the other branch
+                // allows null too.
+                List<JsonShape> shapes = branches.ConvertAll(Load);
+                bool isNullable = kind == JsonKind.OneOf && shapes.Exists(one => one.Kind == JsonKind.Null);
+                parts.Add(new CombinationShape(kind, json, shapes) { ToleratesNull = isNullable });
             }
         }
 
@@ -129,7 +172,9 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
         if (json.TryGetValue("type", out object? given))
         {
             declared = [.. (given as List<object?> ?? [given]).Distinct().Select(type => LoadType(json, type))];
-            parts.Add(given is string ? declared[0] : new CombinationShape(JsonKind.AnyOf, json, declared));
+            parts.Add(given is string
+                ? declared[0]
+                : new CombinationShape(JsonKind.AnyOf, json, declared) { IsTypeList = true });
         }
 
         foreach ((JsonKind type, string[] numeric, string[] others) in TypeKeywords)
@@ -164,7 +209,13 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
     private StringShape LoadString(JsonMap json)
     {
         Expect<string>(json, "a string", "pattern", "format");
-        return new StringShape(json, json.String("pattern") is { } pattern ? new(pattern, limit) : null);
+        return new StringShape(json, json.String("pattern") is { } pattern ? LoadPattern(pattern) : null);
+    }
+
+    private EcmaPattern LoadPattern(string text)
+    {
+        Patterns.Add(new(text, limit));
+        return Patterns[^1];
     }
 
     private ArrayShape LoadArray(JsonMap json)
@@ -172,12 +223,15 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
         Expect<bool>(json, "true or false", "uniqueItems");
         List<object?>? prefix = resources.IsModern(json) ? json.List("prefixItems") : null;
         List<object?>? tuple = prefix ?? json.Get("items") as List<object?>;
+        string rest = prefix is null ? "additionalItems" : "items";
         return new ArrayShape(json)
         {
             Tuple = tuple?.ConvertAll(Load) ?? [],
             Items = tuple is null ? Optional(json, "items") : null,
             Contains = Optional(json, "contains"),
-            Additional = UnlessTrue(json, prefix is null ? "additionalItems" : "items"),
+            ContainsEvaluates = !resources.Is2019(json),
+            Additional = UnlessTrue(json, rest),
+            EvaluatesAll = json.ContainsKey(tuple is null ? "items" : rest),
             Unevaluated = resources.IsModern(json) ? UnlessTrue(json, "unevaluatedItems") : null,
         };
     }
@@ -189,6 +243,7 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
             Required = [.. json.Strings("required")],
             PropertyNames = Optional(json, "propertyNames"),
             Additional = UnlessTrue(json, "additionalProperties"),
+            EvaluatesAll = json.ContainsKey("additionalProperties"),
             Unevaluated = resources.IsModern(json) ? UnlessTrue(json, "unevaluatedProperties") : null,
         };
         foreach ((string name, object? property) in json.Map("properties") ?? [])
@@ -198,7 +253,7 @@ internal sealed class JsonShapeLoader(JsonResources resources, WorkLimit limit)
 
         foreach ((string pattern, object? property) in json.Map("patternProperties") ?? [])
         {
-            shape.PatternProperties.Add((new EcmaPattern(pattern, limit), Load(property)));
+            shape.PatternProperties.Add((LoadPattern(pattern), Load(property)));
         }
 
         string[] keywords = resources.IsModern(json) ? ["dependentRequired", "dependentSchemas"] : ["dependencies"];

@@ -23,6 +23,9 @@ internal struct JsonToken
 
     /// <summary>The index of its container, or -1.</summary>
     public int Parent;
+
+    /// <summary>The hash of its value, or 0 until that is needed.</summary>
+    public int Hash;
 }
 
 /// <summary>An index of one JSON document. Unlike a <see cref="JsonDocument"/>, it is used again for the next document
@@ -38,10 +41,10 @@ internal sealed class JsonTokens : IDisposable
 
     // The content of each string and name, at the position that its bytes have in the document.
     private char[] _characters = [];
-    private int[] _nameSlots = [];
+    private int[] _slots = [];
     private int _count;
 
-    public ref readonly JsonToken this[int index] => ref _tokens[index];
+    public ref JsonToken this[int index] => ref _tokens[index];
 
     [field: ThreadStatic]
     private static JsonTokens? Idle { get; set; }
@@ -57,6 +60,14 @@ internal sealed class JsonTokens : IDisposable
         Idle = Math.Max(_characters.Length, _tokens.Length * sizeof(long)) <= MaxKeptBytes ? this : null;
 
     public ReadOnlySpan<char> TextOf(int index) => _characters.AsSpan(_tokens[index].Start + 1, _tokens[index].Count);
+
+    /// <summary>Returns the slots of a hash table for tokens. They are valid until the next call.</summary>
+    public Span<int> EmptySlots(int count)
+    {
+        _slots = _slots.Length < count ? new int[count] : _slots;
+        Array.Clear(_slots, 0, count);
+        return _slots.AsSpan(0, count);
+    }
 
     /// <summary>Reads a document. Returns the reason if it is not JSON, or if an object has a name twice: readers
     /// differ on the value of such a name.</summary>
@@ -184,21 +195,19 @@ internal sealed class JsonTokens : IDisposable
 
     private int FindRepeatedNameByHash(int map)
     {
-        int size = 2 * _tokens[map].Count;
-        _nameSlots = _nameSlots.Length < size ? new int[size] : _nameSlots;
-        Array.Clear(_nameSlots, 0, size);
+        Span<int> slots = EmptySlots(2 * _tokens[map].Count);
         for (int name = map + 1; name < _count; name = _tokens[name + 1].Next)
         {
-            int slot = (int)((uint)string.GetHashCode(TextOf(name)) % (uint)size);
-            for (; _nameSlots[slot] != 0; slot = (slot + 1) % size)
+            int slot = (int)((uint)string.GetHashCode(TextOf(name)) % (uint)slots.Length);
+            for (; slots[slot] != 0; slot = (slot + 1) % slots.Length)
             {
-                if (AreEqual(_nameSlots[slot], name))
+                if (AreEqual(slots[slot], name))
                 {
                     return name;
                 }
             }
 
-            _nameSlots[slot] = name;
+            slots[slot] = name;
         }
 
         return 0;

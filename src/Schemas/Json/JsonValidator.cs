@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Json.Patterns;
@@ -5,29 +6,41 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
 
-/// <summary>Validates one document. The keywords "format", "content..." and "unevaluated..." are not checked.</summary>
+/// <summary>Validates one document. The keywords "format" and "content..." are not checked.</summary>
 /// <remarks>The methods take the index of a token, and return false after they have noted the violation. The violation
 /// is turned into a message only at the end, because a valid document also violates the branches of an "anyOf" that it
 /// does not take.</remarks>
 internal ref struct JsonValidator
 {
-    private const int MaxItemsComparedInPairs = 32;
+    // A cheaper check is repeated, because remembering it would cost a good part of that.
+    private const int MinRememberedSteps = 16;
 
-    private readonly ReadOnlySpan<byte> _utf8;
+    private readonly JsonValues _values;
     private readonly JsonTokens _tokens;
     private readonly WorkLimit _limit;
-    private Violation _violation;
-    private bool _isInDoubt;
+    private JsonViolation _violation;
+    private Doubt _doubt;
+    private string? _patternError;
+    private JsonMemo? _memo;
+    private long _rememberedSteps;
+
+    // The value that is being tried against a branch or a condition, and the names at which its tags were last found.
+    private int _judged = -1;
+    private InlineArray4<int> _tagNames;
 
     private JsonValidator(ReadOnlySpan<byte> utf8, JsonTokens tokens, WorkLimit limit)
     {
-        _utf8 = utf8;
+        _values = new(utf8, tokens, limit);
         (_tokens, _limit) = (tokens, limit);
     }
+
+    private JsonMemo Memo => _memo ??= JsonMemo.Rent();
 
     /// <summary>Returns the first violation with its place, or null for a valid document.</summary>
     /// <param name="isUserInput">True for text that a person has written: it may have comments, and the result quotes
     /// the wrong value. False for the bytes of a record.</param>
+    /// <exception cref="FormatException">The limit is exceeded, or the verdict depends on an unsupported pattern.
+    /// </exception>
     public static string? Validate(JsonShape root, ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput)
     {
         long held = limit.HeldBytes;
@@ -36,26 +49,41 @@ internal ref struct JsonValidator
         JsonReaderOptions options = isUserInput ? JsonInput.Options : new() { MaxDepth = JsonText.MaxDepth };
         string? error = tokens.Read(utf8, options, limit)
             ?? (validator.Check(root, 0) ? null : validator.Explain(isUserInput));
+        validator._memo?.Dispose();
         limit.ReleaseTo(held);
-        return error;
+        return error is null && (validator._doubt & Doubt.Unsupported) != 0
+            ? throw new FormatException(validator._patternError)
+            : error;
+    }
+
+    private string Explain(bool quotesValue)
+    {
+        while (_violation.Shape is CombinationShape { IsTypeList: false } union
+            && new BranchResemblance(_values, _limit).Choose(union, _violation.Token) is { } branch)
+        {
+            Judge(branch, _violation.Token);
+        }
+
+        return _limit.Charge(_violation.Describe(_values, quotesValue));
     }
 
     private bool Check(JsonShape shape, int value)
     {
         _limit.Move();
-        _isInDoubt |= shape.HasUncheckedKeyword;
-        return shape switch
+        _doubt |= shape.Doubt;
+        return shape.Kind switch
         {
-            TypeShape type => CheckType(type, value),
-            TrivialShape => shape.Kind == JsonKind.True || Fail(new(value)),
-            ReferenceShape reference => Check(reference.Target, value),
-            CombinationShape combination => CheckBranches(combination, value),
-            NegationShape negation => Require(Judge(negation.Negated, value) != true, "not", value),
-            ConditionShape choice => Judge(choice.Condition, value) is { } isMet
-                ? Check(choice.Branch(isMet), value)
-                : Check(choice.Branch(true), value) || Check(choice.Branch(false), value),
-            _ => Require(IsListed((EnumShape)shape, value), shape.Kind == JsonKind.Enum ? "enum" : "const", value),
-        };
+            JsonKind.True => true,
+            JsonKind.False => Fail(value),
+            JsonKind.Reference => CheckOnce(((ReferenceShape)shape).Target, value),
+            JsonKind.Unevaluated => CheckUnevaluated((UnevaluatedShape)shape, value),
+            JsonKind.AllOf => CheckAll((CombinationShape)shape, value),
+            JsonKind.AnyOf or JsonKind.OneOf => CheckUnion((CombinationShape)shape, value),
+            JsonKind.Not => Require(Judge(((NegationShape)shape).Negated, value) != true, "not", value),
+            JsonKind.If => CheckCondition((ConditionShape)shape, value),
+            JsonKind.Enum or JsonKind.Const => CheckList((EnumShape)shape, value),
+            _ => CheckType(shape, value),
+        } || (shape.ToleratesNull && _tokens[value].Type == JsonTokenType.Null && Pass(Doubt.Unchecked));
     }
 
     /// <summary>Like <see cref="Check"/>, but returns null if a keyword that is not checked could decide.</summary>
@@ -63,101 +91,134 @@ internal ref struct JsonValidator
     /// "oneOf" with the formats ipv4 and ipv6.</remarks>
     private bool? Judge(JsonShape shape, int value)
     {
-        (bool wasInDoubt, _isInDoubt) = (_isInDoubt, false);
+        (Doubt outer, int judged, _doubt, _judged) = (_doubt, _judged, Doubt.None, value);
         bool isValid = Check(shape, value);
-        bool? verdict = isValid && _isInDoubt ? null : isValid;
-        _isInDoubt = wasInDoubt || verdict is null;
-        return verdict;
+        Doubt own = isValid ? _doubt : Doubt.None;
+        (_doubt, _judged) = (outer | own, judged);
+        return own == Doubt.None ? isValid : null;
     }
 
-    private bool Require(bool isValid, string keyword, int value) => isValid || Fail(new(value, Keyword: keyword));
-
-    private bool Fail(Violation violation)
+    /// <summary>Like <see cref="Check"/>, but does not repeat a costly check. Only references can lead to one shape on
+    /// several ways, so this keeps the work within the size of the document times that of the schema.</summary>
+    private bool CheckOnce(JsonShape shape, int value)
     {
-        _violation = violation;
+        if (_memo is not null && _memo.TryRecall(shape, value, out var known))
+        {
+            _limit.Move(2);
+            _violation = known.Violation ?? _violation;
+            return known.Violation is null && Pass(known.Doubt);
+        }
+
+        (Doubt outer, long start, _doubt) = (_doubt, _limit.UsedSteps - _rememberedSteps, Doubt.None);
+        bool isValid = Check(shape, value);
+        long steps = _limit.UsedSteps - _rememberedSteps - start;
+        if (steps >= MinRememberedSteps)
+        {
+            Memo.Remember(shape, value, isValid ? null : _violation, _doubt, _limit);
+            _rememberedSteps += steps;
+        }
+
+        _doubt |= outer;
+        return isValid;
+    }
+
+    private bool Require(bool isValid, string keyword, int value) => isValid || Fail(value, keyword);
+
+    private bool Fail(int token, string? keyword = null, JsonShape? shape = null, HashSet<string>? required = null)
+    {
+        _violation = new(token, keyword, shape, required);
         return false;
     }
 
-    private readonly ReadOnlySpan<byte> Raw(int value) => _utf8.Slice(_tokens[value].Start, _tokens[value].Length);
-
-    /// <summary>Parses a value again, for the rare comparisons of arrays, objects and long numbers.</summary>
-    private readonly JsonElement ElementOf(int value)
+    private bool Pass(Doubt doubt)
     {
-        _limit.Step(4 + _tokens[value].Next - value);
-        _limit.Scan(_tokens[value].Length);
-        return JsonElement.Parse(
-            Raw(value), new() { MaxDepth = JsonText.MaxDepth, CommentHandling = JsonCommentHandling.Skip });
+        _doubt |= doubt;
+        return true;
     }
 
-    private readonly ComparableNumber NumberOf(int value)
+    /// <summary>Returns null for an unsupported pattern. That must not end the check, because a later name can still
+    /// rule out the branch that has the pattern.</summary>
+    private bool? Matches(EcmaPattern pattern, ReadOnlySpan<char> text)
     {
-        _limit.Move(2 + (_tokens[value].Length / 4));
-        return ComparableNumber.Read(Raw(value));
-    }
-
-    private readonly ReadOnlySpan<char> TextOf(int value)
-    {
-        _limit.Move(1 + (_tokens[value].Count / 16));
-        return _tokens.TextOf(value);
-    }
-
-    private readonly bool IsListed(EnumShape shape, int value)
-    {
-        switch (_tokens[value].Type)
+        if (pattern.Error is null)
         {
-            case JsonTokenType.String or JsonTokenType.PropertyName:
-                return shape.Texts.GetAlternateLookup<ReadOnlySpan<char>>().Contains(TextOf(value));
-            case JsonTokenType.Number when NumberOf(value).Small is { } number:
-                return shape.SmallNumbers.Contains(number);
-            case JsonTokenType.True or JsonTokenType.False or JsonTokenType.Null:
-                return shape.Keys.Contains(JsonKeys.OfLiteral(_tokens[value].Type));
-            case var _ when _tokens[value].Next - value > shape.MaxKeyLength:
-                return false; // Each token adds to the length of a key.
-            default:
-                long held = _limit.HeldBytes;
-                bool isListed = shape.Keys.Contains(JsonKeys.Of(ElementOf(value), _limit, shape.MaxKeyLength));
-                _limit.ReleaseTo(held);
-                return isListed;
+            return pattern.Matches(text, _limit);
         }
+
+        _limit.Move();
+        (_patternError, _doubt) = (pattern.Error, _doubt | Doubt.Unsupported);
+        return null;
     }
 
-    private bool CheckBranches(CombinationShape shape, int value)
+    private bool CheckList(EnumShape shape, int value) =>
+        Require(_values.IsListed(shape, value), shape.Kind == JsonKind.Enum ? "enum" : "const", value);
+
+    private bool CheckCondition(ConditionShape shape, int value) => Judge(shape.Condition, value) is { } isMet
+        ? Check(shape.Branch(isMet), value)
+        : Judge(shape.Branch(true), value) != false || Check(shape.Branch(false), value);
+
+    private bool CheckAll(CombinationShape shape, int value)
     {
+        foreach (JsonShape part in shape.Branches)
+        {
+            if (!Check(part, value))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private bool CheckUnion(CombinationShape shape, int value)
+    {
+        if (shape.IsTypeList)
+        {
+            return CheckTypes(shape, value);
+        }
+
         (int accepted, int certain) = (0, 0);
-        Violation? inner = null;
         foreach (JsonShape branch in shape.Branches)
         {
             bool? verdict = Judge(branch, value);
-            bool isValid = verdict != false;
-            if ((shape.Kind, isValid) is (JsonKind.AllOf, false) or (JsonKind.AnyOf, true))
-            {
-                return isValid;
-            }
-
-            accepted += isValid ? 1 : 0;
+            accepted += verdict != false ? 1 : 0;
             certain += verdict == true ? 1 : 0;
-            inner ??= !isValid && (_violation.Token != value || _violation.Required is not null) ? _violation : null;
+            if (accepted > 0 && shape.Kind == JsonKind.AnyOf)
+            {
+                return true;
+            }
         }
 
-        if (shape.Kind == JsonKind.AllOf || (accepted > 0 && certain <= 1))
-        {
-            return true;
-        }
-
-        // If no branch accepts the value, prefer a violation inside a branch. It names the wrong field, which helps the
-        // user more than the keyword "anyOf" or "oneOf".
-        return Fail(
-            (accepted == 0 ? inner : null) ?? new(value, Keyword: shape.Kind == JsonKind.OneOf ? "oneOf" : "anyOf"));
+        return accepted > 0
+            ? Require(certain <= 1, "oneOf", value)
+            : Fail(value, shape.Kind == JsonKind.OneOf ? "oneOf" : "anyOf", shape);
     }
 
-    private bool CheckType(TypeShape shape, int value) => (shape.Kind, _tokens[value].Type) switch
+    private bool CheckTypes(CombinationShape list, int value)
+    {
+        bool hasType = false;
+        foreach (JsonShape type in list.Branches)
+        {
+            bool describes = ((TypeShape)type).Describes(_tokens[value].Type);
+            if (describes && Check(type, value))
+            {
+                return true;
+            }
+
+            hasType |= describes;
+        }
+
+        return !hasType && Fail(value, shape: list);
+    }
+
+    private bool CheckType(JsonShape shape, int value) => (shape.Kind, _tokens[value].Type) switch
     {
         (JsonKind.Null, JsonTokenType.Null) or (JsonKind.Boolean, JsonTokenType.True or JsonTokenType.False) => true,
         (JsonKind.String, JsonTokenType.String or JsonTokenType.PropertyName) => CheckString((StringShape)shape, value),
         (JsonKind.Number, JsonTokenType.Number) => CheckNumber((NumberShape)shape, value),
         (JsonKind.Array, JsonTokenType.StartArray) => CheckArray((ArrayShape)shape, value),
         (JsonKind.Object, JsonTokenType.StartObject) => CheckObject((ObjectShape)shape, value),
-        _ => shape.IsImplied || Fail(new(value, Type: shape)),
+        _ => ((TypeShape)shape).IsImplied || Fail(value, shape: shape),
     };
 
     private bool CheckRange(JsonBound[] range, in ComparableNumber size, int value)
@@ -166,7 +227,7 @@ internal ref struct JsonValidator
         {
             if (!bound.Allows(size))
             {
-                return Fail(new(value, Keyword: bound.Keyword));
+                return Fail(value, bound.Keyword);
             }
         }
 
@@ -176,33 +237,19 @@ internal ref struct JsonValidator
     private bool CheckCount(JsonBound[] range, int count, int value) =>
         range.Length == 0 || CheckRange(range, new(count), value);
 
-    private bool CheckString(StringShape shape, int value)
-    {
-        if (shape is { Range: [], Pattern: null })
-        {
-            return true;
-        }
-
-        ReadOnlySpan<char> text = TextOf(value);
-        int codePoints = text.Length;
-        foreach (char letter in text)
-        {
-            codePoints -= char.IsLowSurrogate(letter) ? 1 : 0;
-        }
-
-        return CheckCount(shape.Range, codePoints, value)
-            && Require(shape.Pattern?.Matches(text, _limit) != false, "pattern", value);
-    }
+    private bool CheckString(StringShape shape, int value) =>
+        (shape.Range.Length == 0 || CheckRange(shape.Range, new(_values.CodePointsOf(value)), value))
+        && (shape.Pattern is null || Require(Matches(shape.Pattern, _values.TextOf(value)) != false, "pattern", value));
 
     private bool CheckNumber(NumberShape shape, int value)
     {
         _limit.Move(_tokens[value].Length / 64);
-        if (shape is { Range: [], Units: [] } && !(shape.IsInteger && Raw(value).ContainsAny(".eE"u8)))
+        if (shape is { Range: [], Units: [] } && !(shape.IsInteger && _values.Raw(value).ContainsAny(".eE"u8)))
         {
             return true;
         }
 
-        ComparableNumber number = NumberOf(value);
+        ComparableNumber number = _values.NumberOf(value);
         return Require(!shape.IsInteger || number.IsInteger, "type", value)
             && CheckRange(shape.Range, number, value)
             && Require(shape.Units is not [var unit] || NumberShape.Divides(unit, number, _limit), "multipleOf", value);
@@ -210,37 +257,9 @@ internal ref struct JsonValidator
 
     private bool CheckArray(ArrayShape shape, int array) =>
         CheckCount(shape.Range, _tokens[array].Count, array)
-        && Require(!shape.IsUnique || AreUnique(array), "uniqueItems", array)
+        && Require(!shape.IsUnique || _values.AreUnique(array), "uniqueItems", array)
         && (shape.Contains is not { } wanted || CheckContains(shape, wanted, array))
         && CheckItems(shape, array);
-
-    private readonly bool AreUnique(int array)
-    {
-        int end = _tokens[array].Next;
-        bool areFewTexts = _tokens[array].Count <= MaxItemsComparedInPairs;
-        for (int item = array + 1; areFewTexts && item < end; item++)
-        {
-            areFewTexts = _tokens[item].Type == JsonTokenType.String;
-        }
-
-        if (!areFewTexts)
-        {
-            return JsonKeys.AreUnique(ElementOf(array), _limit);
-        }
-
-        for (int item = array + 1; item < end; item++)
-        {
-            for (int other = item + 1; other < end; other++)
-            {
-                if (TextOf(item).SequenceEqual(_tokens.TextOf(other)))
-                {
-                    return false;
-                }
-            }
-        }
-
-        return true;
-    }
 
     private bool CheckContains(ArrayShape shape, JsonShape wanted, int array)
     {
@@ -256,7 +275,7 @@ internal ref struct JsonValidator
         {
             if (!bound.Allows(new(bound.Sign > 0 ? found : certain)))
             {
-                return Fail(new(array, Keyword: bound.Keyword));
+                return Fail(array, bound.Keyword);
             }
         }
 
@@ -265,10 +284,9 @@ internal ref struct JsonValidator
 
     private bool CheckItems(ArrayShape shape, int array)
     {
-        JsonShape? rest = shape.Tuple.Count > 0 ? shape.Additional : shape.Items;
         for (int item = array + 1, index = 0; item < _tokens[array].Next; item = _tokens[item].Next, index++)
         {
-            if ((index < shape.Tuple.Count ? shape.Tuple[index] : rest) is not { } rule)
+            if (shape.RuleAt(index) is not { } rule)
             {
                 break;
             }
@@ -284,35 +302,58 @@ internal ref struct JsonValidator
 
     private bool CheckObject(ObjectShape shape, int map)
     {
+        if (map == _judged && !CheckTags(shape, map))
+        {
+            return false;
+        }
+
         var members = shape.Members.GetAlternateLookup<ReadOnlySpan<char>>();
         (int missing, bool hasRulesForNames) = (shape.Required.Count, shape.HasRulesForNames);
         bool isValid = CheckCount(shape.Range, _tokens[map].Count, map);
         for (int name = map + 1; isValid && name < _tokens[map].Next; name = _tokens[name + 1].Next)
         {
-            members.TryGetValue(TextOf(name), out (JsonShape? Shape, bool IsRequired) member);
+            members.TryGetValue(_values.TextOf(name), out (JsonShape? Shape, bool IsRequired) member);
             missing -= member.IsRequired ? 1 : 0;
             bool isMatched = false;
             isValid = (!hasRulesForNames || CheckName(shape, map, name, out isMatched))
                 && ((member.Shape ?? (isMatched ? null : shape.Additional)) is not { } own || Check(own, name + 1));
         }
 
-        return isValid && (missing == 0 || Fail(new(map, Required: shape.Required)));
+        return isValid && (missing == 0 || Fail(map, required: shape.Required));
+    }
+
+    /// <summary>Rules out a branch by a constant such as "type", wherever that name stands in the object.</summary>
+    private bool CheckTags(ObjectShape shape, int map)
+    {
+        for (int i = 0; i < shape.Tags.Length; i++)
+        {
+            (string text, EnumShape list) = shape.Tags[i];
+            int name = _tagNames[i] = _values.FindName(map, text, _tagNames[i]);
+
+            // A schema around the list may tolerate a null.
+            if (name > 0 && _tokens[name + 1].Type != JsonTokenType.Null && !CheckList(list, name + 1))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <param name="isMatched">True if a pattern of "patternProperties" matches the name.</param>
     private bool CheckName(ObjectShape shape, int map, int name, out bool isMatched)
     {
-        ReadOnlySpan<char> text = TextOf(name);
+        ReadOnlySpan<char> text = _values.TextOf(name);
         isMatched = false;
         foreach ((EcmaPattern pattern, JsonShape rule) in shape.PatternProperties)
         {
-            bool matches = pattern.Matches(text, _limit);
-            if (matches && !Check(rule, name + 1))
+            bool? matches = Matches(pattern, text);
+            if (matches == true && !Check(rule, name + 1))
             {
                 return false;
             }
 
-            isMatched |= matches;
+            isMatched |= matches != false;
         }
 
         return (shape.PropertyNames is not { } allowed || Check(allowed, name))
@@ -325,10 +366,10 @@ internal ref struct JsonValidator
         int missing = names.Count;
         for (int name = map + 1; missing > 0 && name < _tokens[map].Next; name = _tokens[name + 1].Next)
         {
-            missing -= names.GetAlternateLookup<ReadOnlySpan<char>>().Contains(TextOf(name)) ? 1 : 0;
+            missing -= names.GetAlternateLookup<ReadOnlySpan<char>>().Contains(_values.TextOf(name)) ? 1 : 0;
         }
 
-        return missing == 0 || Fail(new(cause, Required: names));
+        return missing == 0 || Fail(cause, required: names);
     }
 
     private static T? Find<T>(Dictionary<string, T> byName, ReadOnlySpan<char> name)
@@ -337,49 +378,110 @@ internal ref struct JsonValidator
             ? found
             : null;
 
-    private readonly string Explain(bool quotesValue)
+    private bool CheckUnevaluated(UnevaluatedShape shape, int value)
     {
-        int token = _violation.Token;
-        string value = _tokens[token].Type switch
+        bool isValid = Check(shape.Inner, value);
+        if (!isValid || shape.RuleFor(_tokens[value].Type) is not { Kind: not JsonKind.True } rule)
         {
-            JsonTokenType.StartObject => "an object",
-            JsonTokenType.StartArray => "an array",
-            _ when quotesValue => ElementOf(token).Describe(),
-            JsonTokenType.Number => "a number",
-            JsonTokenType.True or JsonTokenType.False => "a boolean",
-            JsonTokenType.Null => "null",
-            _ => "a string",
-        };
-        return _limit.Charge(_tokens.PathOf(token) + _violation switch
-        {
-            { Keyword: { } keyword } => $"{value} violates '{keyword}'",
-            { Type: NumberShape { IsInteger: true } } => $"{value} is not of type integer",
-            { Type: { } type } => $"{value} is not of type {type.Kind.Lower()}",
-            { Required: { } names } => $"property {JsonInput.Brief(FirstMissing(names, token))} is missing",
-            _ => "the schema does not allow it",
-        });
-    }
-
-    private readonly string FirstMissing(HashSet<string> names, int cause)
-    {
-        int map = _tokens[cause].Type == JsonTokenType.PropertyName ? _tokens[cause].Parent : cause;
-        HashSet<string> present = [];
-        for (int name = map + 1; name < _tokens[map].Next; name = _tokens[name + 1].Next)
-        {
-            present.Add(_tokens.TextOf(name).ToString());
+            return isValid;
         }
 
-        return names.First(name => !present.Contains(name));
+        HashSet<JsonShape> applied = Memo.RentSet();
+        bool areAllEvaluated = Collect(shape.Inner, value, applied);
+        for (int token = value + 1, index = 0; isValid && !areAllEvaluated && token < _tokens[value].Next; index++)
+        {
+            int member = _tokens[token].Type == JsonTokenType.PropertyName ? token + 1 : token;
+            isValid = IsEvaluated(applied, token, index) || Check(rule, member);
+            token = _tokens[member].Next;
+        }
+
+        Memo.Return(applied);
+        return isValid;
     }
 
-    /// <summary>The token that is wrong, and at most one of three reasons.</summary>
-    private readonly record struct Violation(
-        int Token, string? Keyword = null, TypeShape? Type = null, HashSet<string>? Required = null);
-}
+    /// <summary>Adds a shape that a container has passed, and those inside it that the same container has passed.
+    /// Returns true as soon as one of them evaluates all members.</summary>
+    private bool Collect(JsonShape shape, int value, HashSet<JsonShape> applied)
+    {
+        _limit.Move(2);
+        JsonTokenType type = _tokens[value].Type;
+        return shape switch
+        {
+            ReferenceShape { Target: var target } => applied.Add(shape) && Collect(target, value, applied),
+            UnevaluatedShape outer => outer.RuleFor(type) is not null || Collect(outer.Inner, value, applied),
+            CombinationShape combination => CollectBranches(combination, value, applied),
+            ConditionShape choice => CollectCondition(choice, value, applied),
+            ContainerShape container when container.Describes(type) && applied.Add(shape) =>
+                container.EvaluatesAll || (shape is ObjectShape map && CollectDependents(map, value, applied)),
+            _ => false,
+        };
+    }
 
-/// <summary>Checks that bytes are a document of a JSON Schema.</summary>
-internal sealed class JsonPayload(JsonShape root, string? title) : PayloadType(title)
-{
-    public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit, bool isStrict = false) =>
-        JsonValidator.Validate(root, payload, limit, isUserInput: false);
+    private bool CollectBranches(CombinationShape shape, int value, HashSet<JsonShape> applied)
+    {
+        foreach (JsonShape branch in shape.Branches)
+        {
+            bool hasPassed = shape.Kind == JsonKind.AllOf || shape.IsTypeList || Judge(branch, value) != false;
+            if (hasPassed && Collect(branch, value, applied))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // If the condition is in doubt, each branch that the value passes counts.
+    private bool CollectCondition(ConditionShape shape, int value, HashSet<JsonShape> applied)
+    {
+        bool? isMet = Judge(shape.Condition, value);
+        return ((isMet ?? Judge(shape.Branch(true), value) != false)
+                && (Collect(shape.Condition, value, applied) || Collect(shape.Branch(true), value, applied)))
+            || ((!isMet ?? Judge(shape.Branch(false), value) != false) && Collect(shape.Branch(false), value, applied));
+    }
+
+    private bool CollectDependents(ObjectShape shape, int map, HashSet<JsonShape> applied)
+    {
+        foreach ((string name, JsonShape dependent) in shape.DependentShapes)
+        {
+            if (_values.FindName(map, name) > 0 && Collect(dependent, map, applied))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <param name="token">The name of a property, or an item.</param>
+    private bool IsEvaluated(HashSet<JsonShape> applied, int token, int index)
+    {
+        foreach (JsonShape shape in applied)
+        {
+            _limit.Move();
+            if (shape switch
+            {
+                ObjectShape map => Names(map, _values.TextOf(token)),
+                ArrayShape array => index < array.Tuple.Count
+                    || (array is { ContainsEvaluates: true, Contains: { } wanted } && Judge(wanted, token) != false),
+                _ => false,
+            })
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool Names(ObjectShape shape, ReadOnlySpan<char> name)
+    {
+        bool isNamed = Find(shape.Properties, name) is not null;
+        for (int i = 0; !isNamed && i < shape.PatternProperties.Count; i++)
+        {
+            isNamed = Matches(shape.PatternProperties[i].Pattern, name) != false;
+        }
+
+        return isNamed;
+    }
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Json.Patterns;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Json;
@@ -14,20 +15,26 @@ internal sealed class ParsedJsonSchema : ParsedSchema
     private readonly object? _document;
     private readonly JsonShape _root;
     private readonly JsonPayload _payload;
+    private readonly List<EcmaPattern> _patterns = [];
 
     public ParsedJsonSchema(string text, IReadOnlyList<SchemaImport> imports, WorkLimit limit)
     {
-        JsonResources resources = new(limit);
-        foreach (SchemaImport import in imports)
-        {
-            resources.Add(import.Name, limit.ParseJson(Encoding.UTF8.GetBytes(import.Text)));
-        }
-
+        (long steps, long bytes) = (limit.UsedSteps, limit.HeldBytes);
+        List<(string, object?)> documents =
+            [.. imports.Select(import => (import.Name, limit.ParseJson(Encoding.UTF8.GetBytes(import.Text))))];
         _document = limit.ParseJson(Encoding.UTF8.GetBytes(text), number => number.AsDecimal());
-        resources.Add("", _document);
-        _root = new JsonShapeLoader(resources, limit).LoadRoot(_document);
+        documents.Add(("", _document));
+        JsonResources resources = new(limit, isStrict: false);
+        _root = Load(documents, resources, limit);
         _payload = new JsonPayload(_root, Name);
+        if (resources.ReadingsDiffer)
+        {
+            LoadStrictly(documents, limit, limit.UsedSteps - steps, limit.HeldBytes - bytes);
+        }
     }
+
+    public override IEnumerable<string> Caveats =>
+        _patterns.Select(pattern => pattern.Caveat).Append(_payload.StrictError).OfType<string>().Distinct();
 
     public override string? Name => _root.Keywords.String("title");
 
@@ -51,7 +58,7 @@ internal sealed class ParsedJsonSchema : ParsedSchema
     protected override void WritePayload(
         JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit)
     {
-        if (JsonValidator.Validate(_root, value.Raw(), limit, isUserInput: true) is { } error)
+        if (_payload.CheckLeniently(value.Raw(), limit, isUserInput: true) is { } error)
         {
             throw new FormatException(error);
         }
@@ -59,6 +66,49 @@ internal sealed class ParsedJsonSchema : ParsedSchema
         JsonOutput compact = new(value.Raw().Length);
         CompactJson.Copy(value.Raw(), compact, limit);
         output.Write(compact.Written.Span);
+    }
+
+    private JsonShape Load(List<(string, object?)> documents, JsonResources resources, WorkLimit limit)
+    {
+        foreach ((string name, object? document) in documents)
+        {
+            resources.Add(name, document);
+        }
+
+        JsonShapeLoader loader = new(resources, limit);
+        JsonShape root = loader.LoadRoot(_document);
+        _patterns.AddRange(loader.Patterns);
+        return root;
+    }
+
+    /// <summary>Loads the strict reading within a multiple of what the lenient one took, because dynamic references can
+    /// multiply the shapes. If that fails, a topic that has not opted in must still be able to use the schema.
+    /// </summary>
+    private void LoadStrictly(List<(string, object?)> documents, WorkLimit limit, long steps, long bytes)
+    {
+        const int Factor = 16;
+        const int BaseSteps = 100_000;
+        const int BaseBytes = 4 * 1024 * 1024;
+        long held = limit.HeldBytes;
+        WorkLimit? own = null;
+        own = new(BaseSteps + (Factor * steps), BaseBytes + (Factor * bytes)) { Check = Charge };
+        try
+        {
+            _payload.Strict = Load(documents, new(own, isStrict: true), own);
+        }
+        catch (FormatException error)
+        {
+            _payload.StrictError = $"a strict check cannot use the schema: {error.Message}";
+        }
+
+        // If the caller's limit has caused the error, it throws again here.
+        Charge();
+
+        void Charge()
+        {
+            limit.Step(WorkLimit.StepsPerCheck);
+            limit.Hold(held + own!.HeldBytes - limit.HeldBytes);
+        }
     }
 
     /// <summary>Lists objects and properties under paths such as <c>object.lines.array.object.price</c>.</summary>

@@ -107,8 +107,7 @@ public sealed class PayloadCheckTests
     [MemberData(nameof(Types), MemberType = typeof(SampleSchemas))]
     public void Payload_Valid_AllocatesNothing(string type)
     {
-        // Only arrays of strings are unique without an allocation.
-        ParsedSchema schema = Parse(type, ByType[type].Schema.Replace("\"uniqueItems\":true", "\"minItems\":1"));
+        ParsedSchema schema = Parse(type, ByType[type].Schema);
         (PayloadType check, byte[] bytes) = (schema.TypeAt([0]), Encode(schema, ByType[type].Value));
         WorkLimit limit = new(long.MaxValue);
 
@@ -155,7 +154,7 @@ public sealed class PayloadCheckTests
 
     [Theory]
     [InlineData("AVRO", "{'type':'array','items':'null'}", "FEFFFFFFFFFFFFFF7F00")]
-    [InlineData("JSON", "{'pattern':'^(a+)+$'}", "22" + "616161616161616161616161616161616161616161616161" + "2122")]
+    [InlineData("JSON", @"{'pattern':'^(a+)+\\1$'}", "226161616161616161616161616161616161616161616161612122")]
     [InlineData("JSON", "{'$ref':'#'}", "31")]
     public void Payload_ShortButCostly_EndsAtTheLimit(string type, string schema, string hex) =>
         Assert.Throws<LimitException>(

@@ -11,7 +11,9 @@ namespace KRaftSharp.Tests.Unit.Schemas;
 public sealed class SchemaLimitTests
 {
     private const int Items = 100_000;
-    private const string SlowPattern = @"'^(\\w+_?)*$'";
+
+    // Only backtracking can apply a back reference.
+    private const string SlowPattern = @"'^(\\w+_?)*\\1$'";
 
     private const string Flags =
         "{'type':'array','items':{'type':'record','name':'R','fields':[{'name':'a','type':'boolean'}]}}";

@@ -7,6 +7,7 @@ namespace KRaftSharp.Schemas.Json.Patterns;
 internal sealed class CodePointSet
 {
     private const int MaxCodePoint = 0x10FFFF;
+    private const int AsciiLength = 128;
 
     // The short and long names of the categories, in the order of UnicodeCategory.
     private static readonly string[][] CategoryNames = Array.ConvertAll(
@@ -21,11 +22,15 @@ internal sealed class CodePointSet
     private readonly List<(int First, int Last)> _ranges = [];
     private readonly uint _categories;
 
+    // One bit for each ASCII character in the ranges.
+    private readonly UInt128 _ascii;
+
     public CodePointSet(IEnumerable<(int First, int Last)> ranges, uint categories = 0)
     {
         _categories = categories;
         foreach ((int first, int last) in ranges.Order())
         {
+            _ascii |= BitsFrom(first) & ~BitsFrom(last + 1);
             if (_ranges.Count > 0 && first <= _ranges[^1].Last + 1)
             {
                 _ranges[^1] = (_ranges[^1].First, Math.Max(last, _ranges[^1].Last));
@@ -95,6 +100,11 @@ internal sealed class CodePointSet
 
     public bool Contains(int codePoint)
     {
+        if (codePoint < AsciiLength && _categories == 0)
+        {
+            return (((ulong)(codePoint < 64 ? _ascii : _ascii >> 64) >> codePoint) & 1) != 0;
+        }
+
         for (int low = 0, high = _ranges.Count - 1; low <= high;)
         {
             int middle = (low + high) / 2;
@@ -109,6 +119,8 @@ internal sealed class CodePointSet
 
         return _categories != 0 && (_categories & (1u << (int)CharUnicodeInfo.GetUnicodeCategory(codePoint))) != 0;
     }
+
+    private static UInt128 BitsFrom(int first) => first < AsciiLength ? UInt128.MaxValue << first : UInt128.Zero;
 
     // These are Java's property names. ECMA-262 does not allow them, but registered schemas use them.
     private static CodePointSet? OfJavaProperty(string name) => name switch

@@ -11,36 +11,68 @@ internal sealed class EcmaPattern
     private const int StepsPerCharacter = 5;
     private const int BytesPerCharacter = 200;
 
+    private readonly string _text;
     private readonly PatternProgram? _program;
-    private readonly string? _unsupported;
 
     /// <exception cref="FormatException">The pattern is invalid in every dialect.</exception>
     public EcmaPattern(string text, WorkLimit limit)
     {
-        limit.Step(StepsPerCharacter * (text.Length + 1L));
-        limit.Hold(BytesPerCharacter * (text.Length + 1L));
+        _text = text;
         try
         {
-            _program = new PatternCompiler(new PatternReader(text), limit).Compile();
+            _program = Compile(limit, isForScanning: false);
         }
         catch (NotSupportedException error)
         {
             // Confluent's registry accepts patterns in Java's syntax, so a schema with such a pattern must still load
             // and be comparable. Keep the error, and throw it only when the pattern is applied to a text.
-            _unsupported = $"the pattern {JsonInput.Brief(text)} cannot be applied: {error.Message}";
+            Error = $"the pattern {JsonInput.Brief(text)} cannot be applied: {error.Message}";
         }
     }
 
+    /// <summary>Null unless the pattern is not supported.</summary>
+    public string? Error { get; }
+
+    /// <summary>The reason why this pattern can refuse a text that a producer's serializer lets pass, or null.
+    /// </summary>
+    public string? Caveat => Error ?? (_text.Replace(@"\\", "").Contains(@"\w", StringComparison.Ordinal)
+        ? $@"\w in the pattern {JsonInput.Brief(_text)} matches only ASCII, but Confluent's serializer for .NET lets "
+            + @"any letter pass. Write \p{L} for letters"
+        : null);
+
     /// <summary>True if the pattern matches anywhere in the text.</summary>
+    /// <remarks>Backtracking is tried first, because it is fast and allocates nothing for an ordinary text.</remarks>
     /// <exception cref="FormatException">The pattern is not supported, or the limit is exceeded.</exception>
     public bool Matches(ReadOnlySpan<char> text, WorkLimit limit)
     {
         long held = limit.HeldBytes;
-        bool matches = PatternMatcher.Matches(_program ?? throw new FormatException(_unsupported), text, limit);
+        bool matches = PatternMatcher.Matches(_program ?? throw new FormatException(Error), text, limit)
+            ?? Scan(text, limit);
         limit.ReleaseTo(held);
         return matches;
+    }
+
+    /// <summary>Gives the result of <see cref="Matches"/> without backtracking.</summary>
+    public bool Scan(ReadOnlySpan<char> text, WorkLimit limit)
+    {
+        PatternProgram program = Compile(limit, isForScanning: true);
+        return new PatternScanner(program.Instructions, limit).Matches(text, program.IsAnchored);
+    }
+
+    private PatternProgram Compile(WorkLimit limit, bool isForScanning)
+    {
+        limit.Step(StepsPerCharacter * (_text.Length + 1L));
+        limit.Hold(BytesPerCharacter * (_text.Length + 1L));
+        return new PatternCompiler(new PatternReader(_text), limit, isForScanning).Compile();
     }
 }
 
 /// <param name="UsesGroups">False if there is no back reference, so that groups need not be recorded.</param>
-internal sealed record PatternProgram(Instruction[] Instructions, int Registers, bool UsesGroups);
+internal sealed record PatternProgram(Instruction[] Instructions, int Registers, bool UsesGroups)
+{
+    /// <summary>True if a match can begin only at the start of the text.</summary>
+    public bool IsAnchored { get; } =
+        Instructions[0] is { Operation: Operation.Edge, Direction: < 0 } first && first.Set == CodePointSet.None;
+
+    public bool CanBeScanned { get; } = PatternScanner.CanRun(Instructions);
+}

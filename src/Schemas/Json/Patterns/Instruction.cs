@@ -1,7 +1,7 @@
 namespace KRaftSharp.Schemas.Json.Patterns;
 
-/// <summary>The operations of the backtracking matcher for the regular expressions in JSON Schemas
-/// (<c>PatternMatcher</c>). Set, Min, Max, register and offset are the operands in <c>Instruction</c>.</summary>
+/// <summary>The operations of the regular expressions in JSON Schemas, which <c>PatternMatcher</c> and
+/// <c>PatternScanner</c> run. Set, Min, Max, register and offset are the operands in <c>Instruction</c>.</summary>
 internal enum Operation
 {
     /// <summary>Takes Min to Max code points of the set, the longest run first.</summary>
@@ -63,4 +63,13 @@ internal sealed record Instruction(Operation Operation, int Offset = 0, int Regi
 
     /// <summary>The number or name of the group that a back reference repeats.</summary>
     public string? Group { get; init; }
+
+    public bool Takes(int? codePoint) => codePoint is { } one && Set.Contains(one, IgnoresCase) != IsNegated;
+
+    /// <summary>Evaluates an Edge or a WordBoundary. A neighbour is null at an end of the text.</summary>
+    public bool HoldsBetween(int? left, int? right) => Operation == Operation.Edge
+        ? (Direction > 0 ? right : left) is not { } near || Set.Contains(near)
+        : (IsWord(left) != IsWord(right)) != IsNegated;
+
+    private static bool IsWord(int? codePoint) => codePoint is { } one && CodePointSet.WordCharacters.Contains(one);
 }

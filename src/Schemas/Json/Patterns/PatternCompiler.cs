@@ -7,7 +7,9 @@ namespace KRaftSharp.Schemas.Json.Patterns;
 /// <remarks>It also accepts some syntax that ECMA-262 forbids, but that has a clear meaning in other dialects, because
 /// registered schemas use it: <c>(?i)</c>, <c>\A</c>, <c>\z</c>, <c>\Z</c>, <c>\R</c>, atomic groups and possessive
 /// quantifiers.</remarks>
-internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit)
+/// <param name="isForScanning">True for the form that <c>PatternScanner</c> needs: each count is a loop, and the body
+/// of a lookaround runs in the opposite direction.</param>
+internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit, bool isForScanning)
 {
     private static readonly Instruction Accept = new(Operation.Accept);
 
@@ -29,8 +31,8 @@ internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit)
             [.. code.Select(Resolved), Accept], _registers, code.Exists(one => one.Group is not null));
     }
 
-    private static List<Instruction> Enclosed(Operation operation, List<Instruction> body, bool isNegated = false) =>
-        [new Instruction(operation, body.Count + 2) { IsNegated = isNegated }, .. body, Accept];
+    private static List<Instruction> Enclosed(Instruction head, List<Instruction> body) =>
+        [head with { Offset = body.Count + 2 }, .. body, Accept];
 
     private static Instruction Edge(int direction, CodePointSet set) =>
         new(Operation.Edge) { Direction = direction, Set = set };
@@ -91,7 +93,7 @@ internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit)
 
         bool isLazy = reader.Skip("?");
         List<Instruction> code;
-        if (body is [{ Operation: Operation.Take, Min: 1, Max: 1 } single] && !isLazy)
+        if (body is [{ Operation: Operation.Take, Min: 1, Max: 1 } single] && !isLazy && !isForScanning)
         {
             code = [single with { Min = min, Max = max }];
         }
@@ -108,7 +110,7 @@ internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit)
             ];
         }
 
-        return !isLazy && reader.Skip("+") ? Enclosed(Operation.Atomic, code) : code;
+        return !isLazy && reader.Skip("+") ? Enclosed(new(Operation.Atomic), code) : code;
     }
 
     private List<Instruction> Atom(int depth) => reader switch
@@ -121,7 +123,7 @@ internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit)
 
     /// <summary>Compiles a piece that needs no registers.</summary>
     private List<Instruction> Expand(string pattern) =>
-        new PatternCompiler(new PatternReader(pattern), limit) { _mode = _mode }.Alternatives(0);
+        new PatternCompiler(new PatternReader(pattern), limit, isForScanning) { _mode = _mode }.Alternatives(0);
 
     private Instruction? Assertion()
     {
@@ -165,14 +167,17 @@ internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit)
         _ when reader.Skip("?!") => Look(depth, 1, isNegated: true),
         _ when reader.Skip("?<=") => Look(depth, -1, isNegated: false),
         _ when reader.Skip("?<!") => Look(depth, -1, isNegated: true),
-        _ when reader.Skip("?>") => Enclosed(Operation.Atomic, Body(depth, _mode)),
+        _ when reader.Skip("?>") => Enclosed(new(Operation.Atomic), Body(depth, _mode)),
         _ when reader.Skip("?<") => Capture(depth, reader.ReadTo('>')),
         _ when reader.Skip("?") => WithFlags(depth),
         _ => Capture(depth, null),
     };
 
-    private List<Instruction> Look(int depth, int direction, bool isNegated) =>
-        Enclosed(Operation.Look, Body(depth, _mode with { Direction = direction }), isNegated);
+    private List<Instruction> Look(int depth, int direction, bool isNegated)
+    {
+        Mode mode = _mode with { Direction = isForScanning ? -direction : direction };
+        return Enclosed(new(Operation.Look) { Direction = mode.Direction, IsNegated = isNegated }, Body(depth, mode));
+    }
 
     private List<Instruction> Capture(int depth, string? name)
     {

@@ -8,6 +8,11 @@ internal sealed class PatternMatcher
 {
     private const int BytesPerEntry = 24;
     private const int MaxKeptLength = 4096;
+    private const int MaxLength = 1024 * 1024;
+    private const int MaxEntries = 64 * 1024;
+    private const int BaseSteps = 1024;
+    private const int StepsPerCharacter = 4;
+    private const int MaxSteps = 256 * 1024;
     private const int Unset = -1;
     private const int Failed = -1;
 
@@ -18,20 +23,32 @@ internal sealed class PatternMatcher
     private int[] _registers = [];
     private int _length;
     private int _heldEntries;
+    private long _lastStep;
 
     // A thread keeps its matcher with the buffers, so that validating a record allocates nothing.
     [field: ThreadStatic]
     private static PatternMatcher? Idle { get; set; }
 
-    public static bool Matches(PatternProgram program, ReadOnlySpan<char> text, WorkLimit limit)
+    private bool HasGivenUp => _limit.UsedSteps > _lastStep;
+
+    /// <summary>Returns null if the pattern can be scanned, and backtracking needs much memory, or more time than is in
+    /// proportion to the text.</summary>
+    public static bool? Matches(PatternProgram program, ReadOnlySpan<char> text, WorkLimit limit)
     {
+        // Loops and groups leave entries on the trail, which a long text would fill anyway.
+        if (program.CanBeScanned && text.Length > (program.Registers > 0 ? MaxEntries : MaxLength))
+        {
+            return null;
+        }
+
         PatternMatcher matcher = Idle ?? new();
         Idle = null;
         matcher.Reset(program, text, limit);
         bool matches = matcher.Search();
+        bool? result = matcher.HasGivenUp ? null : matches;
         (matcher._program, matcher._limit) = (null!, null!);
         Idle = text.Length + program.Registers + matcher._heldEntries <= MaxKeptLength ? matcher : null;
-        return matches;
+        return result;
     }
 
     private void Reset(PatternProgram program, ReadOnlySpan<char> text, WorkLimit limit)
@@ -48,13 +65,14 @@ internal sealed class PatternMatcher
         _registers = _registers.Length < program.Registers ? new int[program.Registers] : _registers;
         Array.Fill(_registers, Unset, 0, program.Registers);
         _trail.Clear();
+        _lastStep = program.CanBeScanned
+            ? limit.UsedSteps + Math.Min(BaseSteps + (StepsPerCharacter * text.Length), MaxSteps)
+            : long.MaxValue;
     }
 
     private bool Search()
     {
-        Instruction first = _program.Instructions[0];
-        bool isAnchored = first is { Operation: Operation.Edge, Direction: < 0 } && first.Set == CodePointSet.None;
-        for (int start = 0; start <= (isAnchored ? 0 : _length); start++)
+        for (int start = 0; start <= (_program.IsAnchored ? 0 : _length) && !HasGivenUp; start++)
         {
             if (Run(0, start) != Failed)
             {
@@ -73,7 +91,7 @@ internal sealed class PatternMatcher
         {
             Move();
             next = Execute(instruction, next, ref position);
-            if (next == Failed && !Backtrack(floor, out next, out position))
+            if (HasGivenUp || (next == Failed && !Backtrack(floor, out next, out position)))
             {
                 return Failed;
             }
@@ -90,11 +108,8 @@ internal sealed class PatternMatcher
         {
             case Operation.Take:
                 return Take(instruction, next, ref position) ? next : Failed;
-            case Operation.Edge:
-                int? near = At(position, instruction.Direction);
-                return near is null || instruction.Set.Contains(near.Value) ? next : Failed;
-            case Operation.WordBoundary:
-                return (IsWord(At(position, -1)) != IsWord(At(position, 1))) != instruction.IsNegated ? next : Failed;
+            case Operation.Edge or Operation.WordBoundary:
+                return instruction.HoldsBetween(At(position, -1), At(position, 1)) ? next : Failed;
             case Operation.Fork:
                 Push(new Entry(target, position, position));
                 return next;
@@ -120,8 +135,6 @@ internal sealed class PatternMatcher
         }
     }
 
-    private static bool IsWord(int? codePoint) => codePoint is { } one && CodePointSet.WordCharacters.Contains(one);
-
     private int? At(int position, int direction)
     {
         int index = direction > 0 ? position : position - 1;
@@ -131,8 +144,7 @@ internal sealed class PatternMatcher
     private bool Take(Instruction take, int next, ref int position)
     {
         int count = 0;
-        while (count < take.Max && At(position, take.Direction) is { } codePoint
-            && take.Set.Contains(codePoint, take.IgnoresCase) != take.IsNegated)
+        while (count < take.Max && take.Takes(At(position, take.Direction)))
         {
             Move();
             position += take.Direction;
@@ -272,6 +284,7 @@ internal sealed class PatternMatcher
         {
             _heldEntries++;
             _limit.Hold(BytesPerEntry);
+            _lastStep = _program.CanBeScanned && _heldEntries > MaxEntries ? -1 : _lastStep;
         }
 
         _trail.Add(entry);

@@ -312,7 +312,7 @@ public sealed class SchemaValidationTests
     public void Check_TooCostly_NamesTheRecordOrAsksForSmallerBatches()
     {
         _cluster.WithOrders(ByPayload);
-        Register(Subject, "{'not':{'pattern':'^(a+)+$'}}", "JSON");
+        Register(Subject, @"{'not':{'pattern':'^(a+)+\\1$'}}", "JSON");
         static byte[] Letters(int count) => Text($"'{new string('a', count)}!'");
 
         Assert.Contains("Record 1 of the batch: it is too costly to check", Why(Batch([Letters(1), Letters(40)])));

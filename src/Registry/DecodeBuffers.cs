@@ -18,7 +18,7 @@ internal sealed class DecodeBuffers(int maxBytes)
             _buffers.Value.SetTarget(buffer = new JsonOutput(maxBytes));
         }
 
-        buffer.Truncate(0);
+        buffer.Clear();
         return buffer;
     }
 }

@@ -13,6 +13,12 @@ public sealed record DecodedRecord(int Id, string Type, string Subject, int Vers
     public Guid Guid { get; init; }
 
     public bool IsProtobuf { get; init; }
+
+    /// <summary>True if the JSON has parts that are only bytes, such as the value of a Protobuf Any.</summary>
+    public bool HasBytes { get; init; }
+
+    /// <summary>True if the record has a date or time of Avro.</summary>
+    public bool HasDates { get; init; }
 }
 
 /// <summary>Decodes keys and values in the registry's wire format. Thread-safe.</summary>
@@ -49,9 +55,10 @@ public sealed class RecordDecoder
     /// <summary>Returns null if the bytes name no known schema, do not match it, or exceed a limit.</summary>
     /// <param name="check">Runs after about 50 microseconds of work. It may pause the work, or throw to end it.</param>
     /// <param name="withDefaults">True to show the fields that Protobuf leaves out, unless they exceed a limit.</param>
+    /// <param name="withDates">True to show Avro's dates and times as text.</param>
     public DecodedRecord? Decode(
         string topic, bool isKey, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader, Action? check = null,
-        bool withDefaults = false)
+        bool withDefaults = false, bool withDates = false)
     {
         if (SchemaFrame.Read(bytes, idHeader) is not { } frame || Find(topic, isKey, frame) is not { } known)
         {
@@ -68,12 +75,14 @@ public sealed class RecordDecoder
             SchemaVersion version = known.Version;
             long steps = Math.Min(WorkLimit.StepsFor(bytes.Length), WorkLimit.RequestSteps);
             JsonOutput json = _buffers.OfThread();
-            SchemaCodec.Decode(
-                schema, bytes, idHeader, json, withDefaults, new(steps, 2L * _buffers.MaxBytes) { Check = check });
+            WorkLimit limit = new(steps, 2L * _buffers.MaxBytes) { Check = check };
+            SchemaCodec.Decode(schema, bytes, idHeader, json, withDefaults, limit, withDates);
             return new(version.Id, version.Content.Type, version.Subject, version.Version, json.Written.ToArray())
             {
                 Guid = version.Guid,
                 IsProtobuf = known.IsProtobuf,
+                HasBytes = json.HasBytes,
+                HasDates = json.HasDates,
             };
         }
         catch (LimitException) when (withDefaults && known.IsProtobuf)

@@ -15,12 +15,13 @@ internal static class SchemaCodec
     /// </param>
     /// <param name="withDefaults">True to show the fields that Protobuf leaves out of the bytes, such as a false.
     /// </param>
+    /// <param name="withDates">True to show Avro's dates and times as text.</param>
     public static void Decode(
         ParsedSchema schema, ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, JsonOutput output, bool withDefaults,
-        WorkLimit? limit = null)
+        WorkLimit? limit = null, bool withDates = false)
     {
         int start = PayloadStart(schema, data, header, out int[] path);
-        schema.Decode(data[start..], path, output, limit, withDefaults);
+        schema.Decode(data[start..], path, output, limit, withDefaults, withDates);
     }
 
     /// <summary>Returns the full name of the record or message that some data is, or the title of its JSON Schema.

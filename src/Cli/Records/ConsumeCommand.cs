@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
@@ -26,7 +25,8 @@ internal sealed class ConsumeCommand
 
     private readonly Option<string?> _offset = new("--offset", "-o")
     {
-        Description = "Start at an offset, N records before the end (-N), or a time (@2026-01-31T10:00Z, @15m)",
+        Description = "Start each partition at an offset, N records before its end (-N), or a time "
+            + "(@2026-01-31T10:00Z, @15m)",
     };
 
     private readonly Option<string?> _since = new("--since")
@@ -72,12 +72,7 @@ internal sealed class ConsumeCommand
         Description = "Join this share group, which delivers each record to one member (KIP-932)",
     };
 
-    private readonly Option<bool> _decode = new("--decode")
-    {
-        Description = "Print values, and keys that have a schema, as JSON in any --format, also in a pipe",
-    };
-
-    private readonly RegistryOption _registry = new();
+    private readonly ConsumeSchemaOptions _schemas = new();
 
     public static Command Create(ClusterOptions options)
     {
@@ -86,8 +81,9 @@ internal sealed class ConsumeCommand
         {
             consume._topics, consume._partitions, consume._fromBeginning, consume._offset, consume._since,
             consume._maxMessages, consume._untilEnd, consume._print.Format, consume._isolation, consume._group,
-            consume._protocol, consume._shareGroup, consume._decode, consume._print.Skip, consume._registry.Url,
+            consume._protocol, consume._shareGroup, consume._print.KeyFormat, consume._print.Skip,
         };
+        consume._schemas.AddTo(command);
         consume._isolation.AcceptOnlyFromAmong("read_committed", "read_uncommitted");
         consume._protocol.CompletionSources.Clear(); // the enum names would be duplicates
         consume._protocol.CompletionSources.Add("classic", "consumer");
@@ -98,8 +94,9 @@ internal sealed class ConsumeCommand
     private async Task<int> RunAsync(ToolContext context, CancellationToken cancellation)
     {
         Check(context);
-        using RemoteSchemas schemas = new(context, _registry, cancellation);
-        await using RecordPrinter printer = _print.PrinterFor(context, await DecoderAsync(context, schemas));
+        using RemoteSchemas schemas = new(context, _schemas.Registry, cancellation);
+        await using RecordPrinter printer =
+            _print.PrinterFor(context, await _schemas.DecoderAsync(context, schemas, _print));
         long maxRecords = context.Value(_maxMessages) ?? long.MaxValue;
         try
         {
@@ -119,36 +116,6 @@ internal sealed class ConsumeCommand
         }
 
         return 0;
-    }
-
-    /// <summary>Returns a decoder if the user asks for one, or reads text on a terminal. A format with hexadecimal or
-    /// lengths is about the stored bytes, so a terminal alone does not decode it.</summary>
-    private async Task<SchemaDecoder?> DecoderAsync(ToolContext context, RemoteSchemas schemas)
-    {
-        string format = _print.LayoutOf(context);
-        RecordFormat text = new(format);
-        bool isAsked = context.Value(_decode) || context.IsGiven(_registry.Url)
-            || SchemaFiles.TypeOf(_print.NameOf(context)) is not null;
-        bool isForPerson = context.Configuration.IsOutputTerminal && text.HasAny("svk") && !text.HasAny("xSK")
-            && !(context.IsGiven(_print.Format) && _print.NameOf(context) == RecordFormat.Default);
-        if (!isAsked && !isForPerson)
-        {
-            return null;
-        }
-
-        bool decodesKeys = (isForPerson || context.Value(_decode))
-            && (text.HasAny("k") || format == RecordPrinter.Json);
-        SchemaDecoder decoder = new(context, schemas)
-        {
-            Keys = decodesKeys ? SchemaDecoder.Mode.Detected : SchemaDecoder.Mode.None,
-            Values = isAsked ? SchemaDecoder.Mode.Required : SchemaDecoder.Mode.Detected,
-        };
-        if (isAsked)
-        {
-            await schemas.ConnectAsync();
-        }
-
-        return decoder;
     }
 
     /// <exception cref="ArgumentException">The options conflict.</exception>
@@ -306,7 +273,8 @@ internal sealed class ConsumeCommand
 
         if (!long.TryParse(offset, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number))
         {
-            throw new ArgumentException($"--offset must be a number or @time, not '{offset}'");
+            throw new ArgumentException($"--offset must be a number or @time, not '{offset}'; 'kraftsharp search TOPIC "
+                + "--from-offset FIRST --to-offset LAST' reads a range of offsets");
         }
 
         if (partitions.FindAll(one => number > ends[one]) is [var first, ..] shorter)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Cli.Records;
@@ -66,6 +67,16 @@ internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? war
         }
 
         (StoredForm stored, bool isKey) = (StoredForm.Read(form), part == "key");
+        if (isKey && shown is not null && PlainFormat.Find(stored.Format) is { } plain && record.Key is not null)
+        {
+            string text = $"{field.Value}";
+            return record with
+            {
+                Key = text == plain.ToText(stored.Bytes) ? stored.Bytes : plain.ToBytes(text)
+                    ?? throw new FormatException($"the key \"{TextFile.Excerpt(text)}\" is no {plain.Name}"),
+            };
+        }
+
         bool isCopy = !fields.TryGetValue("topic", out JsonProperty origin) || $"{origin.Value}" != record.Topic;
         return shown?.Restore(record, isKey, field.Value, stored, isCopy)
             ?? (stored.HasSchema ? ShownRecords.WithoutId(record, isKey) : record);

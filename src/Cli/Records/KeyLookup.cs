@@ -2,7 +2,6 @@ using System.Diagnostics;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
-using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Schemas;
@@ -107,8 +106,9 @@ internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, Read
                 {
                     type = SchemaCodec.TypeNameOf(schema.Parsed, record.Key, header);
                     return wanted.Names(schema.Decode(record.Key, header, withDefaults: false).Span, isDecoded: true)
-                        || (schema.Registered.Schema.Type == SchemaType.Protobuf && wanted.Names(
-                            schema.Decode(record.Key, header, withDefaults: true).Span, isDecoded: true));
+                        || wanted.Names(
+                            schema.Decode(record.Key, header, withDefaults: true, withDates: true).Span,
+                            isDecoded: true);
                 }
             }
             catch (Exception error) when (error is FormatException || RemoteSchemas.IsFailure(error))

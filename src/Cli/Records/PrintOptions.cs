@@ -1,5 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Subjects;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -14,6 +15,11 @@ internal sealed class PrintOptions(string description)
         Description = description,
         DefaultValueFactory = _ => RecordFormat.Default,
     };
+
+    public Option<string> KeyFormat { get; } = new Option<string>("--key-format")
+    {
+        Description = "The form of keys that are numbers or UUIDs. Without --format, prints key and value",
+    }.AcceptOnlyFromAmong(PlainFormat.Names);
 
     public Option<bool> Skip { get; } = new("--skip-message-on-error")
     {
@@ -45,9 +51,13 @@ internal sealed class PrintOptions(string description)
     public string LayoutOf(ToolContext context) => NameOf(context) switch
     {
         _ when context.Screen.IsJson => RecordPrinter.Json,
-        var name when SchemaFiles.TypeOf(name) is not null => RecordFormat.Default,
-        var other => other,
+        var name when context.IsGiven(Format) && SchemaFiles.TypeOf(name) is null => name,
+        _ => context.IsGiven(KeyFormat) ? @"%k\t%s\n" : RecordFormat.Default,
     };
+
+    /// <summary>True to print Avro's dates as text. Programs read them as numbers, from a pipe or from JSON.</summary>
+    public bool ShowsDates(ToolContext context) =>
+        context.Screen.IsForPerson && LayoutOf(context) != RecordPrinter.Json;
 
     public RecordPrinter PrinterFor(ToolContext context, SchemaDecoder? decoder = null)
     {
@@ -61,6 +71,10 @@ internal sealed class PrintOptions(string description)
         return new(layout, context.Configuration)
         {
             Decoder = decoder,
+            Keys = new(PlainFormat.Find(context.Value(KeyFormat)), context.Warn)
+            {
+                Hints = context.Screen.IsForPerson && !Names.Contains(layout) && new RecordFormat(layout).HasAny("k"),
+            },
             OnSkipped = !context.Value(Skip) ? null : message =>
             {
                 context.Warn($"skipped {message}");

@@ -31,6 +31,8 @@ internal sealed class RecordPrinter : IAsyncDisposable
     /// <summary>Converts keys and values to JSON by their schemas, if set.</summary>
     public SchemaDecoder? Decoder { get; init; }
 
+    public required PrintedKeys Keys { get; init; }
+
     /// <summary>If set, it receives the error of a record that does not match the format, which is then skipped.
     /// </summary>
     public Action<string>? OnSkipped { get; init; }
@@ -47,7 +49,7 @@ internal sealed class RecordPrinter : IAsyncDisposable
     {
         try
         {
-            Write(Decoder is null ? record : Decoder.Decode(record));
+            Write(Keys.Format(Decoder is null ? record : Decoder.Decode(record)));
             return true;
         }
         catch (FormatException error)

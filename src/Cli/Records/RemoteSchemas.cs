@@ -18,17 +18,18 @@ internal sealed record LoadedSchema(RegisteredSchema Registered, ParsedSchema Pa
     private const int MaxJsonBytes = 256 * 1024 * 1024;
 
     /// <exception cref="FormatException">The data does not match the schema.</exception>
-    public ReadOnlyMemory<byte> Decode(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, bool withDefaults)
+    public ReadOnlyMemory<byte> Decode(
+        ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, bool withDefaults, bool withDates = false)
     {
         JsonOutput json = new(MaxJsonBytes);
         try
         {
-            SchemaCodec.Decode(Parsed, data, header, json, withDefaults);
+            SchemaCodec.Decode(Parsed, data, header, json, withDefaults, withDates: withDates);
             return json.Written;
         }
         catch (LimitException) when (withDefaults)
         {
-            return Decode(data, header, withDefaults: false);
+            return Decode(data, header, withDefaults: false, withDates);
         }
     }
 }

@@ -27,6 +27,11 @@ internal sealed class SchemaDecoder(ToolContext context, RemoteSchemas schemas)
 
     public Mode Values { get; set; }
 
+    public bool ShowsDates { get; init; }
+
+    /// <summary>The schema that the user has named for values without an id, and an id to use in its place.</summary>
+    public (LoadedSchema Schema, byte[] Header)? Chosen { get; init; }
+
     /// <summary>Returns the record with JSON for its decoded parts.</summary>
     public PrintedRecord Decode(scoped in PrintedRecord record)
     {
@@ -59,16 +64,20 @@ internal sealed class SchemaDecoder(ToolContext context, RemoteSchemas schemas)
 
         try
         {
-            SchemaFrame frame = SchemaFrame.Require(bytes, header);
-            LoadedSchema schema =
-                (mode == Mode.Required ? schemas.Find(frame, topic, isKey) : schemas.Guess(frame, topic, isKey))
-                ?? throw new FormatException(RemoteSchemas.Lacks(frame));
-            ReadOnlyMemory<byte> json = schema.Decode(bytes, header, withDefaults: context.Screen.IsForPerson);
+            (LoadedSchema Schema, byte[] Header)? chosen = isKey ? null : Chosen;
+            LoadedSchema schema = chosen?.Schema ?? Find(bytes, header, topic, isKey, mode);
+            ReadOnlyMemory<byte> json = schema.Decode(
+                bytes, chosen is null ? header : chosen.Value.Header, context.Screen.IsForPerson, ShowsDates);
             _decoded.Add((topic, isKey));
             RegisteredSchema known = schema.Registered;
             string format = SchemaFiles.Formats[(int)known.Schema.Type];
             StoredForm stored = new(format, bytes.ToArray(), known.Id > 0 ? known.Id : null, known.Guid);
             return (json, stored with { IsDecodedOnRequest = true });
+        }
+        catch (FormatException error) when (!isKey && Chosen is not null && SchemaFrame.IsLikely(bytes, []))
+        {
+            throw new FormatException(
+                $"{error.Message}. The value seems to have a schema id, for which --decode alone is enough", error);
         }
         catch (Exception error) when (
             mode == Mode.Detected && (error is FormatException || RemoteSchemas.IsFailure(error)))
@@ -83,6 +92,14 @@ internal sealed class SchemaDecoder(ToolContext context, RemoteSchemas schemas)
             Warn(record, isKey, $"seems to have a schema, but could not be decoded: {error.Message}");
             return null;
         }
+    }
+
+    private LoadedSchema Find(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> header, string topic, bool isKey, Mode mode)
+    {
+        SchemaFrame frame = SchemaFrame.Read(bytes, header) ?? throw new FormatException(
+            "the data has no schema id, neither in front nor in a header; --schema or --subject names its schema");
+        return (mode == Mode.Required ? schemas.Find(frame, topic, isKey) : schemas.Guess(frame, topic, isKey))
+            ?? throw new FormatException(RemoteSchemas.Lacks(frame));
     }
 
     private void Warn(scoped in PrintedRecord record, bool isKey, string? problem)

@@ -55,22 +55,21 @@ internal static class ShareReading
         }
     }
 
-    /// <summary>Tells a person that a new group skips the old records, which would look like an empty topic.</summary>
+    /// <summary>Tells the user that a new group skips the old records, which would look like an empty topic.</summary>
     private static async Task NoteStartAsync(ToolContext context, string group, CancellationToken cancellation)
     {
         const string Key = "share.auto.offset.reset";
-        if (!Confirmation.IsWatched(context))
-        {
-            return;
-        }
-
         try
         {
             await using KafkaAdmin admin = context.SideAdmin(context.DetailTimeout);
+            if ((await admin.Groups.ListAvailableAsync(cancellation: cancellation)).Any(one => one.Id == group))
+            {
+                return;
+            }
+
             ConfigResource resource = new(ConfigResourceType.Group, group);
             var configs = (await admin.Configs.DescribeAsync([resource], new ConfigDetail(), cancellation))[resource];
-            if (configs.IsOk && configs.Value.Any(entry => entry is { Name: Key, Value: "latest" })
-                && (await admin.Groups.ListAvailableAsync(cancellation: cancellation)).All(one => one.Id != group))
+            if (configs.IsOk && configs.Value.Any(entry => entry is { Name: Key, Value: "latest" }))
             {
                 context.Warn($"the new share group '{group}' starts at the end, and prints only new records. For old "
                     + $"ones, first run 'kraftsharp configs alter group NAME --set {Key}=earliest' with another name");

@@ -1,11 +1,13 @@
 using System.Text.Json;
 using KRaftSharp.Cli.Subjects;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Records;
 
 /// <summary>The stored bytes of a key or value that is shown as JSON. A line of JSON has them in <c>keyStored</c> or
 /// <c>valueStored</c>, so that <c>produce</c> can send the record again in its own format.</summary>
-/// <param name="Format">avro, json-schema, protobuf or msgpack; json for a text that was only reformatted.</param>
+/// <param name="Format">avro, json-schema, protobuf or msgpack; the name of a <see cref="PlainFormat"/>; or json for a
+/// text that was only reformatted.</param>
 /// <param name="SchemaGuid">Shows whether the id means the same schema in another registry.</param>
 internal sealed record StoredForm(string Format, byte[] Bytes, int? SchemaId = null, Guid? SchemaGuid = null)
 {
@@ -16,7 +18,7 @@ internal sealed record StoredForm(string Format, byte[] Bytes, int? SchemaId = n
     /// <summary>True for a line of <c>consume --decode</c>, whose user has asked for JSON.</summary>
     public bool IsDecodedOnRequest { get; init; }
 
-    public bool HasSchema => Format is not (Json or MessagePack);
+    public bool HasSchema => SchemaFiles.TypeOf(Format) is not null;
 
     /// <exception cref="FormatException">The field is not from <see cref="Write"/>.</exception>
     public static StoredForm Read(JsonProperty field)
@@ -26,7 +28,8 @@ internal sealed record StoredForm(string Format, byte[] Bytes, int? SchemaId = n
             && part.ValueKind == kind ? part : null;
 
         return Part("format", JsonValueKind.String)?.GetString() is { } format
-            && (format is Json or MessagePack || SchemaFiles.TypeOf(format) is not null)
+            && (format is Json or MessagePack || SchemaFiles.TypeOf(format) is not null
+                || PlainFormat.Find(format) is not null)
             && Part("base64", JsonValueKind.String) is { } text && text.TryGetBytesFromBase64(out byte[]? bytes)
             ? new(format, bytes, SchemaGuid: Part("schemaGuid", JsonValueKind.String)?.GetGuid())
             {

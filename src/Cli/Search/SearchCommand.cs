@@ -24,7 +24,7 @@ internal sealed class SearchCommand
         Description = "Ignore case in the text, key, headers and compared values",
     };
 
-    private readonly Option<string?> _key = new("--key", "-k") { Description = "Only this whole key" };
+    private readonly Option<string?> _key = new("--key", "-k") { Description = "Only this whole key, such as 42" };
     private readonly Option<string[]> _headers = new("--header", "-H") { Description = "NAME[=VALUE]; repeatable" };
 
     private readonly Option<string[]> _where = new("--where", "-w")
@@ -68,7 +68,7 @@ internal sealed class SearchCommand
             search._topic, search._text, search._regex, search._ignoreCase, search._key, search._headers, search._where,
             search._partitions, search._since, search._until, search._fromOffset, search._toOffset, search._newest,
             search._follow, search._max, search._raw, search._isolation, search._print.Format, search._print.Skip,
-            search._endpoints.Urls,
+            search._print.KeyFormat, search._endpoints.Urls,
         };
         search._isolation.AcceptOnlyFromAmong("read_committed", "read_uncommitted");
         search._topic.CompleteWith(Completions.Topics(options));
@@ -79,8 +79,10 @@ internal sealed class SearchCommand
     {
         string topic = context.Required(_topic), query = QueryOf(context);
         await using RecordPrinter printer = _print.PrinterFor(context);
-        SearchStream stream =
-            new(context, printer, topic, context.Value(_newest), context.Value(_max) ?? long.MaxValue);
+        SearchStream stream = new(context, printer, topic, context.Value(_newest), context.Value(_max) ?? long.MaxValue)
+        {
+            ShowsDates = _print.ShowsDates(context),
+        };
         Uri[] given = _endpoints.Given(context);
         await using KafkaAdmin? admin = given.Length > 0 ? null : context.Admin(warns: false);
         if (admin is not null)
@@ -120,6 +122,7 @@ internal sealed class SearchCommand
         (string Name, object? Value)[] parameters =
         [
             (context.Value(_regex) ? "regex" : "text", context.Value(_text)), ("key", context.Value(_key)),
+            ("key_format", context.Value(_print.KeyFormat)),
             .. (context.Value(_headers) ?? []).Select(header => ("header", (object?)header)),
             .. (context.Value(_where) ?? []).Select(condition => ("where", (object?)condition)),
             ("partitions", string.Join(',', context.Value(_partitions) ?? [])),

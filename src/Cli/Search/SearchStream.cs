@@ -24,6 +24,8 @@ internal sealed class SearchStream(
     private string _resume = "";
     private long _printed;
 
+    public bool ShowsDates { get; init; }
+
     /// <exception cref="HttpRequestException">The node is unavailable, and another one can continue.</exception>
     public async Task ReadAsync(HttpClient http, string query, CancellationToken cancellation)
     {
@@ -178,9 +180,11 @@ internal sealed class SearchStream(
         }
     }
 
-    private static byte[]? BytesOf(JsonElement field) => field.ValueKind switch
+    private byte[]? BytesOf(JsonElement field) => field.ValueKind switch
     {
         JsonValueKind.Null => null,
+        _ when ShowsDates && field.TryGetProperty("shown", out JsonElement shown)
+            && shown.GetProperty("format").ValueEquals("json") => BytesOf(shown),
         _ when field.GetProperty("format").ValueEquals("base64") => field.GetProperty("text").GetBytesFromBase64(),
         _ => Encoding.UTF8.GetBytes(field.GetProperty("text").GetString()!),
     };

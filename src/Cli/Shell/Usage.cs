@@ -110,6 +110,10 @@ internal static class Usage
     {
         ("kraftsharp consume", "--until") =>
             "'kraftsharp search TOPIC --since TIME --until TIME' reads a time range, and --until-end stops at the end",
+        ("kraftsharp consume", "--tail" or "--last" or "--newest-first") =>
+            "'kraftsharp search TOPIC --newest-first -n 3' prints the newest three records of all partitions",
+        ("kraftsharp consume", "--from-offset" or "--to-offset") =>
+            "'kraftsharp search TOPIC --from-offset FIRST --to-offset LAST' reads a range of offsets",
         ("kraftsharp consume", "--key") => "'kraftsharp search TOPIC --key KEY' prints the records of a key",
         ("kraftsharp topics alter", "--replication-factor" or "-r") =>
             "'kraftsharp partitions reassign TOPIC --replication-factor N' changes the number of replicas",

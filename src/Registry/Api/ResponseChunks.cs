@@ -46,7 +46,7 @@ internal sealed class ResponseChunks
 
     private ReadOnlyMemory<byte> Escape(ReadOnlyMemory<byte> utf8)
     {
-        _quoted.Truncate(0);
+        _quoted.Clear();
         _quoted.String(utf8.Span);
         return _quoted.Written[1..^1];
     }

@@ -7,7 +7,8 @@ using static KRaftSharp.Schemas.Core.PayloadBytes;
 namespace KRaftSharp.Schemas.Avro;
 
 /// <summary>Writes one Avro payload as JSON that <see cref="AvroEncoder"/> converts to the same value.</summary>
-internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit)
+/// <param name="withDates">True to write dates and times as text instead of as numbers.</param>
+internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit, bool withDates)
 {
     private const int StepsPerNumber = 4;
 
@@ -99,9 +100,7 @@ internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit)
                 output.Bool(flag <= 1 ? flag == 1 : throw new FormatException($"{flag} is not of type boolean"));
                 break;
             case AvroKind.Int or AvroKind.Long:
-                long integer = ReadZigZag(ref input);
-                output.Integer(
-                    type.Holds(integer) ? integer : throw new FormatException($"{integer} is not of type int"));
+                WriteInteger(type, ReadZigZag(ref input));
                 break;
             case AvroKind.Float or AvroKind.Double:
                 limit.Step(StepsPerNumber);
@@ -142,6 +141,22 @@ internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit)
         return bytes;
     }
 
+    private void WriteInteger(AvroType type, long integer)
+    {
+        AvroTime? time =
+            type.Holds(integer) ? AvroTime.Of(type) : throw new FormatException($"{integer} is not of type int");
+        output.HasDates |= time is not null;
+        if (withDates && time?.ToText(integer) is { } text)
+        {
+            limit.Step(StepsPerNumber);
+            output.String(text);
+        }
+        else
+        {
+            output.Integer(integer);
+        }
+    }
+
     private void WriteBytes(AvroType type, ReadOnlySpan<byte> bytes)
     {
         if (AvroDecimal.Of(type) is { } number)
@@ -159,7 +174,8 @@ internal sealed class AvroDecoder(JsonOutput output, WorkLimit limit)
     {
         int index = ReadIndex(ref input, type.Children.Count);
         AvroType branch = type.Children[index];
-        if (type.Branches.IsAlone(index) && !LooksLikeAnother(type.Branches, branch, input))
+        bool looksLikeText = withDates && type.Branches.HasText && AvroTime.Of(branch) is not null;
+        if (type.Branches.IsAlone(index) && !looksLikeText && !LooksLikeAnother(type.Branches, branch, input))
         {
             Read(branch, ref input, depth);
             return;

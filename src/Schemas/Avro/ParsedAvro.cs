@@ -48,7 +48,7 @@ internal sealed class ParsedAvro : ParsedSchema
 
     protected override void ReadPayload(
         ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>
-        new AvroDecoder(output, limit).Decode(_root, payload);
+        new AvroDecoder(output, limit, form.HasDates).Decode(_root, payload);
 
     protected override void WritePayload(
         JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit) =>

@@ -19,8 +19,14 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
 
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, Length);
 
-    /// <summary>Keeps only the first <c>length</c> bytes. With 0, the buffer is ready for the next value.</summary>
-    public void Truncate(int length) => Length = length;
+    /// <summary>True if the value has bytes, which JSON cannot show as they are stored.</summary>
+    public bool HasBytes { get; private set; }
+
+    /// <summary>True if the value has a date or time of Avro, which can be written as a number or as text.</summary>
+    public bool HasDates { get; set; }
+
+    /// <summary>Makes the buffer ready for the next value.</summary>
+    public void Clear() => (Length, HasBytes, HasDates) = (0, false, false);
 
     public void StartObject() => Raw("{"u8);
 
@@ -86,6 +92,7 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
     /// <summary>Writes bytes as a string of the code points 0 to 255.</summary>
     public void Latin1(ReadOnlySpan<byte> bytes)
     {
+        HasBytes |= !bytes.IsEmpty;
         Raw("\""u8);
         while (bytes.IndexOfAnyInRange((byte)0x80, byte.MaxValue) is >= 0 and int high)
         {
@@ -100,6 +107,7 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
 
     public void Base64(ReadOnlySpan<byte> bytes)
     {
+        HasBytes |= !bytes.IsEmpty;
         Raw("\""u8);
         Span<byte> part = stackalloc byte[1024];
         while (!bytes.IsEmpty)

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Avro.Generic;
@@ -80,6 +81,108 @@ public sealed class ShownRecordTests(RecordsNode node)
         }
     }
 
+    [Theory]
+    [InlineData("short")]
+    [InlineData("int")]
+    [InlineData("long")]
+    [InlineData("float")]
+    [InlineData("double")]
+    [InlineData("uuid")]
+    [InlineData("uuid-bytes")]
+    [InlineData("guid-bytes")]
+    public async Task ShownKeyAndHeader_OfAPlainSerializer_AreFound_AndSentAgainAreEqual(string format)
+    {
+        Random random = new(GeneratedValues.First(1));
+        string topic = $"plain-{format}";
+        (string Text, byte[] Bytes)[] keys =
+            [.. Enumerable.Range(0, Count).Select(_ => DrawPlain(format, random)).DistinctBy(one => one.Text)];
+        await node.DoAsync($"topics create {topic} {topic}-copy -p 1");
+        await node.ProduceAsync([.. keys.Select(key => new ProducerRecord
+        {
+            Topic = topic, Key = key.Bytes, Value = "v"u8.ToArray(), Headers = [new("id", key.Bytes)],
+        })]);
+
+        foreach ((int offset, JsonNode hit) in (await node.SearchAsync(topic, $"key_format={format}")).Hits.Index())
+        {
+            (string text, byte[] bytes) = keys[offset];
+            Assert.Equal(text, $"{hit["key"]!["shown"]!["text"]}");
+            Assert.Equal([offset], (await FindAsync(topic, $"key_format={format}&key", text)).Offsets);
+            Assert.Contains(offset, (await FindAsync(topic, $"key_format={format}&text", text)).Offsets);
+
+            // Without the format, a number whose bytes are text is no hit, and the search says so.
+            bool isBinary = $"{hit["key"]!["format"]}" == "base64";
+            string hex = string.Join(' ', bytes.Select(one => $"{one:x2}"));
+            foreach (string shown in isBinary ? [text, hex, $"hex {hex}"] : (string[])[text, $"{hit["key"]!["text"]}"])
+            {
+                foreach ((string name, string start) in new[] { ("key", ""), ("header", "id="), ("text", "") })
+                {
+                    (int[] offsets, bool warns) = await FindAsync(topic, name, start + shown);
+                    Assert.True(offsets.Contains(offset) || (!isBinary && warns), $"{name}={shown} misses {hit}");
+                }
+            }
+        }
+
+        string read = $"{topic} --key-format {format}";
+        Assert.Equal(
+            string.Concat(keys.Select(key => $"{key.Text}\tv\n")),
+            (await node.DoAsync($"consume {read} --from-beginning -e")).Output);
+        await node.DoAsync($"produce {topic}-copy -f json", (await node.DoAsync($"search {read} -f json")).Output);
+        Assert.Equal(keys.Select(key => key.Bytes), (await node.StoredAsync($"{topic}-copy")).Select(one => one.Key));
+    }
+
+    [Theory]
+    [InlineData("avro", "{'type':'record','name':'N','fields':[{'name':'body','type':'bytes'}]}")]
+    [InlineData("bytes", "syntax = 'proto3'; message N { bytes body = 1; }")]
+    [InlineData("any", "syntax = 'proto3'; import 'google/protobuf/any.proto'; message N{google.protobuf.Any a = 1;}")]
+    [InlineData("unknown", "syntax = 'proto3'; message N { int32 other = 2; }")]
+    public async Task Text_InNestedBytes_IsFound_AndANumberInThemIsNotCalledAbsent(string kind, string schema)
+    {
+        Random random = new(GeneratedValues.First(1));
+        string topic = $"nested-{kind}";
+        bool isAvro = kind == "avro";
+        SchemaType type = isAvro ? SchemaType.Avro : SchemaType.Protobuf;
+        int id = (await node.RegisterAsync($"{topic}-value", type, schema)).Id;
+        string[] texts = [.. Enumerable.Range(0, Count).Select(_ => string.Concat(random.GetItems(Pieces, 2)))];
+        await node.DoAsync($"topics create {topic} -p 1");
+        await node.ProduceAsync([.. texts.Select((text, i) =>
+        {
+            byte[] body = i % 2 == 0 ? JsonSerializer.SerializeToUtf8Bytes(text) : Encoding.UTF8.GetBytes(text);
+            body = kind == "any" ? [0x12, (byte)body.Length, .. body] : body;
+            byte[] start = isAvro ? [(byte)(2 * body.Length)] : [0, 0x0a, (byte)body.Length];
+            return new ProducerRecord { Topic = topic, Value = (byte[])[0, 0, 0, 0, (byte)id, .. start, .. body] };
+        })]);
+
+        Assert.All((await node.SearchAsync(topic)).Hits, hit => Assert.NotNull(hit["value"]!["schema"]));
+        foreach ((int offset, string text) in texts.Index())
+        {
+            Assert.Contains(offset, (await FindAsync(topic, "text", text)).Offsets);
+        }
+
+        Assert.True((await FindAsync(topic, "text", "987654")).Warns);
+        Assert.False((await FindAsync(topic, "text", "customer-1")).Warns);
+    }
+
+    /// <summary>Draws numbers of each magnitude, and writes them as Java's serializers do.</summary>
+    private static (string Text, byte[] Bytes) DrawPlain(string format, Random random)
+    {
+        long number = random.NextInt64(long.MinValue, long.MaxValue) >> random.Next(64);
+        Guid id = new(random.GetItems<byte>([.. Enumerable.Range(0, 256).Select(one => (byte)one)], 16));
+        return format switch
+        {
+            "short" => Number((short)number, BitConverter.GetBytes),
+            "int" => Number((int)number, BitConverter.GetBytes),
+            "long" => Number(number, BitConverter.GetBytes),
+            "float" => Number(number / 10f, BitConverter.GetBytes),
+            "double" => Number(number / 10d, BitConverter.GetBytes),
+            "uuid" => ($"{id}", Encoding.UTF8.GetBytes($"{id}")),
+            "uuid-bytes" => ($"{id}", Convert.FromHexString($"{id:N}")),
+            _ => ($"{id}", id.ToByteArray()),
+        };
+
+        static (string, byte[]) Number<T>(T value, Func<T, byte[]> littleEndian) =>
+            (FormattableString.Invariant($"{value}"), [.. Enumerable.Reverse(littleEndian(value))]);
+    }
+
     private static byte[] Write(string format, Item item, bool isIndented)
     {
         Dictionary<string, object> fields = new()
@@ -139,6 +242,12 @@ public sealed class ShownRecordTests(RecordsNode node)
             _ => null,
         };
         return schema is null ? [] : [0, 0, 0, 0, (byte)schema.Id, .. new byte[format == "protobuf" ? 1 : 0]];
+    }
+
+    private async Task<(int[] Offsets, bool Warns)> FindAsync(string topic, string name, string value)
+    {
+        (JsonNode[] hits, JsonNode end) = await node.SearchAsync(topic, $"{name}={Uri.EscapeDataString(value)}");
+        return (Array.ConvertAll(hits, hit => (int)hit["offset"]!), end["warnings"]!.AsArray().Count > 0);
     }
 
     /// <summary>Searches for the shown key, and for each shown field as a text and as a condition.</summary>

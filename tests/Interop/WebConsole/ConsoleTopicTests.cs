@@ -55,6 +55,26 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
     }
 
     [Fact]
+    public async Task Records_WithNumbersAsKeys_AreFoundAndShownInTheChosenForm()
+    {
+        Require.All(Installed.Chromium);
+        Message<byte[], byte[]> record = Record("", "tea", "trace=abc");
+        record.Key = [0, 0, 0, 0, 0, 0, 0, 42];
+        await console.CreateAsync("console-numbers", record, Record("alice", "milk"));
+        await using ConsolePage page = await console.OpenAsync("topics/console-numbers?by=key&q=42");
+        await page.Expect(Keys).ToHaveTextAsync(["hex 00 00 00 00 00 00 00 2a"]);
+        await page.Expect(".records td:last-child").ToHaveTextAsync(["19"]);
+
+        await page.FillAsync("Key format", "long");
+        await page.Expect(Keys).ToHaveTextAsync(["42"]);
+        await page.GoAsync("topics/console-numbers?order=oldest");
+        await page.Expect(Keys).ToHaveTextAsync(["42", "alice"]);
+        await page.Page.Locator(".records a").First.ClickAsync();
+        await page.ShowsAsync("Headers 1", "dialog");
+        await page.Expect("dialog [aria-pressed=true]").ToHaveTextAsync(["long", "Text"]);
+    }
+
+    [Fact]
     public async Task Records_InAnEnvelope_ShowTheirFieldsAndStepAcrossPages()
     {
         Require.All(Installed.Chromium);

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Unicode;
+using KRaftSharp.Operations;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Json;
@@ -18,9 +18,6 @@ namespace KRaftSharp.Server.Admin.Search;
 internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBudget budget) : IDisposable
 {
     private const int FlushBytes = 32 * 1024;
-
-    private static readonly SearchValues<byte> ControlBytes = SearchValues.Create(
-        [.. Enumerable.Range(0, 32).Where(code => code is not ('\t' or '\n' or '\r')).Select(code => (byte)code)]);
 
     private readonly Utf8JsonWriter _json = new(body, new JsonWriterOptions
     {
@@ -93,10 +90,11 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 
     private IEnumerable<long> Start(int partition, SearchHit hit)
     {
-        (ShownJson? key, ShownJson? value) = (Shorten(Decode(hit, isKey: true)), Decode(hit, isKey: false));
-        string?[] fields = FieldsOf(hit.Value, value);
+        (Part key, Part value) = (Shorten(Decode(hit, isKey: true)), Decode(hit, isKey: false));
+        string?[] fields = FieldsOf(
+            hit.Value, query.HasDatesInFields && value.Shown is { } dated ? new(dated, null) : value.Decoded);
         value = Shorten(value);
-        _decoded.Resize((key?.Json.Length ?? 0L) + (value?.Json.Length ?? 0));
+        _decoded.Resize(key.HeldBytes + value.HeldBytes);
         return Write(partition, hit, key, value, fields);
     }
 
@@ -114,28 +112,44 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         return fields;
     }
 
-    private ShownJson? Decode(SearchHit hit, bool isKey)
+    private Part Decode(SearchHit hit, bool isKey)
     {
+        if ((isKey ? hit.Key : hit.Value) is not { } bytes)
+        {
+            return default;
+        }
+
         byte[]? id = hit.Headers.FindLast(header => Ascii.Equals(RecordDecoder.HeaderName(isKey), header.Name))?.Value;
-        return (isKey ? hit.Key : hit.Value) is { } bytes
-            ? query.Scan.Filter.Decoder.Decode(bytes, isKey, id, TurnMeter.SpendCheck)
-            : null;
+        ShownDecoder decoder = query.Scan.Filter.Decoder;
+        Part part = new(bytes, decoder.Decode(bytes, isKey, id, TurnMeter.SpendCheck));
+        if (isKey && decoder.KeyFormat?.ToText(bytes) is { } text)
+        {
+            return part with { Shown = Encoding.UTF8.GetBytes(text), ShownFormat = decoder.KeyFormat.Name };
+        }
+
+        return part.Decoded?.Schema is { HasDates: true }
+            ? part with { Shown = decoder.OtherForm(bytes, isKey, id, part.Decoded, TurnMeter.SpendCheck) }
+            : part;
     }
 
-    // Keeps one byte more than the preview needs, so that Write notices the excess and marks the text as cut.
-    private ShownJson? Shorten(ShownJson? shown) => shown is var (json, schema) && json.Length - 1 > query.Preview
-        ? new(json[..(query.Preview + 1)], schema is null ? null : schema with { Json = [] })
-        : shown;
+    // Keeps one byte more than the preview needs, so that WriteText notices the excess and marks the text as cut.
+    private Part Shorten(Part part) => part with
+    {
+        Decoded = part.Decoded is var (json, schema) && json.Length - 1 > query.Preview
+            ? new(json[..(query.Preview + 1)], schema is null ? null : schema with { Json = [] })
+            : part.Decoded,
+        Shown = part.Shown?.Length - 1 > query.Preview ? part.Shown![..(query.Preview + 1)] : part.Shown,
+    };
 
     /// <summary>Writes the line of a hit. Yields the size of each piece of its strings.</summary>
-    private IEnumerable<long> Write(int partition, SearchHit hit, ShownJson? key, ShownJson? value, string?[] fields)
+    private IEnumerable<long> Write(int partition, SearchHit hit, Part key, Part value, string?[] fields)
     {
         _json.WriteStartObject();
         _json.WriteString("type"u8, "record"u8);
         _json.WriteNumber("partition"u8, partition);
         _json.WriteNumber("offset"u8, hit.Offset);
         _json.WriteNumber("timestamp_ms"u8, hit.TimestampMs);
-        foreach (long piece in Write("key", hit.Key, key).Concat(Write("value", hit.Value, value)))
+        foreach (long piece in Write("key", key).Concat(Write("value", value)))
         {
             yield return piece;
         }
@@ -145,7 +159,7 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         {
             _json.WriteStartObject();
             foreach (long piece in WriteString("name", Encoding.UTF8.GetBytes(header.Name), asBase64: false)
-                .Concat(Write("value", header.Value, null)))
+                .Concat(Write("value", new Part(header.Value, null))))
             {
                 yield return piece;
             }
@@ -186,38 +200,24 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
 
     private static string FormatOf(ReadOnlySpan<byte> bytes) => bytes.Trim(" \t\r\n"u8) switch
     {
-        _ when !Utf8.IsValid(bytes) || bytes.ContainsAny(ControlBytes) => "base64",
+        _ when !PlainFormat.IsText(bytes) => "base64",
         [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] => "json",
         _ => "text",
     };
 
-    private IEnumerable<long> Write(string name, byte[]? stored, ShownJson? decoded)
+    private IEnumerable<long> Write(string name, Part part)
     {
-        if (stored is null)
+        if (part is not ({ } stored, var decoded))
         {
             _json.WriteNull(name);
             yield break;
         }
 
-        byte[] bytes = decoded?.Json ?? stored;
-        string format = decoded is null ? FormatOf(bytes) : "json";
-        int length = Math.Min(bytes.Length, query.Preview);
-        while (format != "base64" && length < bytes.Length && (bytes[length] & 0xC0) == 0x80)
-        {
-            length--; // back to the start of a character
-        }
-
         _json.WriteStartObject(name);
         _json.WriteNumber("size"u8, stored.Length);
-        _json.WriteString("format"u8, format);
-        foreach (long piece in WriteString("text", bytes.AsMemory(0, length), format == "base64"))
+        foreach (long piece in WriteText(decoded?.Json ?? stored, decoded is null ? FormatOf(stored) : "json"))
         {
             yield return piece;
-        }
-
-        if (length < bytes.Length)
-        {
-            _json.WriteBoolean("is_cut"u8, true);
         }
 
         if (decoded is not null)
@@ -229,7 +229,38 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
             }
         }
 
+        if (part.Shown is { } shown)
+        {
+            _json.WriteStartObject("shown"u8);
+            foreach (long piece in WriteText(shown, part.ShownFormat ?? "json"))
+            {
+                yield return piece;
+            }
+
+            _json.WriteEndObject();
+        }
+
         _json.WriteEndObject();
+    }
+
+    private IEnumerable<long> WriteText(byte[] bytes, string format)
+    {
+        int length = Math.Min(bytes.Length, query.Preview);
+        while (format != "base64" && length < bytes.Length && (bytes[length] & 0xC0) == 0x80)
+        {
+            length--; // back to the start of a character
+        }
+
+        _json.WriteString("format"u8, format);
+        foreach (long piece in WriteString("text", bytes.AsMemory(0, length), format == "base64"))
+        {
+            yield return piece;
+        }
+
+        if (length < bytes.Length)
+        {
+            _json.WriteBoolean("is_cut"u8, true);
+        }
     }
 
     private void WriteOrigin(DecodedRecord? schema)
@@ -247,6 +278,18 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         _json.WriteNumber("version"u8, schema.Version);
         _json.WriteString("guid"u8, schema.Guid);
         _json.WriteEndObject();
+    }
+
+    /// <summary>A key, a value, or the value of a header.</summary>
+    private readonly record struct Part(byte[]? Stored, ShownJson? Decoded)
+    {
+        /// <summary>The text for people, if it differs: a key in the chosen form, or JSON with dates.</summary>
+        public byte[]? Shown { get; init; }
+
+        /// <summary>The name of the key's form; null for JSON.</summary>
+        public string? ShownFormat { get; init; }
+
+        public long HeldBytes => (Decoded?.Json.Length ?? 0L) + (Shown?.Length ?? 0);
     }
 }
 

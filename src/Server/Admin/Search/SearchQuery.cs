@@ -34,6 +34,7 @@ internal sealed class SearchQuery
         };
         bool ignoresCase = call.Flag("ignore_case");
         (long? fromMs, long? atMs) = (Time("from_ms"), Time("at_ms"));
+        PlainFormat? keyFormat = Conditions("key_format", KeyFormatOf, max: 1).FirstOrDefault();
         RecordFilter filter = new(topic.Name)
         {
             Patterns =
@@ -41,14 +42,16 @@ internal sealed class SearchQuery
                 .. Conditions("text", text => new ShownText(text, isRegex: false, ignoresCase)),
                 .. Conditions("regex", text => new ShownText(text, isRegex: true, ignoresCase), max: 1),
             ],
-            Key = Conditions("key", text => new ShownKey(text, ignoresCase), max: 1).FirstOrDefault(),
-            Headers = Conditions("header", text =>
-                text.Split('=', 2) is [var name, var value] ? (Literal(name), Literal(value)) : (Literal(text), null)),
+            Key = Conditions("key", text => new ShownKey(text, ignoresCase, keyFormat), max: 1).FirstOrDefault(),
+            Headers = Conditions("header", text => text.Split('=', 2) is [var name, var value]
+                ? (Literal(name), new ShownKey(value, ignoresCase))
+                : (Literal(text), null)),
             Fields = JsonConditions(ignoresCase),
             Decoder = new(topic.Name)
             {
                 MessagePack = new MessagePackDecoder(call.Budget.Node.Registry.MaxDecodedBytes),
                 ShowsMessagePack = call.Flag("msgpack"),
+                KeyFormat = keyFormat,
             },
             FromMs = fromMs ?? long.MinValue,
             ToMs = Time("to_ms") ?? long.MaxValue,
@@ -83,6 +86,7 @@ internal sealed class SearchQuery
         new("regex", "string", "A regular expression for the key, the value or a header."),
         new("ignore_case", "boolean", "Ignore case in text, regex, key, header and the values of where."),
         new("key", "string", "The whole key. In JSON, its spaces and escapes do not count."),
+        new("key_format", "string", $"Show and match keys in this form: {string.Join(", ", PlainFormat.Names)}."),
         new("header", "string", "A header: name, or name=value. Repeatable."),
         new("where", "string", "A condition on the JSON value, such as $.total > 100. Repeatable."),
         new("from_ms", "integer", "The lowest timestamp."),
@@ -108,6 +112,7 @@ internal sealed class SearchQuery
         new("preview", "integer", "Shorten keys, values and headers to this number of bytes."),
         new("field", "string", "A path in the JSON value, such as $.data.id, to return in fields. Repeatable."),
         new("where_fields", "boolean", "Return the paths of the where conditions in fields too."),
+        new("dates", "boolean", "Return Avro's dates and times in fields as text."),
     ];
 
     public TopicImage Topic { get; }
@@ -117,6 +122,8 @@ internal sealed class SearchQuery
     public bool Follows { get; }
 
     public bool IsRaw => _call.Flag("raw");
+
+    public bool HasDatesInFields => _call.Flag("dates");
 
     /// <summary>A sentence on why <see cref="LoadSchemasAsync"/> has loaded no schemas, or null.</summary>
     public string? WithoutRegistry { get; private set; }
@@ -221,6 +228,9 @@ internal sealed class SearchQuery
                 : throw AdminHttpException.BadRequest($"where is limited to {MaxConditions} per search");
         });
     }
+
+    private static PlainFormat KeyFormatOf(string name) =>
+        PlainFormat.Find(name) ?? throw new FormatException($"use one of {string.Join(", ", PlainFormat.Names)}");
 
     private static T Parse<T>(string name, string text, Func<string, T> parse)
     {

@@ -15,6 +15,10 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         $"The JSON conditions skipped values that they cannot read, as at {places}. They need an object or array in "
         + "JSON, in MessagePack, or decoded by a schema of this cluster.");
 
+    private readonly UnreadRecords _binary = new(places =>
+        $"Some records may hold the searched value in a binary form that the search does not know, as at {places}. "
+        + "Look at such a record, and search for what it shows. If its key is a number, name the form (--key-format).");
+
     private readonly Dictionary<string, UnreadRecords> _undecodedByCause = [];
     private bool _hasHits;
 
@@ -31,6 +35,7 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         Seen |= result.Seen ?? Evidence.All;
         _hasHits |= result.Hits.Count > 0;
         _unreadable.Add(result.Partition, result.UnreadableOffset);
+        _binary.Add(result.Partition, IsRaw ? null : result.BinaryOffset);
         if (result.UndecodedOffset is not null && !IsRaw)
         {
             string cause = withoutRegistry ?? (result.IsRegistryDown
@@ -47,6 +52,7 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
     public IEnumerable<string> Describe(bool isComplete, bool isScanning = false) =>
     [
         .. _undecodedByCause.Values.Append(_unreadable).SelectMany(one => one.Describe(isScanning)),
+        .. isScanning || _hasHits || _undecodedByCause.Count > 0 ? [] : _binary.Describe(isScanning),
         .. isScanning ? [] : OfConditions(isComplete),
     ];
 

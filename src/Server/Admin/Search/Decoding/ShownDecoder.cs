@@ -1,3 +1,4 @@
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Registry;
 
@@ -19,6 +20,9 @@ internal sealed record ShownDecoder(string Topic)
 
     /// <summary>True if MessagePack is shown as JSON too.</summary>
     public bool ShowsMessagePack { get; init; }
+
+    /// <summary>The form that the user has chosen for the keys, or null.</summary>
+    public PlainFormat? KeyFormat { get; init; }
 
     /// <summary>Returns the value of the header that holds the schema id, or nothing.</summary>
     public static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey)
@@ -43,6 +47,14 @@ internal sealed record ShownDecoder(string Topic)
 
         return ShowsMessagePack && MessagePack?.Decode(bytes, check) is { } json ? new(json, null) : null;
     }
+
+    /// <summary>Returns the JSON of a decoded key or value in the other form in which people see it, or null if it has
+    /// none. A terminal and the console show Avro with dates, and a pipe gets Protobuf without its defaults.</summary>
+    public byte[]? OtherForm(
+        ReadOnlySpan<byte> bytes, bool isKey, ReadOnlySpan<byte> idHeader, ShownJson? shown, Action? check) =>
+        shown?.Schema is { HasDates: true } or { IsProtobuf: true }
+            ? Schemas!.Decode(Topic, isKey, bytes, idHeader, check, withDefaults: false, withDates: true)?.Json
+            : null;
 
     /// <summary>Returns true if a key or value that no schema has decoded seems to have one.</summary>
     /// <remarks>A number of eight bytes, such as a timestamp, can begin like a schema id, and many topics have such

@@ -20,6 +20,7 @@ internal sealed partial class JsonCondition
     private readonly JsonTokenType _type;
     private readonly byte[] _literal = [];
     private readonly TextPattern? _literalText;
+    private readonly DateTimeOffset? _instant;
 
     /// <param name="ignoresCase">Applies to the value. The names in the path are always exact.</param>
     /// <exception cref="FormatException">The text is not a condition.</exception>
@@ -71,6 +72,7 @@ internal sealed partial class JsonCondition
         }
 
         _literalText = new TextPattern(Encoding.UTF8.GetString(_literal), isRegex: false, ignoresCase);
+        _instant = InstantOf(_literal);
         if (!rest.IsEmpty)
         {
             throw new FormatException($"unexpected '{rest}': quote the value, and join conditions with and/or");
@@ -85,6 +87,10 @@ internal sealed partial class JsonCondition
     /// <summary>True for unquoted text that looks like something else, such as <c>1,000</c>, <c>a|b</c>, <c>a*</c>
     /// or <c>15.03.2026</c>. Only a record with that very text shows that it was meant literally.</summary>
     public bool HasAmbiguousValue { get; }
+
+    /// <summary>True if the condition compares with text, as which Avro's dates are shown. A comparison with a number
+    /// takes them as numbers.</summary>
+    public bool MayCompareDates => _type == JsonTokenType.String || _operator is "~";
 
     /// <summary>The type that the comparison needs, in words.</summary>
     public string ComparedType => _type switch
@@ -117,7 +123,11 @@ internal sealed partial class JsonCondition
 
     /// <summary>Checks a document. A missing field, and bytes that are not JSON, never match.</summary>
     /// <param name="seen">Gains the <see cref="Evidence"/> of the document.</param>
-    public bool IsMatch(ReadOnlySpan<byte> json, ref long seen) => Visit(json, null, ref seen);
+    /// <param name="dated">The document with Avro's dates as text, if it has any.</param>
+    public bool IsMatch(ReadOnlySpan<byte> json, ref long seen, byte[]? dated = null) =>
+        dated is null || !MayCompareDates
+            ? Visit(json, null, ref seen)
+            : Visit(dated, null, ref seen) || (_operator is "~" && Visit(json, null, ref seen));
 
     /// <summary>Collects missing evidence from a document whose result other conditions have decided.</summary>
     public void Observe(ReadOnlySpan<byte> json, ref long seen)
@@ -220,6 +230,7 @@ internal sealed partial class JsonCondition
         // A string of digits counts as a number, because Protobuf's JSON quotes 64-bit integers.
         int? order = _type switch
         {
+            _ when _instant is { } instant && InstantOf(value) is { } other => other.CompareTo(instant),
             not JsonTokenType.Number => type == _type ? _literalText!.OrderOf(value) : null,
             _ when new JsonNumber(value) is { IsValid: true } number => number.CompareTo(new JsonNumber(_literal)),
             _ => null,
@@ -241,6 +252,13 @@ internal sealed partial class JsonCondition
             _ => order == 0,
         };
     }
+
+    // As text, 10:00:00.500Z would sort before 10:00:00Z, and 11:00+01:00 would differ from 10:00Z.
+    private static DateTimeOffset? InstantOf(ReadOnlySpan<byte> text) =>
+        text.Length is >= 17 and <= 40 && text[10] == 'T' && (text[^1] == 'Z' || text[^6] is (byte)'+' or (byte)'-')
+        && DateTimeOffset.TryParse(Encoding.UTF8.GetString(text), CultureInfo.InvariantCulture, out DateTimeOffset time)
+            ? time
+            : null;
 
     private static (byte[]? Name, int Index) ReadStep(ref ReadOnlySpan<char> rest)
     {

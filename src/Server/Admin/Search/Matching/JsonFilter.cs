@@ -18,6 +18,9 @@ internal sealed partial class JsonFilter
         ? _alternatives.SelectMany(parts => parts).SelectMany(part => part.Conditions)
         : [_condition];
 
+    /// <summary>True if a condition needs Avro's dates as text.</summary>
+    public bool MayCompareDates { get; private set; }
+
     /// <param name="index">The <see cref="JsonCondition.Index"/> of the first condition.</param>
     /// <exception cref="FormatException">A part is not a condition, or a parenthesis is not closed.</exception>
     public static JsonFilter Parse(string text, bool ignoresCase = false, int index = 0)
@@ -35,27 +38,30 @@ internal sealed partial class JsonFilter
         }
 
         AddPart(open, text.AsSpan(start).Trim(), ignoresCase, index);
-        return open.Count == 1 ? open.Pop() : throw new FormatException("a closing ) is missing");
+        JsonFilter filter = open.Count == 1 ? open.Pop() : throw new FormatException("a closing ) is missing");
+        filter.MayCompareDates = filter.Conditions.Any(condition => condition.MayCompareDates);
+        return filter;
     }
 
     /// <param name="seen">Gains the <see cref="Evidence"/> of the document.</param>
     /// <param name="isNeeded">False if other conditions have decided. The call then only collects evidence, and
     /// returns false.</param>
-    public bool IsMatch(ReadOnlySpan<byte> json, ref long seen, bool isNeeded = true)
+    /// <param name="dated">The document with Avro's dates as text, if it has any.</param>
+    public bool IsMatch(ReadOnlySpan<byte> json, ref long seen, bool isNeeded = true, byte[]? dated = null)
     {
         if (_condition is not null && isNeeded)
         {
-            return _condition.IsMatch(json, ref seen);
+            return _condition.IsMatch(json, ref seen, dated);
         }
 
-        _condition?.Observe(json, ref seen);
+        _condition?.Observe(_condition.MayCompareDates ? dated ?? json : json, ref seen);
         bool isMatch = false;
         foreach (List<JsonFilter> parts in _alternatives)
         {
             bool allMatch = isNeeded && !isMatch;
             foreach (JsonFilter part in parts)
             {
-                allMatch = part.IsMatch(json, ref seen, isNeeded: allMatch);
+                allMatch = part.IsMatch(json, ref seen, isNeeded: allMatch, dated);
             }
 
             isMatch |= allMatch;

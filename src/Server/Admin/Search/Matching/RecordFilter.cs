@@ -1,4 +1,6 @@
+using System.Text;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Search.Decoding;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
@@ -14,7 +16,7 @@ internal sealed record RecordFilter(string Topic)
     public ShownKey? Key { get; init; }
 
     /// <summary>The required headers. A null value matches every value.</summary>
-    public (TextPattern Name, TextPattern? Value)[] Headers { get; init; } = [];
+    public (TextPattern Name, ShownKey? Value)[] Headers { get; init; } = [];
 
     public JsonFilter[] Fields { get; init; } = [];
 
@@ -34,9 +36,28 @@ internal sealed record RecordFilter(string Topic)
             mayMatch = mayMatch && pattern.MayOccurIn(payload);
         }
 
-        foreach ((TextPattern name, TextPattern? value) in Headers)
+        foreach ((TextPattern name, ShownKey? value) in Headers)
         {
-            mayMatch = mayMatch && (value ?? name).MayOccurIn(payload);
+            mayMatch = mayMatch && (value?.MayOccurIn(payload) ?? name.MayOccurIn(payload));
+        }
+
+        return mayMatch;
+    }
+
+    /// <summary>Checks whether a batch that <see cref="MayMatch"/> rules out could have a searched value in one of its
+    /// <see cref="BinaryForms"/>, or in the chosen form of the keys.</summary>
+    public bool MayMatchBinary(ReadOnlySpan<byte> payload)
+    {
+        bool mayMatch = (Decoder.KeyFormat is not null && (Key is not null || Patterns.Length > 0))
+            || Key?.Forms.MayOccurIn(payload) == true;
+        foreach (ShownText pattern in Patterns)
+        {
+            mayMatch = mayMatch || pattern.Forms.MayOccurIn(payload);
+        }
+
+        foreach ((TextPattern name, ShownKey? value) in Headers)
+        {
+            mayMatch = mayMatch || (value is not null && value.Forms.MayOccurIn(payload) && name.MayOccurIn(payload));
         }
 
         return mayMatch;
@@ -81,17 +102,20 @@ internal sealed record RecordFilter(string Topic)
         }
 
         ShownJson? key = Key is not null || Patterns.Length > 0 ? Decode(record, isKey: true, ref seen, check) : null;
-        if (Key is not null && !HasKey(Key, record, key, check))
+        if (Key is not null && !HasKey(Key, record, key, ref seen, check))
         {
             return false;
         }
 
         ShownJson? value = Fields.Length + Patterns.Length > 0 ? Decode(record, isKey: false, ref seen, check) : null;
-        bool isMatch = mayMatch || key is not null || value is not null;
+
+        // If the only text of the search is not in the bytes of the batch, it need not be looked for in each record.
+        bool mayBeStored = mayMatch || Key is not null || Headers.Length + Patterns.Length > 1, isMatch = true;
         foreach (ShownText pattern in Patterns)
         {
-            isMatch = isMatch && ((record.HasValue && IsIn(pattern, record, isKey: false, value, check))
-                || (record.HasKey && IsIn(pattern, record, isKey: true, key, check)) || IsInHeaders(pattern, record));
+            isMatch = isMatch && (IsIn(pattern, record, isKey: false, value, mayBeStored, ref seen, check)
+                || IsIn(pattern, record, isKey: true, key, mayBeStored, ref seen, check)
+                || IsInHeaders(pattern, record, mayBeStored, ref seen));
         }
 
         if (!isMatch || Fields.Length == 0)
@@ -101,39 +125,81 @@ internal sealed record RecordFilter(string Topic)
 
         seen |= Evidence.Candidate;
         ReadOnlySpan<byte> json = Decoder.FieldsOf(record.Value, value, check);
+        byte[]? dated = value?.Schema is { HasDates: true } && Array.Exists(Fields, static one => one.MayCompareDates)
+            ? OtherForm(record, isKey: false, value, check)
+            : null;
         foreach (JsonFilter condition in Fields)
         {
-            isMatch = condition.IsMatch(json, ref seen, isNeeded: isMatch);
+            isMatch = condition.IsMatch(json, ref seen, isNeeded: isMatch, dated);
         }
 
         return isMatch;
     }
 
-    private bool HasKey(ShownKey wanted, in RecordView record, ShownJson? shown, Action? check) =>
-        shown is not { } key
-            ? wanted.Names(record.Key, isDecoded: false)
-            : wanted.Names(key.Json, isDecoded: true) || (key.Schema is { IsProtobuf: true }
-                && wanted.Names(WithoutDefaults(record, isKey: true, check), isDecoded: true));
-
-    private bool IsIn(ShownText pattern, in RecordView record, bool isKey, ShownJson? shown, Action? check)
+    private static bool IsStoredAs(ShownKey wanted, ReadOnlySpan<byte> stored, ref long seen)
     {
-        ReadOnlySpan<byte> stored = isKey ? record.Key : record.Value;
-        return shown switch
-        {
-            null => pattern.IsIn(stored),
-            { Json: var json } when pattern.IsIn(json) => true,
-
-            // The bytes were shown as MessagePack, but other data can look like that by chance. So search them as
-            // stored too.
-            { Schema: null } => pattern.IsIn(stored),
-            { Schema.IsProtobuf: true } => pattern.MaySpanFields && pattern.IsIn(WithoutDefaults(record, isKey, check)),
-            _ => false,
-        };
+        bool isMatch = wanted.Names(stored, isDecoded: false) || wanted.Forms.Names(stored);
+        seen |= !isMatch && wanted.Forms.MayBeIn(stored) ? Evidence.Binary : 0;
+        return isMatch;
     }
 
-    // In a pipe, 'consume' prints Protobuf without its defaults, and people copy a key or a text from there too.
-    private byte[]? WithoutDefaults(in RecordView record, bool isKey, Action? check) => Decoder.Schemas!.Decode(
-        Topic, isKey, isKey ? record.Key : record.Value, ShownDecoder.IdHeaderOf(record, isKey), check)?.Json;
+    private bool HasKey(ShownKey wanted, in RecordView record, ShownJson? shown, ref long seen, Action? check)
+    {
+        if (record.HasKey && Decoder.KeyFormat?.ToText(record.Key) is { } text)
+        {
+            // The user has said what the keys are, so the key in another form is no hit.
+            bool isOther = text != wanted.Formatted;
+            bool isAlike = wanted.Names(record.Key, isDecoded: false) || wanted.Forms.Names(record.Key);
+            seen |= isOther && isAlike ? Evidence.Binary : 0;
+            return !isOther;
+        }
+
+        // A number can look like MessagePack or like a schema id by chance, so the stored bytes always count.
+        return shown is not { } key
+            ? IsStoredAs(wanted, record.Key, ref seen)
+            : wanted.Names(key.Json, isDecoded: true) || wanted.Forms.Names(record.Key)
+                || (key.Schema is null && wanted.Names(record.Key, isDecoded: false))
+                || (OtherForm(record, isKey: true, key, check) is { } other && wanted.Names(other, isDecoded: true));
+    }
+
+    private bool IsIn(
+        ShownText pattern, in RecordView record, bool isKey, ShownJson? shown, bool mayBeStored, ref long seen,
+        Action? check)
+    {
+        if (!(isKey ? record.HasKey : record.HasValue))
+        {
+            return false;
+        }
+
+        // JSON hides the text in a field of bytes, and a Protobuf field that a later one overwrites. It hides nothing
+        // else, and there the bytes of numbers would only match a short text or an expression by chance.
+        ReadOnlySpan<byte> stored = isKey ? record.Key : record.Value;
+        DecodedRecord? schema = shown?.Schema;
+        mayBeStored &= schema is null || schema.HasBytes || (schema.IsProtobuf && !pattern.IsRegex);
+        if ((mayBeStored && pattern.IsIn(stored, mayHoldJson: shown is not null)) || pattern.Forms.AreIn(stored)
+            || (shown is { } decoded && pattern.IsIn(decoded.Json))
+            || ((schema is { HasDates: true } ? pattern.MayBeDate : pattern.MaySpanFields)
+                && OtherForm(record, isKey, shown, check) is { } other && pattern.IsIn(other)))
+        {
+            return true;
+        }
+
+        if (isKey && Decoder.KeyFormat?.ToText(stored) is { } text)
+        {
+            return pattern.IsIn(Encoding.UTF8.GetBytes(text));
+        }
+
+        bool mayHide = shown is null
+            ? pattern.Forms.IsNumber && pattern.Forms.MayBeIn(stored)
+            : pattern.MayBeEncoded && schema is { HasBytes: true };
+        seen |= mayHide ? Evidence.Binary : 0;
+        return false;
+    }
+
+    private byte[]? OtherForm(in RecordView record, bool isKey, ShownJson? shown, Action? check) => shown is null
+        ? null
+        : Decoder.OtherForm(
+            isKey ? record.Key : record.Value, isKey, ShownDecoder.IdHeaderOf(record, isKey), shown, check);
 
     private ShownJson? Decode(in RecordView record, bool isKey, ref long seen, Action? check)
     {
@@ -152,7 +218,8 @@ internal sealed record RecordFilter(string Topic)
 
         ReadOnlySpan<byte> id = record.HeaderCount > 0 ? ShownDecoder.IdHeaderOf(record, isKey) : default;
         ShownJson? shown = Decoder.Decode(bytes, isKey, id, check);
-        if (shown?.Schema is null && Decoder.NeedsSchema(bytes, id))
+        if (shown?.Schema is null && Decoder.NeedsSchema(bytes, id)
+            && !(isKey && Decoder.KeyFormat?.Size == bytes.Length))
         {
             seen |= Evidence.Undecoded;
         }
@@ -165,14 +232,14 @@ internal sealed record RecordFilter(string Topic)
         bool hasAll = true;
         for (int i = 0; i < Headers.Length; i++)
         {
-            (TextPattern name, TextPattern? value) = Headers[i];
+            (TextPattern name, ShownKey? value) = Headers[i];
             bool isFound = false;
             foreach (RecordHeaderView header in record.Headers)
             {
                 if (name.IsEqualTo(header.Key))
                 {
                     seen |= Evidence.Header(i);
-                    isFound |= value is null || (header.HasValue && value.IsEqualTo(header.Value));
+                    isFound |= value is null || (header.HasValue && IsStoredAs(value, header.Value, ref seen));
                 }
             }
 
@@ -182,14 +249,18 @@ internal sealed record RecordFilter(string Topic)
         return hasAll;
     }
 
-    private static bool IsInHeaders(ShownText pattern, in RecordView record)
+    private static bool IsInHeaders(ShownText pattern, in RecordView record, bool mayBeStored, ref long seen)
     {
         foreach (RecordHeaderView header in record.Headers)
         {
-            if (pattern.IsIn(header.Key) || (header.HasValue && pattern.IsIn(header.Value)))
+            if ((mayBeStored && (pattern.IsIn(header.Key) || (header.HasValue && pattern.IsIn(header.Value))))
+                || pattern.Forms.AreIn(header.Value))
             {
                 return true;
             }
+
+            // Other binary headers, such as a schema id or a trace's context, are too common for a warning.
+            seen |= header.Value.Length is 2 or 4 or 8 && pattern.Forms.MayBeIn(header.Value) ? Evidence.Binary : 0;
         }
 
         return false;

@@ -1,9 +1,11 @@
 using System.Text;
 using System.Text.Json;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
-/// <summary>A key as a person gives it, to find records or to delete them. Thread-safe.</summary>
+/// <summary>A key or a header's value as a person gives it, to find records or to delete them. Thread-safe.
+/// </summary>
 /// <remarks>A key in JSON names all its spellings: <c>{"id":7}</c> also names Python's <c>{"id": 7}</c>, because the
 /// console shows both alike. A key that a schema decodes to a string can be given without its quotes.</remarks>
 internal sealed class ShownKey
@@ -12,8 +14,11 @@ internal sealed class ShownKey
     private readonly TextPattern? _json;
     private readonly ShownText? _anchor;
 
-    public ShownKey(string text, bool ignoresCase = false)
+    /// <param name="format">The form that the user has chosen for the keys.</param>
+    public ShownKey(string text, bool ignoresCase = false, PlainFormat? format = null)
     {
+        Forms = new(text, isWhole: true);
+        Formatted = format?.ToBytes(text) is { } value ? format.ToText(value) : null;
         _text = new(text, isRegex: false, ignoresCase);
         byte[] bytes = Encoding.UTF8.GetBytes(text);
         if (IsJson(bytes))
@@ -25,6 +30,11 @@ internal sealed class ShownKey
     }
 
     public string Text => _text.Text;
+
+    public BinaryForms Forms { get; }
+
+    /// <summary>The text as the chosen form shows it, such as 1.5 for 1.50. Null if it is no such value.</summary>
+    public string? Formatted { get; }
 
     /// <summary>Returns false if the bytes, which can be a whole batch, cannot contain this key as it is stored. A key
     /// that a schema decodes can still match.</summary>

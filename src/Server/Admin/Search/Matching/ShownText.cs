@@ -48,6 +48,9 @@ internal sealed partial class ShownText
         }
 
         MaySpanFields = isRegex || text.AsSpan().ContainsAny(",{}");
+        MayBeDate = isRegex || text.Any(char.IsAsciiDigit);
+        Forms = new(isRegex ? "" : text, isWhole: false);
+        MayBeEncoded = Forms.IsNumber || EnumSymbol().IsMatch(text);
     }
 
     public string Text => _spellings[0].Text;
@@ -56,6 +59,14 @@ internal sealed partial class ShownText
 
     /// <summary>True if a match can reach beyond one field, so that it depends on which fields are shown.</summary>
     public bool MaySpanFields { get; }
+
+    /// <summary>True if a match can depend on whether Avro's dates are shown as numbers or as text.</summary>
+    public bool MayBeDate { get; }
+
+    /// <summary>True for a number or the symbol of an enum, which Avro and Protobuf do not store as text.</summary>
+    public bool MayBeEncoded { get; }
+
+    public BinaryForms Forms { get; }
 
     /// <summary>Returns the last word of some JSON. That is mostly a value which few other records have, so it rules
     /// out batches quickly.</summary>
@@ -76,8 +87,10 @@ internal sealed partial class ShownText
         return MayBeEscapedIn(bytes) || _fragment?.Word.MayOccurIn(bytes) == true;
     }
 
+    /// <param name="mayHoldJson">True if JSON can begin anywhere in the bytes, as in a field of a binary format.
+    /// </param>
     /// <exception cref="RegexMatchTimeoutException">The regular expression is too slow.</exception>
-    public bool IsIn(ReadOnlySpan<byte> bytes)
+    public bool IsIn(ReadOnlySpan<byte> bytes, bool mayHoldJson = false)
     {
         if (IsSpeltIn(bytes) || (_fragment is var (normal, word) && JsonEscapes.LooksLikeJson(bytes) && word.IsIn(bytes)
             && normal.IsIn(JsonEscapes.Normalize(bytes))))
@@ -85,7 +98,7 @@ internal sealed partial class ShownText
             return true;
         }
 
-        if (!bytes.Contains((byte)'\\') || !MayBeEscapedIn(bytes) || !JsonEscapes.LooksLikeJson(bytes))
+        if (!bytes.Contains((byte)'\\') || !MayBeEscapedIn(bytes) || !(mayHoldJson || JsonEscapes.LooksLikeJson(bytes)))
         {
             return false;
         }
@@ -113,4 +126,7 @@ internal sealed partial class ShownText
 
     [GeneratedRegex("[A-Za-z0-9]+", RegexOptions.RightToLeft)]
     private static partial Regex LastWord();
+
+    [GeneratedRegex("^[A-Z][A-Z0-9_]*$")]
+    private static partial Regex EnumSymbol();
 }

@@ -29,7 +29,7 @@ internal sealed class PartitionScan
         long from = Math.Min(Math.Max(range.From, start), to);
         Result = new ScanResult(range.Partition) { From = from, To = to, Origin = options.IsBackward ? to : from };
         Result.IsRegistryDown = options.Filter.Decoder.Schemas is { IsCurrent: false };
-        Result.Seen = _seen = options.Seen & ~(Evidence.Unreadable | Evidence.Undecoded);
+        Result.Seen = _seen = options.Seen & ~(Evidence.Unreadable | Evidence.Undecoded | Evidence.Binary);
     }
 
     /// <summary>The size limit of a hit.</summary>
@@ -95,7 +95,7 @@ internal sealed class PartitionScan
             RecordFilter filter = _options.Filter;
             bool mayMatch = records.Compression != CompressionCodec.None || filter.MayMatch(records.Payload);
             bool isWorthReading = mayMatch || filter.MayAddEvidence(records.Payload, _seen)
-                || filter.MayMatchDecoded(records.Payload, _seen);
+                || filter.MayMatchBinary(records.Payload) || filter.MayMatchDecoded(records.Payload, _seen);
             if (isWorthReading && FindMatches(batch, records, mayMatch, thread))
             {
                 CopyMatches(batch, records, thread);
@@ -135,6 +135,11 @@ internal sealed class PartitionScan
             if (Evidence.Has(_seen, Evidence.Undecoded))
             {
                 Result.UndecodedOffset ??= record.Offset;
+            }
+
+            if (Evidence.Has(_seen, Evidence.Binary))
+            {
+                Result.BinaryOffset ??= record.Offset;
             }
 
             if (!isMatch)

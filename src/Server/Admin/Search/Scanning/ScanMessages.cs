@@ -79,6 +79,9 @@ internal sealed record ScanResult(int Partition)
     /// <summary>The offset of a record with a schema id that could not be decoded.</summary>
     public long? UndecodedOffset { get; set; }
 
+    /// <summary>The offset of a record that may hold the searched value in an unknown form.</summary>
+    public long? BinaryOffset { get; set; }
+
     /// <summary>True if the leader could not read the registry's topic for this round.</summary>
     public bool IsRegistryDown { get; set; }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Search;
@@ -42,6 +43,36 @@ public sealed class SearchWarningsTests
     [InlineData("{\"a\":")]
     public void Value_ThatIsNoJson_IsNamed(string value) => Assert.Contains(
         "offset 0 of partition 3", Assert.Single(Scan(Where("miles"), [.. Values, value]).Describe(true)));
+
+    [Theory]
+    [InlineData("42", null, "000000000000002a", 1, false)]
+    [InlineData("43", null, "000000000000002a", 0, false)]
+    [InlineData(@"\x00\x00\x00*", null, "0000002a", 1, false)]
+    [InlineData("AAAAKg==", null, "0000002a", 1, false)]
+    [InlineData("12594", null, "3132", 0, true)]
+    [InlineData("12594", "short", "3132", 1, false)]
+    [InlineData("12", "short", "3132", 0, true)]
+    [InlineData("256", null, "00010000", 0, true)]
+    [InlineData("42", null, "082a10", 0, true)]
+    [InlineData("ab", null, "0a026162", 0, true)]
+    [InlineData("ab", null, "0000002a", 0, false)]
+    [InlineData("7", "long", "0000000001000000", 0, false)]
+    public void Key_InABinaryForm_IsAHitOrNamedOrAbsent(string given, string? name, string key, int hits, bool warns)
+    {
+        using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
+        PlainFormat? format = PlainFormat.Find(name);
+        RecordFilter filter = new("t") { Key = new(given, false, format), Decoder = new("t") { KeyFormat = format } };
+        using RecordBatchBuilder builder = new(new RecordBatchOptions());
+        builder.Append(1, Convert.FromHexString(key), "v"u8.ToArray());
+
+        // The search has met keys before, so only the conditions decide whether it reads this batch.
+        PartitionScan scan = new(new(filter, false, true) { Seen = Evidence.All }, new(0, 0, 1, 9, 9999, true), 0, 1);
+        scan.Scan(builder.Build().ToArray(), (_, _) => false, thread);
+        SearchWarnings warnings = new(filter, hasRange: false, isContinued: false);
+        warnings.Add(scan.Result);
+
+        Assert.Equal((hits, warns), (scan.Result.Hits.Count, warnings.Describe(isComplete: true).Any()));
+    }
 
     [Fact]
     public void Key_OnRecordsWithoutKeys_IsNamed() => Assert.Equal(

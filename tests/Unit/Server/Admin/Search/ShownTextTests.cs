@@ -72,6 +72,19 @@ public sealed class ShownTextTests
     }
 
     [Fact]
+    public void Forms_OfAnyText_NeverNameItsOwnBytesOrThrow()
+    {
+        Random random = new(GeneratedValues.First(1));
+        for (int i = 0; i < 10_000; i++)
+        {
+            string text = string.Concat(random.GetItems<string>(
+                ["0", "2a", "A", " ", "=", "\\", "\\x", "\\u", "hex ", "-", "e", ".", "\n", "ü"], random.Next(9)));
+
+            Assert.False(new BinaryForms(text, isWhole: true).Names(Encoding.UTF8.GetBytes(text)));
+        }
+    }
+
+    [Fact]
     public void Escapes_AnyBytes_NeverGrowOrThrow()
     {
         Random random = new(GeneratedValues.First(1));

@@ -10,7 +10,7 @@ import { produce } from '../actions/produce.js';
 import { deadLetterReason, openReplay } from '../actions/topics.js';
 
 const FORMATS = {
-  JSON: data => data.text,
+  JSON: data => (data.shown?.format === 'json' ? data.shown : data).text,
   Text: data => new TextDecoder('utf-8', { ignoreBOM: true }).decode(storedBytes(data)),
   Hex: data => hexDump(storedBytes(data)),
   Base64: data => toBase64(storedBytes(data)),
@@ -18,18 +18,21 @@ const FORMATS = {
 
 function payload(title, data) {
   if (!data) return section(title, soft(title === 'Value' ? 'null (a tombstone in a compacted topic)' : 'null'));
-  const element = h('div'), hasJson = data.format === 'json' && isJson(data.text), { schema } = data;
+  const element = h('div'), hasJson = data.format === 'json' && isJson(data.text), { schema, shown } = data;
+  const chosen = shown?.format === 'json' ? undefined : shown?.format;
+  const names = [chosen, hasJson && 'JSON', 'Text', 'Hex', 'Base64'].filter(Boolean);
+  const textOf = format => format === chosen ? shown.text : FORMATS[format](data);
   const show = format => fill(element, section(
     [h('span', title, ' ', h('small', plural(data.size, 'byte'))),
-      h('div.segments', { role: 'group', 'aria-label': `${title} view` }, Object.keys(FORMATS).slice(hasJson ? 0 : 1)
+      h('div.segments', { role: 'group', 'aria-label': `${title} view` }, names
         .map(name => button(name, () => show(name), 'small', { 'aria-pressed': String(name === format) }))),
-      copyButton(`Copy ${title.toLowerCase()}`, () => FORMATS[format](data))],
+      copyButton(`Copy ${title.toLowerCase()}`, () => textOf(format))],
     schema && h('p', pill(schema.type, 'accent'), ' ', link(url`#/schemas/${schema.subject}?version=${schema.version}`,
       `${schema.subject}, version ${schema.version}, id ${schema.id}`)),
     data.encoding && h('p', pill('MessagePack', 'accent')),
     h(format === 'Hex' ? 'div.hex' : 'div',
-      format === 'JSON' ? jsonCode(readable(data.text)) : code(FORMATS[format](data)))));
-  show(hasJson ? 'JSON' : data.format === 'base64' ? 'Hex' : 'Text');
+      format === 'JSON' ? jsonCode(readable(textOf(format))) : code(textOf(format)))));
+  show(!chosen && data.format === 'base64' ? 'Hex' : names[0]);
   return element;
 }
 
@@ -44,8 +47,8 @@ function details(view, topic, record, close) {
     }, 'small'), reason && writeButton('Replay', () => openReplay(topic, record), 'small'),
     copyButton('Copy record', () => jsonLine(topic, record, true)), copyButton('Copy link', () => location.href)),
     reason && note('warn', reason), payload('Key', record.key), payload('Value', record.value),
-    section('Headers', headers.length ? facts(...headers.map(({ name, value }) => [name, headerValue(value)]))
-      : soft('None')),
+    section([h('span', 'Headers ', headers.length > 0 && h('small', headers.length))],
+      headers.length ? facts(...headers.map(({ name, value }) => [name, headerValue(value)])) : soft('None')),
     section('Producer', facts(
       [batch.is_append_time ? 'Log append time' : 'Create time',
         [timestamp(record.timestamp_ms), soft(` (${record.timestamp_ms})`)]],
@@ -56,10 +59,11 @@ function details(view, topic, record, close) {
 }
 
 async function read(view, topic, id, signal, close) {
-  const [partitions, offset = 0] = id.split('-'), { raw } = view.query;
+  const [partitions, offset = 0] = id.split('-'), { raw, key_format } = view.query;
   try {
     const { records: [record], progress } = await search(topic,
-      { partitions, from_offset: offset, to_offset: offset, committed: 'false', raw, msgpack: !raw }, signal);
+      { partitions, from_offset: offset, to_offset: offset, committed: 'false', raw, msgpack: !raw, key_format },
+      signal);
     return record ? details(view, topic, record, close) : note('warn', progress.errors[0]?.message
       ?? 'There is no record at this offset. Retention or compaction may have removed it.');
   } catch (error) {

@@ -1,7 +1,7 @@
 // The records of all partitions: search, pages and live tail.
 import { fill, h } from '../lib/dom.js';
 import { Feed } from '../lib/feed.js';
-import { byteRate, bytes, duration, firstOf, fromBase64, hex, plural, timestamp } from '../lib/format.js';
+import { byteRate, bytes, duration, firstOf, fromBase64, hex, plural, timestamp, utf8 } from '../lib/format.js';
 import { readable } from '../lib/json.js';
 import { recall, remember } from '../lib/remembered.js';
 import { openAction, writeButton } from '../ui/dialogs.js';
@@ -27,10 +27,16 @@ const FILTERS = [
   field('uncommitted', 'Open and aborted transactions', { type: 'checkbox' }),
   field('raw', 'Do not decode schemas and MessagePack', { type: 'checkbox' }),
 ];
+const KEY_FORMATS = [['', 'Keys as stored'], ...[
+  ['int', 'int'], ['long', 'long'], ['short', 'short'], ['float', 'float'], ['double', 'double'],
+  ['uuid-bytes', 'UUID bytes'], ['guid-bytes', '.NET Guid bytes'], ['hex', 'hex'],
+].map(([name, label]) => [name, `Keys as ${label}`])];
 const SHORT_TEXT = 20;
 const FIRST_PAGE = { before: null, after: null };
 
 const idOf = record => `${record.partition}-${record.offset}`;
+const sizeOf = ({ key, value, headers }) => headers.reduce(
+  (sum, header) => sum + utf8(header.name).length + (header.value?.size ?? 0), (key?.size ?? 0) + (value?.size ?? 0));
 const activeFilters = view => FILTERS.filter(({ name }) => view.query[name]);
 
 /** Converts the query of the page's address to that of the search route. */
@@ -38,7 +44,8 @@ function searchQuery({ query }) {
   const { uncommitted, ...result } = Object.fromEntries(FILTERS.map(({ name }) => [name, query[name]]));
   const [mode] = MODES.find(([name]) => name === query.by) ?? MODES[0];
   Object.assign(result, { header: lines(query.header), where: lines(query.where), order: query.order ?? 'newest',
-    partitions: list(query.partitions).join(), committed: uncommitted && 'false', msgpack: !query.raw });
+    partitions: list(query.partitions).join(), committed: uncommitted && 'false', msgpack: !query.raw,
+    key_format: query.key_format });
   return { ...result, [mode]: [result[mode], query.q].flat() };
 }
 
@@ -48,7 +55,7 @@ export function recordsTab(view, topic) {
   let panel, suggested;
   const columns = () => view.query.columns ? lines(view.query.columns) : suggested ?? [VALUE];
   const load = () =>
-    feed.load({ ...searchQuery(view), field: columns().filter(isPath), where_fields: true }, view.query);
+    feed.load({ ...searchQuery(view), field: columns().filter(isPath), where_fields: true, dates: true }, view.query);
   const go = changes => {
     view.set({ ...FIRST_PAGE, ...changes }, true);
     return load();
@@ -58,6 +65,12 @@ export function recordsTab(view, topic) {
     view.set({ columns: chosen.join('\n') });
     load();
   };
+  const keyFormat = h('select', { 'aria-label': 'Key format', onchange: () => {
+    remember('keys', topic, lines(keyFormat.value));
+    view.set({ key_format: keyFormat.value });
+    load();
+    if (view.query.record) panel?.show(view.query.record);
+  } }, options(KEY_FORMATS));
   const stop = () => {
     feed.stop();
     view.set({ live: null });
@@ -81,7 +94,7 @@ export function recordsTab(view, topic) {
     open(idOf(record));
   };
   const tail = button('', () => view.query.live ? stop() : go({ live: true, order: null }), 'tail');
-  const form = searchForm(view, go, tail,
+  const form = searchForm(view, go, keyFormat, tail,
     button('Export', () => openAction(exportRecords(topic, searchQuery(view), columns()))));
 
   /** Returns the `record` above or below the open one, or the `page` that has it. */
@@ -141,6 +154,8 @@ export function recordsTab(view, topic) {
   view.signal.addEventListener('abort', () => feed.stop());
   view.on('records', load);
   if (!view.query.columns) view.set({ columns: recall('columns', topic).join('\n') });
+  if (!view.query.key_format) view.set({ key_format: recall('keys', topic)[0] });
+  keyFormat.value = view.query.key_format ?? '';
   load();
   if (view.query.record) queueMicrotask(() => open(view.query.record));
   return [hint('Each leader searches its own partitions, and sends only the matching records.'),
@@ -205,12 +220,15 @@ const warnings = ({ error, progress }) => [
   progress?.warnings?.map(text => note('warn', text)),
 ];
 
-function preview(data, needle, share = 1) {
+function preview(stored, needle, share = 1) {
+  // A search for a date as a number must show its match.
+  const isStored = needle && stored?.schema && stored.text.includes(needle) && !stored.shown?.text.includes(needle);
+  const data = stored?.shown && !isStored ? { ...stored, is_cut: false, ...stored.shown } : stored;
   if (!data?.size) return soft(data ? 'empty' : 'null');
   if (data.format === 'base64') return [pill('hex'), ' ', hex(fromBase64(data.text))];
   // An estimate of the characters that fit before a match.
   const visible = Math.max(24, (innerWidth - 850) / 8) * share;
-  const type = data.encoding ? 'MessagePack' : data.schema?.type;
+  const type = data.format === 'json' && (data.encoding ? 'MessagePack' : data.schema?.type);
   const plain = data.format === 'json' || /^\s*(\{\s*"|\[\s*["{[])/.test(data.text) ? readable(data.text) : data.text;
   // A search for an escape must show its match.
   const text = needle && data.text.includes(needle) && !plain.includes(needle) ? data.text : plain;
@@ -224,7 +242,8 @@ function preview(data, needle, share = 1) {
 /** The searched and the chosen columns, each as [title, data of a record]. A missing field is undefined. */
 function dataColumns(view, records, chosen, needle) {
   const hidesMatch = ({ value, fields = {} }) =>
-    value?.text.includes(needle) && !Object.values(fields).some(text => text?.includes(needle));
+    [value, value?.shown].some(data => data?.text.includes(needle))
+    && !Object.values(fields).some(text => text?.includes(needle));
   const isBlank = ({ value, fields }) => value && fields && Object.values(fields).every(text => text === null);
   const needsValue = (needle && records.some(hidesMatch)) || (!view.query.columns && records.some(isBlank));
   return withSearched(needsValue ? [...chosen, VALUE] : chosen, searchQuery(view), records)
@@ -261,6 +280,6 @@ function recordTable(view, records, chosen, open, deadLetterTopic) {
     ['Key', record => preview(record.key, needle), 'mono.clip'],
     deadLetterTopic && ['Reason', record => deadLetterReason(deadLetterTopic, record), 'wrap.reason'],
     ...columns.map(column),
-    ['Bytes', record => record.value?.size, 'num.soft.extra'],
+    ['Bytes', sizeOf, 'num.soft.extra'],
   ], records, { key: idOf, onclick: open });
 }

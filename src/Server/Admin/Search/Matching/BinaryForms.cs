@@ -1,0 +1,105 @@
+using System.Buffers.Text;
+using System.Text;
+using System.Text.RegularExpressions;
+using KRaftSharp.Operations;
+
+namespace KRaftSharp.Server.Admin.Search.Matching;
+
+/// <summary>The bytes that a searched text stands for, beside its own: those that the plain serializers write for it,
+/// and those that the console or a terminal shows as this text. Thread-safe.</summary>
+/// <remarks>A search for the key 42 must find <c>00 00 00 2a</c>. But the short 12594 has the bytes of the text 12, and
+/// a search of a topic with text keys must not return that record. Such a form is no hit. It only causes a warning if
+/// the search finds nothing else.</remarks>
+internal sealed partial class BinaryForms
+{
+    private const int UuidBytes = 16;
+
+    private readonly byte[] _text;
+    private readonly List<byte[]> _certain = [];
+    private readonly List<byte[]> _doubtful = [];
+
+    /// <param name="isWhole">True for a key or a header, which the user may have copied in base64.</param>
+    public BinaryForms(string text, bool isWhole)
+    {
+        _text = Encoding.UTF8.GetBytes(text);
+        foreach (PlainFormat format in PlainFormat.All.Where(one => one != PlainFormat.Hex))
+        {
+            if (format.ToBytes(text) is not { } bytes)
+            {
+                continue;
+            }
+
+            IsNumber = bytes.Length < UuidBytes;
+            (IsNumber && PlainFormat.IsText(bytes) ? _doubtful : _certain).Add(bytes);
+
+            // Some applications write little-endian numbers, as BitConverter does.
+            _doubtful.AddRange(IsNumber ? [[.. Enumerable.Reverse(bytes)]] : []);
+        }
+
+        // The console writes the word hex before the digits.
+        byte[]?[] spelt =
+        [
+            PlainFormat.Hex.ToBytes(text.StartsWith("hex ", StringComparison.Ordinal) ? text[4..] : text),
+            isWhole && Base64.IsValid(text) ? Convert.FromBase64String(text) : null,
+        ];
+        (IsNumber ? _doubtful : _certain).AddRange(spelt.OfType<byte[]>().Where(bytes => !PlainFormat.IsText(bytes)));
+        _certain.Add(FromEscapes(text));
+        _certain.RemoveAll(bytes => bytes.AsSpan().SequenceEqual(_text));
+    }
+
+    public bool IsNumber { get; }
+
+    /// <summary>Returns false if a batch has no record for which <see cref="Names"/>, <see cref="AreIn"/> or
+    /// <see cref="MayBeIn"/> is true, unless it also has the text itself.</summary>
+    public bool MayOccurIn(ReadOnlySpan<byte> payload) => IsNumber || Contains(payload, size: null);
+
+    /// <summary>True if the bytes are the text in one of its forms.</summary>
+    public bool Names(ReadOnlySpan<byte> bytes) => IsAmong(_certain, bytes);
+
+    /// <summary>Like <see cref="Names"/>, but a UUID is long enough to be recognized within other bytes.</summary>
+    public bool AreIn(ReadOnlySpan<byte> bytes) => Names(bytes) || Contains(bytes, UuidBytes);
+
+    /// <summary>True if bytes that are no hit may still hold the value, in a form that the search does not know.
+    /// </summary>
+    public bool MayBeIn(ReadOnlySpan<byte> bytes) => IsAmong(_doubtful, bytes)
+        || ((IsNumber ? bytes.Length is not (2 or 4 or 8 or UuidBytes) : HasPart(bytes)) && !PlainFormat.IsText(bytes));
+
+    private static bool IsAmong(List<byte[]> forms, ReadOnlySpan<byte> bytes)
+    {
+        foreach (byte[] form in forms)
+        {
+            if (bytes.SequenceEqual(form))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // A terminal shows a byte as \x00, and JSON as \u0000. Split puts the digits of each \x at an odd index.
+    private static byte[] FromEscapes(string text) =>
+    [
+        .. ByteEscape().Split(text).SelectMany((part, index) =>
+            index % 2 == 1 ? Convert.FromHexString(part) : Encoding.UTF8.GetBytes(JsonEscapes.Unescape(part))),
+    ];
+
+    private bool HasPart(ReadOnlySpan<byte> bytes) =>
+        (_text.Length > 0 && bytes.IndexOf(_text) >= 0) || Contains(bytes, UuidBytes);
+
+    private bool Contains(ReadOnlySpan<byte> bytes, int? size)
+    {
+        foreach (byte[] form in _certain)
+        {
+            if (form.Length == (size ?? form.Length) && bytes.IndexOf(form) >= 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    [GeneratedRegex(@"\\x([0-9A-Fa-f]{2})")]
+    private static partial Regex ByteEscape();
+}

@@ -22,7 +22,7 @@ internal sealed class LocalShareGroup : IWaiter
     private readonly Dictionary<string, ShareSession> _sessions = new(StringComparer.Ordinal);
     private readonly Dictionary<TopicIdPartition, SharePartition> _partitions = [];
     private readonly List<ShareFetchOperation> _waiting = [];
-    private readonly HashSet<SharePartition> _changed = [];
+    private readonly List<SharePartition> _changed = [];
     private (ConfigsImage Configs, FeaturesImage Features, ShareGroupOptions Settings)? _options;
 
     public LocalShareGroup(string groupId, ShareServices services)
@@ -69,7 +69,7 @@ internal sealed class LocalShareGroup : IWaiter
 
     public void PostSlow(Action action) => _strand.PostSlow(action);
 
-    void IWaiter.Wake() => _strand.Post(static (group, _) => ((LocalShareGroup)group!).OnLogsChanged(), this, null);
+    void IWaiter.Wake() => _strand.Post(static (group, _) => ((LocalShareGroup)group!).TakeChanges(), this, null);
 
     void IWaiter.Expire() => throw new NotSupportedException("A share group has no deadline.");
 
@@ -216,6 +216,7 @@ internal sealed class LocalShareGroup : IWaiter
     /// <summary>Wakes the fetches that are parked on a partition.</summary>
     public void Changed(SharePartition partition)
     {
+        Activate(partition);
         foreach (ShareFetchOperation operation in _waiting.ToArray())
         {
             if (operation.IsFor(partition))
@@ -229,25 +230,34 @@ internal sealed class LocalShareGroup : IWaiter
     /// <summary>Removes a failed or fenced share partition. The next request loads a new instance.</summary>
     public void Drop(SharePartition partition)
     {
-        TopicIdPartition name = new(partition.Key.TopicId, partition.Key.Partition);
-        if (_partitions.GetValueOrDefault(name) == partition)
+        if (_partitions.GetValueOrDefault(partition.Name) == partition)
         {
-            _partitions.Remove(name);
+            _partitions.Remove(partition.Name);
         }
 
         Changed(partition);
     }
 
-    private void OnLogsChanged()
+    /// <summary>Runs the parked fetches whose logs have changed.</summary>
+    public void TakeChanges()
     {
         _changed.Clear();
         Changes.Take(_changed, static (all, watch) => all.Add((SharePartition)watch));
+        _changed.ForEach(Activate);
         foreach (ShareFetchOperation operation in _changed.Count == 0 ? [] : _waiting.ToArray())
         {
-            if (!operation.IsDone && operation.IsForAny(_changed))
+            if (!operation.IsDone && _changed.Exists(operation.IsFor))
             {
                 operation.CompleteOrPark();
             }
+        }
+    }
+
+    private void Activate(SharePartition partition)
+    {
+        foreach (ShareSession session in _sessions.Values)
+        {
+            session.Activate(partition.Name);
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed class ShareExchange(LocalShareGroup group, ShareRequest request,
         if (request is { Fetch: { } fetch, OnlyRenews: false } && request.SessionEpoch != ShareSession.FinalEpoch)
         {
             _pendingSteps++;
-            ShareFetchOperation operation = new(group, fetch, Rotated(), parts =>
+            ShareFetchOperation operation = new(group, fetch, request.SessionEpoch, parts =>
             {
                 _parts = parts;
                 CompleteStep();
@@ -103,14 +103,6 @@ internal sealed class ShareExchange(LocalShareGroup group, ShareRequest request,
         _ when request.SessionEpoch == ShareSession.FinalEpoch || request.SessionEpoch == known.Epoch => ErrorCode.None,
         _ => ErrorCode.InvalidShareSessionEpoch,
     };
-
-    /// <summary>Rotates the partitions by the session epoch, so that each one comes first in turn.</summary>
-    private IEnumerable<TopicIdPartition> Rotated()
-    {
-        IReadOnlyList<TopicIdPartition> partitions = _session?.Partitions ?? request.Requested;
-        int shift = partitions.Count == 0 ? 0 : Math.Max(0, request.SessionEpoch) % partitions.Count;
-        return partitions.Skip(shift).Concat(partitions.Take(shift));
-    }
 
     private void CompleteStep()
     {

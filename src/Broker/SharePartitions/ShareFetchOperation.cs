@@ -8,54 +8,40 @@ namespace KRaftSharp.Broker.SharePartitions;
 
 /// <summary>One share fetch. It acquires records as soon as there are enough, and is parked until then.</summary>
 /// <remarks>Owned by the group's strand. Any thread may wake it.</remarks>
-internal sealed class ShareFetchOperation : IWaiter
+/// <param name="epoch">The session epoch of the request.</param>
+/// <param name="done">Called once, on the group's strand.</param>
+internal sealed class ShareFetchOperation(
+    LocalShareGroup group, ShareFetchOptions fetch, int epoch, Action<IReadOnlyList<SharePartResult>> done) : IWaiter
 {
-    private readonly LocalShareGroup _group;
-    private readonly ShareFetchOptions _fetch;
+    private readonly ShareSession _session = group.Session(fetch.MemberId)!;
+    private readonly HashSet<TopicIdPartition> _seen = [];
     private readonly List<SharePartition> _partitions = [];
     private readonly List<SharePartResult> _failed = [];
-    private readonly Action<IReadOnlyList<SharePartResult>> _done;
     private RemoteParts? _remote;
     private bool _isMoving;
     private volatile bool _isDone;
     private volatile bool _isExpired;
 
-    /// <param name="done">Called once, on the group's strand.</param>
-    public ShareFetchOperation(
-        LocalShareGroup group, ShareFetchOptions fetch, IEnumerable<TopicIdPartition> partitions,
-        Action<IReadOnlyList<SharePartResult>> done)
-    {
-        _group = group;
-        _fetch = fetch;
-        _done = done;
-        foreach (TopicIdPartition name in partitions)
-        {
-            (SharePartition? found, ErrorCode error) = Find(name);
-            if (found is not null)
-            {
-                _partitions.Add(found);
-            }
-            else
-            {
-                _failed.Add(SharePartResult.Failed(name, error));
-            }
-        }
-    }
-
     public bool IsDone => _isDone;
 
     /// <summary>The time for which the fetch stays parked. It is known after <see cref="Start"/>.</summary>
-    public int MaxWaitMs => Math.Max(_fetch.MaxWaitMs, _remote?.MaxWaitMs ?? 0);
+    public int MaxWaitMs => Math.Max(fetch.MaxWaitMs, _remote?.MaxWaitMs ?? 0);
 
-    public bool IsFor(SharePartition partition) => _partitions.Contains(partition);
+    private bool IsSessionOpen => group.Session(fetch.MemberId) == _session;
 
-    public bool IsForAny(HashSet<SharePartition> partitions) => _partitions.Exists(partitions.Contains);
+    /// <summary>The number of the session's partitions that have nothing to deliver, but may get records.</summary>
+    private int IdleCount => IsSessionOpen ? _session.IdleCount : 0;
+
+    public bool IsFor(SharePartition partition) => _session.Has(partition.Name);
 
     /// <summary>Tries to complete the fetch. Returns true if it is parked.</summary>
     public bool Start()
     {
-        if (_partitions.Count == 0 || _fetch.MaxRecords <= 0 || _fetch.MaxBytes <= 0)
+        group.TakeChanges();
+        _session.Apply((fetch.Access, group.Options.IsReadCommitted));
+        if (fetch.MaxRecords <= 0 || fetch.MaxBytes <= 0)
         {
+            AddActive();
             Finish(_failed);
         }
         else
@@ -70,7 +56,7 @@ internal sealed class ShareFetchOperation : IWaiter
     {
         if (!_isDone)
         {
-            _group.Post(CompleteOrPark);
+            group.Post(CompleteOrPark);
         }
     }
 
@@ -88,12 +74,14 @@ internal sealed class ShareFetchOperation : IWaiter
             return;
         }
 
+        AddActive();
+
         // If the read may wait for the disk, the group's strand moves to one of the threads for reading old records.
         // Then only this group waits for the disk.
         if (_partitions.Exists(NeedsDisk))
         {
             _isMoving = true;
-            _group.PostSlow(TakeOrPark);
+            group.PostSlow(TakeOrPark);
         }
         else
         {
@@ -101,12 +89,42 @@ internal sealed class ShareFetchOperation : IWaiter
         }
     }
 
+    /// <summary>Adds the session's active partitions that this fetch lacks. It rotates them by the session epoch, so
+    /// that each one comes first in turn.</summary>
+    private void AddActive()
+    {
+        IReadOnlyList<TopicIdPartition> active = IsSessionOpen ? _session.Active : [];
+        for (int i = 0; i < active.Count; i++)
+        {
+            TopicIdPartition name = active[(i + (epoch % active.Count)) % active.Count];
+            if (!_seen.Add(name))
+            {
+                continue;
+            }
+
+            (SharePartition? found, ErrorCode error) = Find(name);
+            if (found is not null)
+            {
+                _partitions.Add(found);
+            }
+            else
+            {
+                _failed.Add(SharePartResult.Failed(name, error));
+            }
+        }
+    }
+
     private bool NeedsDisk(SharePartition from) => from.IsActive
-        && PartitionReader.ForConsumer(from.Partition, _group.Options.IsReadCommitted).NeedsDisk(from.State.NextOffset);
+        && PartitionReader.ForConsumer(from.Partition, group.Options.IsReadCommitted).NeedsDisk(from.State.NextOffset);
 
     private void TakeOrPark()
     {
-        _isMoving = false;
+        // A partition may have changed while the strand moved to another thread.
+        if (_isMoving)
+        {
+            _isMoving = false;
+            AddActive();
+        }
 
         // Watch the logs first, so that a change after the check reaches the group, which then runs this fetch again.
         foreach (SharePartition partition in _partitions)
@@ -119,38 +137,36 @@ internal sealed class ShareFetchOperation : IWaiter
             return;
         }
 
-        _group.Wait(this);
+        group.Wait(this);
         _remote?.Gates.ForEach(gate => gate.Park(this, RemoteFetch.PendingVersion));
     }
 
     private bool TryTake()
     {
-        ShareGroupOptions options = _group.Options;
+        ShareGroupOptions options = group.Options;
         List<SharePartition> open = [];
-        bool hasFailed = false;
         foreach (SharePartition partition in _partitions)
         {
             if (partition.IsActive && !partition.IsLeader)
             {
                 partition.Fence(ErrorCode.NotLeaderOrFollower);
-                _group.Drop(partition);
+                group.Drop(partition);
             }
 
-            hasFailed |= partition.Error != ErrorCode.None;
             if (partition.IsActive && partition.State.MayAcquire(options.Limits))
             {
                 open.Add(partition);
             }
         }
 
-        bool allFailed = hasFailed && _partitions.TrueForAll(static partition => partition.Error != ErrorCode.None);
+        bool allFailed = IdleCount == 0 && _partitions.TrueForAll(static one => one.Error != ErrorCode.None);
         bool hasRemoteResult = ReadRemote(open, options);
         bool isWaitingForStore = _remote is { Gates.Count: > 0 };
-        bool mayWait = !_isExpired && !allFailed && !hasRemoteResult && (_fetch.MaxWaitMs > 0 || isWaitingForStore);
+        bool mayWait = !_isExpired && !allFailed && !hasRemoteResult && (fetch.MaxWaitMs > 0 || isWaitingForStore);
 
         // While a read from tiered storage is pending, any local record is enough for a response, so that local records
         // never wait for remote ones.
-        if (mayWait && (open.Count == 0 || !HasEnough(open, options, isWaitingForStore ? 1 : _fetch.MinBytes)))
+        if (mayWait && !HasEnough(open, options, isWaitingForStore ? 1 : fetch.MinBytes))
         {
             return false;
         }
@@ -165,11 +181,12 @@ internal sealed class ShareFetchOperation : IWaiter
         {
             if (partition.Error != ErrorCode.None)
             {
-                results.Add(SharePartResult.Failed(NameOf(partition), partition.Error));
+                results.Add(SharePartResult.Failed(partition.Name, partition.Error));
             }
         }
 
         Take(open, options, results);
+        _session.Deactivate(open.Where(one => ShareLogReader.IsAtEnd(one, options)).Select(static one => one.Name));
         Finish(results);
         return true;
     }
@@ -198,8 +215,8 @@ internal sealed class ShareFetchOperation : IWaiter
         for (int i = 0; i < open.Count; i++)
         {
             SharePartResult result = ShareLogReader.Acquire(
-                open[i], _fetch, options, _remote, Budget(i, open.Count), isFirst,
-                (int)Math.Max(0, _fetch.MaxRecords - taken));
+                open[i], fetch, options, _remote, Budget(i, open.Count), isFirst,
+                (int)Math.Max(0, fetch.MaxRecords - taken));
             open[i].Partition.Traffic.Fetched(result.Records.Length, isFollower: false);
             isFirst &= result.Records.Length == 0;
             taken += result.Acquired.Count == 0 ? 0 : result.Acquired.Sum(static range => range.Count);
@@ -207,15 +224,18 @@ internal sealed class ShareFetchOperation : IWaiter
             if (result.Error == ErrorCode.NotLeaderOrFollower)
             {
                 open[i].Fence(result.Error);
-                _group.Drop(open[i]);
+                group.Drop(open[i]);
             }
         }
     }
 
-    /// <summary>Splits the byte limit evenly. The first partition gets the remainder.</summary>
-    private int Budget(int index, int count) => index == 0
-        ? (_fetch.MaxBytes / count) + (_fetch.MaxBytes % count)
-        : _fetch.MaxBytes / count;
+    /// <summary>Splits the byte limit evenly among the open and the idle partitions. The first gets the remainder.
+    /// </summary>
+    private int Budget(int index, int openCount)
+    {
+        (int each, int rest) = Math.DivRem(fetch.MaxBytes, openCount + IdleCount);
+        return index == 0 ? each + rest : each;
+    }
 
     private bool HasEnough(List<SharePartition> open, ShareGroupOptions options, int minBytes)
     {
@@ -236,14 +256,14 @@ internal sealed class ShareFetchOperation : IWaiter
             }
         }
 
-        return minBytes <= 0;
+        return minBytes <= 0 && open.Count + IdleCount > 0;
     }
 
-    private (SharePartition? Partition, ErrorCode Error) Find(TopicIdPartition name) => _fetch.MayRead switch
+    private (SharePartition? Partition, ErrorCode Error) Find(TopicIdPartition name) => fetch.MayRead switch
     {
-        null => _group.FindOrLoad(name),
-        var mayRead when _group.Services.Image().Topics.TryGet(name.TopicId, out var topic) =>
-            mayRead(topic.Name) ? _group.FindOrLoad(name) : (null, ErrorCode.TopicAuthorizationFailed),
+        null => group.FindOrLoad(name),
+        var mayRead when group.Services.Image().Topics.TryGet(name.TopicId, out var topic) =>
+            mayRead(topic.Name) ? group.FindOrLoad(name) : (null, ErrorCode.TopicAuthorizationFailed),
         _ => (null, ErrorCode.UnknownTopicId),
     };
 
@@ -251,9 +271,6 @@ internal sealed class ShareFetchOperation : IWaiter
     {
         _isDone = true;
         _remote?.Dispose();
-        _done(results);
+        done(results);
     }
-
-    private static TopicIdPartition NameOf(SharePartition partition) =>
-        new(partition.Key.TopicId, partition.Key.Partition);
 }

@@ -8,4 +8,8 @@ namespace KRaftSharp.Broker.SharePartitions;
 /// <param name="MayRead">Null if the client may read all topics.</param>
 internal sealed record ShareFetchOptions(
     string MemberId, int MaxWaitMs, int MinBytes, int MaxBytes, int MaxRecords, int BatchSize, bool IsStrict,
-    TopicFilter? MayRead = null);
+    TopicFilter? MayRead = null)
+{
+    /// <summary>See <c>RequestContext.TopicFilterBasis</c>.</summary>
+    public object? Access { get; init; }
+}

@@ -68,6 +68,11 @@ internal static class ShareLogReader
             from.Partition, reader, from.State.NextOffset, Math.Clamp(maxBytes, 1, MaxRemoteBytes), int.MaxValue,
             minOneBatch: true);
 
+    /// <summary>True if a fetch would find neither records nor an error.</summary>
+    public static bool IsAtEnd(SharePartition from, ShareGroupOptions options) =>
+        from is { IsActive: true, IsLeader: true, Partition.Log.IsOffline: false }
+        && from.State.NextOffset == PartitionReader.ForConsumer(from.Partition, options.IsReadCommitted).EndOffset;
+
     /// <summary>Reads the log once and acquires records for a member. The result owns the read buffer.</summary>
     /// <param name="remote">The reads of the fetch from tiered storage, or null.</param>
     /// <param name="maxBytes">The first batch may exceed it if <paramref name="minOneBatch"/> is set.</param>
@@ -75,14 +80,14 @@ internal static class ShareLogReader
         SharePartition from, ShareFetchOptions fetch, ShareGroupOptions options, RemoteParts? remote, int maxBytes,
         bool minOneBatch, int maxRecords)
     {
-        TopicIdPartition name = new(from.Key.TopicId, from.Key.Partition);
-        PartitionReader reader = PartitionReader.ForConsumer(from.Partition, options.IsReadCommitted);
-        long offset = from.State.NextOffset;
-        if (offset == reader.EndOffset && from.IsLeader && !from.Partition.Log.IsOffline)
+        if (IsAtEnd(from, options))
         {
             return from.NoRecords;
         }
 
+        TopicIdPartition name = from.Name;
+        PartitionReader reader = PartitionReader.ForConsumer(from.Partition, options.IsReadCommitted);
+        long offset = from.State.NextOffset;
         LogReadResult read = reader.Read(offset, maxBytes, minOneBatch);
         IReadOnlyList<AbortedTransaction>? aborted = null;
         if (read.Error == ErrorCode.OffsetMovedToTieredStorage)

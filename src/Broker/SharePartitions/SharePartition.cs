@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Broker.ShareCoordinator;
 using KRaftSharp.Broker.SharePartitions.Core;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 
@@ -43,6 +44,8 @@ internal sealed class SharePartition : PartitionWatch, IDisposable
 
     public SharePartitionKey Key { get; }
 
+    public TopicIdPartition Name => new(Key.TopicId, Key.Partition);
+
     public Partition Partition { get; }
 
     /// <summary>The leader epoch in which this state is valid.</summary>
@@ -57,7 +60,7 @@ internal sealed class SharePartition : PartitionWatch, IDisposable
     public SharePartitionState State => _state!;
 
     /// <summary>The result of a fetch that finds no records.</summary>
-    public SharePartResult NoRecords => field ??= SharePartResult.Empty(new(Key.TopicId, Key.Partition));
+    public SharePartResult NoRecords => field ??= SharePartResult.Empty(Name);
 
     public bool IsActive => Status == SharePartitionStatus.Active;
 

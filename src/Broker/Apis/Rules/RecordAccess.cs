@@ -83,6 +83,7 @@ internal static class RecordAccess
     public static ValueTask<IApiMessage?> Share(RequestAccess access, string? groupId)
     {
         access.FilterTopics(AclOperation.Read);
+        access.Context.TopicFilterBasis = access.Permissions.Basis;
         return access.PassUnless(
             groupId is null ? new Denial(ErrorCode.InvalidRequest) : access.Group(AclOperation.Read, groupId));
     }

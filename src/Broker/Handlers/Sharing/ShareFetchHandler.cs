@@ -118,7 +118,10 @@ internal sealed class ShareFetchHandler(
         int maxBytes = Math.Min(fetch.MaxBytes, Math.Min(replicas.Options.FetchMaxBytes, context.MaxFetchBytes));
         return new ShareFetchOptions(
             fetch.MemberId!, fetch.MaxWaitMs, Math.Min(fetch.MinBytes, maxBytes), maxBytes, fetch.MaxRecords,
-            fetch.BatchSize, fetch.ShareAcquireMode == RecordLimit, context.TopicFilter);
+            fetch.BatchSize, fetch.ShareAcquireMode == RecordLimit, context.TopicFilter)
+        {
+            Access = context.TopicFilterBasis,
+        };
     }
 
     private void AddParts(

@@ -18,7 +18,7 @@ public sealed class ShareSessionTests
 
         session.Update([Two, Zero], [One]);
 
-        Assert.Equal([Zero, Two], session.Partitions);
+        Assert.Equal([Zero, Two], session.Active);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class ShareSessionTests
 
         session.MustRespond(Zero, hasRecords: true, hasError: false);
 
-        Assert.Equal([One, Two, Zero], session.Partitions);
+        Assert.Equal([One, Two, Zero], session.Active);
     }
 
     [Fact]

@@ -9,7 +9,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace KRaftSharp.Benchmarks.Clients;
 
-/// <summary>Measures how well queue workers fill their slots, and how long a job waits at an idle one.</summary>
+/// <summary>Measures how well queue workers fill their slots, what a job costs, and how long it waits at an idle one.
+/// </summary>
 internal sealed class QueueBench(string servers, KafkaProducer producer, int jobMs)
 {
     private const int Partitions = 12;
@@ -18,6 +19,9 @@ internal sealed class QueueBench(string servers, KafkaProducer producer, int job
     private readonly ConcurrentQueue<(long Sent, long Began)> _calls = [];
 
     private int JobMs => jobMs;
+
+    /// <summary>The CPU time of this process for each measured job, with that of its send.</summary>
+    private TimeSpan CpuTime { get; set; }
 
     public static async Task RunAsync(string servers)
     {
@@ -30,6 +34,9 @@ internal sealed class QueueBench(string servers, KafkaProducer producer, int job
         (int first, int last) = (calls.Length / 10, calls.Length * 9 / 10);
         double rate = (last - first) / Stopwatch.GetElapsedTime(calls[first].Began, calls[last].Began).TotalSeconds;
         Console.WriteLine($"| three with 8 slots each, jobs of 100 ms | {rate:F0} of 240 jobs/s, {rate / 240:P0} |");
+        QueueBench quick = new(servers, producer, jobMs: 0);
+        await quick.MeasureAsync(1, slots: 64, 200_000, pauseMs: 0);
+        Console.WriteLine($"| one with 64 slots and an empty handler | {quick.CpuTime.TotalMicroseconds:F0} CPU µs |");
         foreach (int slots in (int[])[1, 8])
         {
             calls = await new QueueBench(servers, producer, jobMs: 0).MeasureAsync(1, slots, 200, pauseMs: 100);
@@ -58,7 +65,9 @@ internal sealed class QueueBench(string servers, KafkaProducer producer, int job
         using IHost host = builder.Build();
         await host.StartAsync();
         await WorkAsync(jobs: 1200, pauseMs: 0); // the members get their partitions, and the code warms up
+        TimeSpan before = Environment.CpuUsage.TotalTime;
         await WorkAsync(jobs, pauseMs);
+        CpuTime = (Environment.CpuUsage.TotalTime - before) / jobs;
         await host.StopAsync();
         return [.. _calls];
     }

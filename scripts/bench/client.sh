@@ -9,7 +9,7 @@
 #   consume     "read" takes one record at a time; "poll" reads in place if the client can
 #   scenarios   fixed workloads with string keys, transactions and latencies
 #   worker      a hosted worker: the records that restarts repeat, and its memory and CPU time with a backlog
-#   queue       queue workers: their jobs per second, and the wait of a job at an idle one; use --nodes 3
+#   queue       queue workers: their jobs per second, the CPU time of a job, and its wait at an idle one; use --nodes 3
 #   floor       only writes 1 KB records to a process that discards them: the minimum cost of any client
 #   --batch     batch.size for produce and floor, in KB (default: 64)
 #   --warmup    seconds for which a client runs each kind of workload before it is measured

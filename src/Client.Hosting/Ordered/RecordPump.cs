@@ -16,6 +16,9 @@ internal sealed class RecordPump(
     private static readonly TimeSpan FetchLead = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<TopicPartition, PendingRecords> _partitions = [];
+
+    // The partitions that hold records or are paused. A step looks only at these, so a quiet one costs it nothing.
+    private readonly Dictionary<TopicPartition, PendingRecords> _active = [];
     private readonly Stopwatch _sinceCommit = Stopwatch.StartNew();
     private readonly Dispatcher _dispatcher = new(runner, topics.Options.MaxConcurrency, TimeProvider.System);
     private readonly HandoverReader _handovers = new(source, starts, state.Logger);
@@ -47,7 +50,7 @@ internal sealed class RecordPump(
             throw;
         }
 
-        foreach (PendingRecords pending in _partitions.Values)
+        foreach (PendingRecords pending in _active.Values)
         {
             pending.Dispatch();
         }
@@ -64,6 +67,7 @@ internal sealed class RecordPump(
         foreach (TopicPartition partition in partitions)
         {
             _partitions[partition] = new PendingRecords(_dispatcher, topics.Stages[partition.Topic], topics.Options);
+            _active.Remove(partition);
             source.Resume(partition);
         }
 
@@ -94,16 +98,21 @@ internal sealed class RecordPump(
         foreach (TopicPartition partition in partitions)
         {
             _partitions.Remove(partition, out PendingRecords? pending);
+            _active.Remove(partition);
             pending?.Dispose();
         }
     }
 
-    private long CountBytes() => _partitions.Values.Sum(pending => pending.Bytes);
+    private long CountBytes() => _active.Values.Sum(pending => pending.Bytes);
 
     /// <returns>False if the worker does not take the record now, so that it is fetched again later.</returns>
     private bool TryStart(ConsumerRecord record)
     {
-        PendingRecords pending = _partitions[record.TopicPartition];
+        if (!_active.TryGetValue(record.TopicPartition, out PendingRecords? pending))
+        {
+            _active[record.TopicPartition] = pending = _partitions[record.TopicPartition];
+        }
+
         if (pending.Handover.Skips(record))
         {
             return true;
@@ -133,23 +142,28 @@ internal sealed class RecordPump(
         // A paused partition gets no records for a whole poll. So the handlers first get a moment to catch up, and the
         // partition is paused only if it is still full.
         long wanted = Math.Max(Limit.PauseAt(CountBytes()), 1);
-        IEnumerable<PendingRecords> full = _partitions.Values.Where(it => !it.IsPaused && it.IsFull(wanted));
+        IEnumerable<PendingRecords> full = _active.Values.Where(it => !it.IsPaused && it.IsFull(wanted));
         await Task.WhenAll(full.Select(it => it.WhenNotFull(wanted)))
             .WaitAsync(StepTime, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         long maxBytes = Limit.PauseAt(CountBytes());
-        foreach ((TopicPartition partition, PendingRecords pending) in _partitions)
+        foreach ((TopicPartition partition, PendingRecords pending) in maxBytes == 0 ? _partitions : _active)
         {
             bool wasPaused = pending.IsPaused;
             pending.IsPaused = pending.IsFull(maxBytes)
                 || (pending.Postponed is var (since, length) && time.GetElapsedTime(since) < length);
             if (pending.IsPaused)
             {
+                _active.TryAdd(partition, pending);
                 source.Pause(partition);
                 pending.EndBatchWait();
             }
             else if (wasPaused)
             {
                 source.Resume(partition);
+            }
+            else if (pending.Bytes == 0)
+            {
+                _active.Remove(partition);
             }
         }
     }

@@ -9,7 +9,7 @@ internal sealed class ConsumerShareSession
     private const int FirstEpoch = 0;
     private const int FinalEpoch = -1;
 
-    private readonly HashSet<SharedPartition> _known = [];
+    private HashSet<SharedPartition> _known = [];
 
     public int Epoch { get; private set; } = FirstEpoch;
 
@@ -18,11 +18,11 @@ internal sealed class ConsumerShareSession
     public bool IsOpen => Epoch != FirstEpoch;
 
     /// <summary>Adds the session epoch, the changed partitions and the acknowledgements to a request.</summary>
+    /// <param name="wanted">The session keeps this set, so it must not change afterwards.</param>
     public void Fill(ShareFetchRequest request, HashSet<SharedPartition> wanted, Acknowledgements acks)
     {
         request.ShareSessionEpoch = Epoch;
-        foreach (IGrouping<Uuid, SharedPartition> topic in wanted
-            .Where(partition => !_known.Contains(partition)).Union(acks.Partitions)
+        foreach (IGrouping<Uuid, SharedPartition> topic in Without(wanted, _known).Union(acks.Partitions)
             .GroupBy(partition => partition.TopicId))
         {
             request.Topics.Add(new ShareFetchRequest.FetchTopic
@@ -43,14 +43,13 @@ internal sealed class ConsumerShareSession
         }
 
         request.ForgottenTopicsData.AddRange(
-            _known.Where(partition => !wanted.Contains(partition)).GroupBy(partition => partition.TopicId)
+            Without(_known, wanted).GroupBy(partition => partition.TopicId)
                 .Select(topic => new ShareFetchRequest.ForgottenTopic
                 {
                     TopicId = topic.Key,
                     Partitions = [.. topic.Select(partition => partition.Name.Partition)],
                 }));
-        _known.Clear();
-        _known.UnionWith(wanted);
+        _known = wanted;
     }
 
     public void Fill(ShareAcknowledgeRequest request, Acknowledgements acks, bool isLast)
@@ -84,6 +83,9 @@ internal sealed class ConsumerShareSession
     public void ResetSession()
     {
         Epoch = FirstEpoch;
-        _known.Clear();
+        _known = [];
     }
+
+    private static IEnumerable<SharedPartition> Without(HashSet<SharedPartition> all, HashSet<SharedPartition> some) =>
+        all == some ? [] : all.Where(partition => !some.Contains(partition));
 }

@@ -7,8 +7,12 @@ internal sealed class ShareAssignment
 
     public IReadOnlyCollection<TopicPartition> Partitions { get; private set; } = [];
 
+    /// <summary>A number that changes with the partitions, and when one of them begins a backoff.</summary>
+    public int Version { get; private set; }
+
     public void Assign(IReadOnlyCollection<TopicPartition> partitions)
     {
+        Version++;
         Partitions = partitions;
         foreach (TopicPartition gone in _pauses.Keys.Except(partitions).ToList())
         {
@@ -24,6 +28,7 @@ internal sealed class ShareAssignment
     /// <param name="backoffMs">Returns the backoff for a number of failures.</param>
     public void Failed(TopicPartition partition, Func<int, long> backoffMs, long nowMs)
     {
+        Version++;
         int failures = (_pauses.GetValueOrDefault(partition)?.Failures ?? 0) + 1;
         _pauses[partition] = new Pause(failures, nowMs + backoffMs(failures));
     }

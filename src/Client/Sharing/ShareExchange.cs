@@ -33,6 +33,7 @@ internal sealed class ShareExchange
     private readonly SortedDictionary<int, ShareNode> _nodes = [];
     private readonly string _memberId;
     private readonly ShareFetchPlanner _planner;
+    private (ClusterView Metadata, int Version, Dictionary<int, HashSet<SharedPartition>> Partitions)? _lastWanted;
     private long _turn;
     private int _fetches;
 
@@ -148,8 +149,16 @@ internal sealed class ShareExchange
         return node;
     }
 
+    /// <summary>Returns the partitions to fetch from each broker. If that is all of them, the same sets serve until the
+    /// metadata or the assignment changes, so that a quiet partition costs a fetch nothing.</summary>
     private Dictionary<int, HashSet<SharedPartition>> Wanted(long nowMs, ref long nextMs)
     {
+        ClusterView metadata = _cluster.View;
+        if (_lastWanted is { } last && ReferenceEquals(last.Metadata, metadata) && last.Version == _assignment.Version)
+        {
+            return last.Partitions;
+        }
+
         Dictionary<int, HashSet<SharedPartition>> wanted = [];
         foreach (TopicPartition partition in _assignment.Partitions)
         {
@@ -158,8 +167,8 @@ internal sealed class ShareExchange
             {
                 nextMs = Math.Min(nextMs, retryAtMs);
             }
-            else if (Metadata.LeaderOf(partition) is { } leader
-                && _cluster.View.Topics[partition.Topic].Id is { IsZero: false } id)
+            else if (Metadata.LeaderOf(partition, metadata) is { } leader
+                && metadata.Topics[partition.Topic].Id is { IsZero: false } id)
             {
                 if (!wanted.TryGetValue(leader.LeaderId, out HashSet<SharedPartition>? partitions))
                 {
@@ -170,6 +179,8 @@ internal sealed class ShareExchange
             }
         }
 
+        bool isComplete = wanted.Values.Sum(static partitions => partitions.Count) == _assignment.Partitions.Count;
+        _lastWanted = isComplete ? (metadata, _assignment.Version, wanted) : null;
         return wanted;
     }
 

@@ -162,7 +162,12 @@ internal sealed class ShareResponseHandler
     private static SharedPartition? Find(
         Uuid topicId, int index, HashSet<SharedPartition> wanted, Acknowledgements acks)
     {
-        foreach (SharedPartition partition in wanted.Concat(acks.Partitions))
+        if (wanted.TryGetValue(SharedPartition.KeyOf(topicId, index), out SharedPartition found))
+        {
+            return found;
+        }
+
+        foreach (SharedPartition partition in acks.Partitions)
         {
             if (partition.TopicId == topicId && partition.Name.Partition == index)
             {

@@ -177,6 +177,13 @@ internal ref struct JsonValidator
             return CheckTypes(shape, value);
         }
 
+        // The most common union only adds null to a schema.
+        if (shape.Branches is [var first, var second] && (first.Kind == JsonKind.Null || second.Kind == JsonKind.Null)
+            && _tokens[value].Type != JsonTokenType.Null)
+        {
+            return Check(first.Kind == JsonKind.Null ? second : first, value);
+        }
+
         (int accepted, int certain) = (0, 0);
         foreach (JsonShape branch in shape.Branches)
         {

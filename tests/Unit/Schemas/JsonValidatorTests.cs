@@ -173,7 +173,8 @@ public sealed class JsonValidatorTests
         "{'anyOf':[{'items':[{'const':'neg'},{'type':'number'}]},{'items':[{'const':'say'},false]}]}",
         "['say',1]", "item 1: the schema does not allow it")]
     [InlineData("{'oneOf':[{'type':'null'},{'maxLength':1}]}", "'ab'", "a string violates 'maxLength'")]
-    [InlineData("{'anyOf':[{'type':'null'},{'type':'string'}]}", "1", "a number violates 'anyOf'")]
+    [InlineData("{'anyOf':[{'type':'string'},{'type':'null'}]}", "1", "a number is not of type string")]
+    [InlineData("{'anyOf':[{'type':'array'},{'type':'string'}]}", "1", "a number violates 'anyOf'")]
     [InlineData("{'type':['null','string']}", "1", "a number is not of type null or string")]
     [InlineData("{'oneOf':[{},{}]}", "1", "a number violates 'oneOf': it matches more than one branch")]
     public void Refusal_UnderAUnion_DescribesTheBranchThatTheValueHasChosen(string schema, string json, string text) =>

@@ -16,8 +16,9 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         + "JSON, in MessagePack, or decoded by a schema of this cluster.");
 
     private readonly UnreadRecords _binary = new(places =>
-        $"Some records may hold the searched value in a binary form that the search does not know, as at {places}. "
-        + "Look at such a record, and search for what it shows. If its key is a number, name the form (--key-format).");
+        $"Some records may hold the searched value in another form, such as binary data or a field of their key, as "
+        + $"at {places}. Look at such a record, and search for what it shows. If its key is a number, name the form "
+        + "(--key-format).");
 
     private readonly Dictionary<string, UnreadRecords> _undecodedByCause = [];
     private bool _hasHits;
@@ -35,7 +36,7 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         Seen |= result.Seen ?? Evidence.All;
         _hasHits |= result.Hits.Count > 0;
         _unreadable.Add(result.Partition, result.UnreadableOffset);
-        _binary.Add(result.Partition, IsRaw ? null : result.BinaryOffset);
+        _binary.Add(result.Partition, IsRaw && filter.Key is null ? null : result.BinaryOffset);
         if (result.UndecodedOffset is not null && !IsRaw)
         {
             string cause = withoutRegistry ?? (result.IsRegistryDown

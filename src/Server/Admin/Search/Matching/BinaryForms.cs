@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using KRaftSharp.Operations;
@@ -15,13 +16,14 @@ internal sealed partial class BinaryForms
     private const int UuidBytes = 16;
 
     private readonly byte[] _text;
+    private readonly bool _isWhole;
     private readonly List<byte[]> _certain = [];
     private readonly List<byte[]> _doubtful = [];
 
     /// <param name="isWhole">True for a key or a header, which the user may have copied in base64.</param>
     public BinaryForms(string text, bool isWhole)
     {
-        _text = Encoding.UTF8.GetBytes(text);
+        (_text, _isWhole) = (Encoding.UTF8.GetBytes(text), isWhole);
         foreach (PlainFormat format in PlainFormat.All.Where(one => one != PlainFormat.Hex))
         {
             if (format.ToBytes(text) is not { } bytes)
@@ -36,10 +38,19 @@ internal sealed partial class BinaryForms
             _doubtful.AddRange(IsNumber ? [[.. Enumerable.Reverse(bytes)]] : []);
         }
 
-        // The console writes the word hex before the digits.
+        // An unsigned number has the bytes of a negative one.
+        if (ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong unsigned))
+        {
+            byte[] bytes = Convert.FromHexString($"{unsigned:x16}");
+            int size = unsigned switch { <= ushort.MaxValue => 2, <= uint.MaxValue => 4, _ => 8 };
+            _doubtful.Add(bytes[^size..]);
+        }
+
+        // The console writes the word hex before the digits, and the start of a UUID has dashes.
+        string digits = text.StartsWith("hex ", StringComparison.Ordinal) ? text[4..] : text;
         byte[]?[] spelt =
         [
-            PlainFormat.Hex.ToBytes(text.StartsWith("hex ", StringComparison.Ordinal) ? text[4..] : text),
+            PlainFormat.Hex.ToBytes(digits.IndexOf('-') == 8 ? digits.Replace('-', ' ') : digits),
             isWhole && Base64.IsValid(text) ? Convert.FromBase64String(text) : null,
         ];
         (IsNumber ? _doubtful : _certain).AddRange(spelt.OfType<byte[]>().Where(bytes => !PlainFormat.IsText(bytes)));
@@ -61,8 +72,15 @@ internal sealed partial class BinaryForms
 
     /// <summary>True if bytes that are no hit may still hold the value, in a form that the search does not know.
     /// </summary>
-    public bool MayBeIn(ReadOnlySpan<byte> bytes) => IsAmong(_doubtful, bytes)
-        || ((IsNumber ? bytes.Length is not (2 or 4 or 8 or UuidBytes) : HasPart(bytes)) && !PlainFormat.IsText(bytes));
+    /// <param name="mayBePlain">True for a key or header, which counts as one number or UUID if it has such a size.
+    /// </param>
+    public bool MayBeIn(ReadOnlySpan<byte> bytes, bool mayBePlain = true)
+    {
+        bool mayHide = IsNumber
+            ? !mayBePlain || bytes.Length is not (2 or 4 or 8 or UuidBytes) || HasHalf(bytes)
+            : (_isWhole && _text.Length > 0 && bytes.IndexOf(_text) >= 0) || Contains(bytes, size: null);
+        return IsAmong(_doubtful, bytes) || (mayHide && !PlainFormat.IsText(bytes));
+    }
 
     private static bool IsAmong(List<byte[]> forms, ReadOnlySpan<byte> bytes)
     {
@@ -84,8 +102,11 @@ internal sealed partial class BinaryForms
             index % 2 == 1 ? Convert.FromHexString(part) : Encoding.UTF8.GetBytes(JsonEscapes.Unescape(part))),
     ];
 
-    private bool HasPart(ReadOnlySpan<byte> bytes) =>
-        (_text.Length > 0 && bytes.IndexOf(_text) >= 0) || Contains(bytes, UuidBytes);
+    // A key can be made of two numbers, as that of a window in Kafka Streams is.
+    private bool HasHalf(ReadOnlySpan<byte> bytes) => bytes.Length >= sizeof(long)
+        && (IsPart(bytes[..(bytes.Length / 2)]) || IsPart(bytes[(bytes.Length / 2)..]));
+
+    private bool IsPart(ReadOnlySpan<byte> half) => Names(half) || IsAmong(_doubtful, half) || HasHalf(half);
 
     private bool Contains(ReadOnlySpan<byte> bytes, int? size)
     {

@@ -20,7 +20,7 @@ internal sealed partial class JsonCondition
     private readonly JsonTokenType _type;
     private readonly byte[] _literal = [];
     private readonly TextPattern? _literalText;
-    private readonly DateTimeOffset? _instant;
+    private readonly JsonTime? _time;
 
     /// <param name="ignoresCase">Applies to the value. The names in the path are always exact.</param>
     /// <exception cref="FormatException">The text is not a condition.</exception>
@@ -72,7 +72,10 @@ internal sealed partial class JsonCondition
         }
 
         _literalText = new TextPattern(Encoding.UTF8.GetString(_literal), isRegex: false, ignoresCase);
-        _instant = InstantOf(_literal);
+
+        // With these operators, a date already has the right order to any timestamp as text.
+        _time = JsonTime.Parse(_literal);
+        _time = _time is { HasTime: false } && _operator is ">" or ">=" or "<" ? null : _time;
         if (!rest.IsEmpty)
         {
             throw new FormatException($"unexpected '{rest}': quote the value, and join conditions with and/or");
@@ -96,6 +99,7 @@ internal sealed partial class JsonCondition
     public string ComparedType => _type switch
     {
         _ when _operator is "~" => "a string or number",
+        _ when _time is not null => "a date or time with the same parts",
         JsonTokenType.String => "a string",
         JsonTokenType.Number => "a number",
         _ => "a boolean",
@@ -227,10 +231,12 @@ internal sealed partial class JsonCondition
             return contains;
         }
 
+        JsonTime? time = _time is null ? null : JsonTime.Parse(value);
+        int? timeOrder = time?.OrderTo(_time!.Value);
+
         // A string of digits counts as a number, because Protobuf's JSON quotes 64-bit integers.
-        int? order = _type switch
+        int? order = timeOrder ?? _type switch
         {
-            _ when _instant is { } instant && InstantOf(value) is { } other => other.CompareTo(instant),
             not JsonTokenType.Number => type == _type ? _literalText!.OrderOf(value) : null,
             _ when new JsonNumber(value) is { IsValid: true } number => number.CompareTo(new JsonNumber(_literal)),
             _ => null,
@@ -241,8 +247,7 @@ internal sealed partial class JsonCondition
             JsonTokenType.True or JsonTokenType.False => type is JsonTokenType.True or JsonTokenType.False,
             _ => HasAmbiguousValue ? order == 0 : order is not null,
         };
-        seen |= isComparable ? Evidence.Comparable(Index) : 0;
-        return _operator switch
+        bool isMatch = _operator switch
         {
             "!=" => order != 0,
             "<" => order < 0,
@@ -251,14 +256,11 @@ internal sealed partial class JsonCondition
             ">=" => order >= 0,
             _ => order == 0,
         };
-    }
 
-    // As text, 10:00:00.500Z would sort before 10:00:00Z, and 11:00+01:00 would differ from 10:00Z.
-    private static DateTimeOffset? InstantOf(ReadOnlySpan<byte> text) =>
-        text.Length is >= 17 and <= 40 && text[10] == 'T' && (text[^1] == 'Z' || text[^6] is (byte)'+' or (byte)'-')
-        && DateTimeOffset.TryParse(Encoding.UTF8.GetString(text), CultureInfo.InvariantCulture, out DateTimeOffset time)
-            ? time
-            : null;
+        // No timestamp equals a date or a time of day. The search says so, unless the comparison as text has a hit.
+        seen |= isComparable && (isMatch || time is null || timeOrder is not null) ? Evidence.Comparable(Index) : 0;
+        return isMatch;
+    }
 
     private static (byte[]? Name, int Index) ReadStep(ref ReadOnlySpan<char> rest)
     {

@@ -155,11 +155,18 @@ internal sealed record RecordFilter(string Topic)
         }
 
         // A number can look like MessagePack or like a schema id by chance, so the stored bytes always count.
-        return shown is not { } key
+        bool isMatch = shown is not { } key
             ? IsStoredAs(wanted, record.Key, ref seen)
             : wanted.Names(key.Json, isDecoded: true) || wanted.Forms.Names(record.Key)
                 || (key.Schema is null && wanted.Names(record.Key, isDecoded: false))
                 || (OtherForm(record, isKey: true, key, check) is { } other && wanted.Names(other, isDecoded: true));
+        if (!isMatch && !Evidence.Has(seen, Evidence.Binary)
+            && (wanted.IsFieldOf(shown is null ? record.Key : shown.Value.Json) || wanted.Forms.AreIn(record.Key)))
+        {
+            seen |= Evidence.Binary;
+        }
+
+        return isMatch;
     }
 
     private bool IsIn(
@@ -190,7 +197,7 @@ internal sealed record RecordFilter(string Topic)
         }
 
         bool mayHide = shown is null
-            ? pattern.Forms.IsNumber && pattern.Forms.MayBeIn(stored)
+            ? !Evidence.Has(seen, Evidence.Binary) && pattern.Forms.MayBeIn(stored, mayBePlain: isKey)
             : pattern.MayBeEncoded && schema is { HasBytes: true };
         seen |= mayHide ? Evidence.Binary : 0;
         return false;
@@ -260,7 +267,9 @@ internal sealed record RecordFilter(string Topic)
             }
 
             // Other binary headers, such as a schema id or a trace's context, are too common for a warning.
-            seen |= header.Value.Length is 2 or 4 or 8 && pattern.Forms.MayBeIn(header.Value) ? Evidence.Binary : 0;
+            seen |= header.Value.Length is 2 or 4 or 8 or 16 && pattern.Forms.MayBeIn(header.Value)
+                ? Evidence.Binary
+                : 0;
         }
 
         return false;

@@ -59,6 +59,27 @@ internal sealed class ShownKey
             && _json.IsEqualTo(JsonEscapes.Normalize(key));
     }
 
+    /// <summary>Returns true if a key in JSON has this text as the value of a field, as <c>{"id":42}</c> has 42.
+    /// </summary>
+    public bool IsFieldOf(ReadOnlySpan<byte> key)
+    {
+        if (!JsonEscapes.LooksLikeJson(key) || !_text.IsIn(key) || !IsJson(key))
+        {
+            return false;
+        }
+
+        Utf8JsonReader reader = new(key);
+        while (reader.Read())
+        {
+            if (reader.TokenType is JsonTokenType.String or JsonTokenType.Number && _text.IsEqualTo(reader.ValueSpan))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>True for exactly one object, array or string of JSON.</summary>
     public static bool IsJson(ReadOnlySpan<byte> text)
     {

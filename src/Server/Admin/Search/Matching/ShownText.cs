@@ -50,7 +50,7 @@ internal sealed partial class ShownText
         MaySpanFields = isRegex || text.AsSpan().ContainsAny(",{}");
         MayBeDate = isRegex || text.Any(char.IsAsciiDigit);
         Forms = new(isRegex ? "" : text, isWhole: false);
-        MayBeEncoded = Forms.IsNumber || EnumSymbol().IsMatch(text);
+        MayBeEncoded = Forms.IsNumber || (isRegex && text.Any(char.IsAsciiDigit)) || EnumSymbol().IsMatch(text);
     }
 
     public string Text => _spellings[0].Text;

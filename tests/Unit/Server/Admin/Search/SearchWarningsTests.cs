@@ -56,6 +56,12 @@ public sealed class SearchWarningsTests
     [InlineData("42", null, "082a10", 0, true)]
     [InlineData("ab", null, "0a026162", 0, true)]
     [InlineData("ab", null, "0000002a", 0, false)]
+    [InlineData("42", null, "000000000000002a0000019000000000", 0, true)]
+    [InlineData("42", null, "0000000000002a01", 0, false)]
+    [InlineData("3000000000", null, "b2d05e00", 0, true)]
+    [InlineData("550e8400-e29b", null, "550e8400e29b41d4a716446655440000", 0, true)]
+    [InlineData("42", null, "7b226964223a34327d", 0, true)]
+    [InlineData("4", null, "7b226964223a34327d", 0, false)]
     [InlineData("7", "long", "0000000001000000", 0, false)]
     public void Key_InABinaryForm_IsAHitOrNamedOrAbsent(string given, string? name, string key, int hits, bool warns)
     {
@@ -72,6 +78,24 @@ public sealed class SearchWarningsTests
         warnings.Add(scan.Result);
 
         Assert.Equal((hits, warns), (scan.Result.Hits.Count, warnings.Describe(isComplete: true).Any()));
+    }
+
+    [Theory]
+    [InlineData("2027-01-02T10:00:00.000Z", "< '2027-01-02 12:00'", true, true)]
+    [InlineData("2027-01-02T10:00:00.000Z", "= 2027-01-02T10:00:00", true, true)]
+    [InlineData("2027-01-02T10:00:00.000Z", "= 2027-01-02T11:30+01:30", true, true)]
+    [InlineData("2027-01-02T10:00:00.123456789Z", "> 2027-01-02T10:00:00.123456781Z", true, true)]
+    [InlineData("10:00:00.000", "<= 10:00", true, true)]
+    [InlineData("2027-01-02T10:00:00.000Z", "> 2027-01-02", true, true)]
+    [InlineData("2027-01-02T10:00:00.000Z", "> 2027-01-03", false, true)]
+    [InlineData("2027-01-02T10:00:00.000Z", "= 2027-01-02", false, false)]
+    [InlineData("2027-02-30", "= 2027-02-28", false, true)]
+    public void Time_IsComparedAsATime_OrNamed(string value, string condition, bool isMatch, bool isComparable)
+    {
+        (long seen, byte[] json) = (0, Encoding.UTF8.GetBytes($"[\"{value}\"]"));
+
+        Assert.Equal(isMatch, new JsonCondition($"$[0] {condition}").IsMatch(json, ref seen));
+        Assert.Equal(isComparable, Evidence.Has(seen, Evidence.Comparable(0)));
     }
 
     [Fact]

@@ -85,6 +85,19 @@ public sealed class ShownTextTests
     }
 
     [Fact]
+    public void Time_WithAnyEdit_IsNoTimeOrEqualsItself()
+    {
+        Random random = new(GeneratedValues.First(1));
+        for (int i = 0; i < 10_000; i++)
+        {
+            byte[] text = "2027-01-02T10:00:00.123+01:30"u8[(11 * (i % 2))..^random.Next(15)].ToArray();
+            text[random.Next(text.Length)] = "0123456789:-.TZ "u8[random.Next(16)];
+
+            Assert.True(JsonTime.Parse(text) is not { } time || time.OrderTo(time) == 0);
+        }
+    }
+
+    [Fact]
     public void Escapes_AnyBytes_NeverGrowOrThrow()
     {
         Random random = new(GeneratedValues.First(1));

@@ -107,9 +107,10 @@ internal static class ConfigsCommand
             Usage.RejectIf(changes.Length == 0, "nothing to change: give --set, --delete, --append or --subtract");
             bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
-            ChangeReport log = await confirmation.ReviewAsync(
-                context, await ConfigEdits.PlanAsync(context, admin, resource, changes, cancellation),
-                resource.Type == ConfigResourceType.Topic ? [resource.Name] : [], checkOnly, cancellation);
+            var effects = await ConfigEdits.PlanAsync(context, admin, resource, changes, cancellation);
+            ConfigEdits.PrintInWords(context, changes);
+            string[] topics = resource.Type == ConfigResourceType.Topic ? [resource.Name] : [];
+            ChangeReport log = await confirmation.ReviewAsync(context, effects, topics, checkOnly, cancellation);
             if (!checkOnly)
             {
                 await admin.Configs.AlterAsync(resource, changes, validateOnly: false, cancellation);

@@ -81,18 +81,12 @@ internal static class Usage
             return string.Join(' ', parsed.Errors.Select(PlainErrors.Of).Distinct());
         }
 
+        bool isOption = unknown.StartsWith('-');
         if (AdviceFor(PathOf(parsed.CommandResult), unknown.Split('=')[0]) is { } advice)
         {
-            return $"unknown option '{unknown}'; {advice}";
+            return $"unknown {(isOption ? "option" : "command")} '{unknown}'; {advice}";
         }
 
-        if (unknown is "kafka-streams-groups" or "kafka-streams-groups.sh")
-        {
-            return $"unknown command '{unknown}'; 'kraftsharp groups' lists, describes, resets and deletes streams "
-                + "groups, as in 'kraftsharp groups list --type streams'";
-        }
-
-        bool isOption = unknown.StartsWith('-');
         IEnumerable<string> known = isOption
             ? command.Options.Where(option => !option.Hidden).Select(option => option.Name)
             : command.Subcommands.Where(sub => !sub.Hidden).Select(sub => sub.Name);
@@ -103,8 +97,8 @@ internal static class Usage
     }
 
     /// <summary>
-    /// For an option that users often try on the wrong command, names the command that does what they want. Returns
-    /// null for any other option.
+    /// For an option or a subcommand that users often try in vain, names the command that does what they want. Returns
+    /// null for any other word.
     /// </summary>
     private static string? AdviceFor(string command, string option) => (command, option) switch
     {
@@ -117,6 +111,14 @@ internal static class Usage
         ("kraftsharp consume", "--key") => "'kraftsharp search TOPIC --key KEY' prints the records of a key",
         ("kraftsharp topics alter", "--replication-factor" or "-r") =>
             "'kraftsharp partitions reassign TOPIC --replication-factor N' changes the number of replicas",
+        ("kraftsharp topics", "rename" or "copy") or ("kraftsharp topics alter", "--name" or "--rename") =>
+            $"a topic keeps its name, so {Hints.CopyTopic}",
+        ("kraftsharp groups list", "--topic") =>
+            "'kraftsharp clients --topic TOPIC' shows who reads a topic now, and 'kraftsharp groups describe' shows "
+            + "the topics of each group",
+        (_, "kafka-streams-groups" or "kafka-streams-groups.sh") =>
+            "'kraftsharp groups' lists, describes, resets and deletes streams groups, as in 'kraftsharp groups list "
+            + "--type streams'",
         _ => null,
     };
 

@@ -78,7 +78,7 @@ internal static class ConfigEdits
 
         ChangeFacts facts = new(context, admin, cancellation);
         var current = (await admin.Configs.DescribeAsync([resource], new ConfigDetail(), cancellation))[resource];
-        List<Effect> effects =
+        return
         [
             .. ConfigEffects.Of(
                 resource, current.IsOk ? current.Value : null, changes,
@@ -100,8 +100,6 @@ internal static class ConfigEdits
                     cancellation)
                 : [],
         ];
-        PrintInWords(context, changes);
-        return effects;
     }
 
     /// <inheritdoc cref="ValidationEffects.OfChangeAsync"/>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.IO.Enumeration;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
@@ -12,6 +13,8 @@ internal static class TopicLookup
 {
     public const string PatternHint = "patterns work only in lists, such as 'kraftsharp topics list'; name each topic";
 
+    private const int MaxNamed = 50;
+
     /// <exception cref="ToolException">A topic does not exist.</exception>
     public static async Task<IReadOnlyList<TopicView>> FindAsync(
         KafkaAdmin admin, IReadOnlyCollection<string> names, CancellationToken cancellation)
@@ -19,16 +22,14 @@ internal static class TopicLookup
         IReadOnlyDictionary<string, Outcome<TopicView>> found = await admin.Topics.DescribeAsync(names, cancellation);
         foreach ((string name, Outcome<TopicView> result) in found)
         {
-            if (result.Error == ErrorCode.UnknownTopicOrPartition)
+            if (result.Error == ErrorCode.UnknownTopicOrPartition || (IsAbsent(result.Error) && IsPattern(name)))
             {
-                throw await UnknownAsync(admin, name, cancellation);
+                throw await UnknownAsync(admin, name, cancellation, result.Error);
             }
 
             if (!result.IsOk)
             {
-                throw result.Error == ErrorCode.InvalidTopic && IsPattern(name)
-                    ? NoPatterns(name, result.Error)
-                    : new KafkaException(result.Error, $"topic '{name}': {result.Text}");
+                throw new KafkaException(result.Error, $"topic '{name}': {result.Text}");
             }
         }
 
@@ -98,25 +99,23 @@ internal static class TopicLookup
     }
 
     public static async Task<ToolException> UnknownAsync(
-        KafkaAdmin admin, string name, CancellationToken cancellation)
+        KafkaAdmin admin, string name, CancellationToken cancellation,
+        ErrorCode error = ErrorCode.UnknownTopicOrPartition)
     {
-        if (IsPattern(name))
+        string[] all =
+            [.. (await admin.Topics.ListAsync(!IsPattern(name), cancellation)).Select(topic => topic.Name)];
+        string[] matches = Array.FindAll(all, one => FileSystemName.MatchesSimpleExpression(name, one, false));
+        string? hint = matches.Length switch
         {
-            return NoPatterns(name, ErrorCode.UnknownTopicOrPartition);
-        }
-
-        IReadOnlyList<TopicView> all = await admin.Topics.ListAsync(includeInternal: true, cancellation);
-        return new ToolException(
-            $"topic '{name}' does not exist",
-            Hints.Suggest(name, all.Select(topic => topic.Name))
-            ?? "'kraftsharp topics list' shows the existing topics",
-            ErrorCode.UnknownTopicOrPartition);
+            _ when !IsPattern(name) => Hints.Suggest(name, all),
+            > 0 and <= MaxNamed => $"{PatternHint}. These match: {string.Join(' ', matches)}",
+            _ => PatternHint,
+        };
+        return new(
+            $"topic '{name}' does not exist", hint ?? "'kraftsharp topics list' shows the existing topics", error);
     }
 
     public static bool IsPattern(string name) => name.AsSpan().ContainsAny('*', '?');
-
-    private static ToolException NoPatterns(string name, ErrorCode error) =>
-        new($"topic '{name}' does not exist", PatternHint, error);
 
     /// <summary>Splits <c>topic:0,1</c>. A topic alone has null for its partitions.</summary>
     public static (string Topic, int[]? Partitions) Parse(string text)

@@ -1,3 +1,5 @@
+using KRaftSharp.Client.Admin;
+
 namespace KRaftSharp.Operations;
 
 /// <summary>The lag of a group in one or more partitions. The CLI, the HTTP API and the waits all judge by it.
@@ -22,11 +24,14 @@ internal readonly record struct GroupLag(long? Counted, int UncountedPartitions 
     /// <param name="reported">The count of a share coordinator, which knows the records that are done out of order.
     /// </param>
     public static GroupLag After(long committed, long? end, long? reported = null) =>
-        new(reported ?? (end is { } known ? Math.Max(known - committed, 0) : null));
+        new(reported ?? PartitionLag.Between(committed, end));
 
     /// <summary>Returns the lag in a partition without a commit. The offsets are null without a leader.</summary>
     public static GroupLag WithoutCommit(long? start, long? end) =>
         end <= start ? new(0) : new(0, 1, (end - start) ?? 0) { Full = end - start };
+
+    public static GroupLag Of(PartitionLag one) =>
+        one.HasCommit ? new(one.Lag) : WithoutCommit(one.LogStart, one.LogEnd);
 
     public static GroupLag Sum(IEnumerable<GroupLag> parts) => parts.Aggregate(new GroupLag(0), (sum, one) => new(
         sum.Counted + one.Counted, sum.UncountedPartitions + one.UncountedPartitions,

@@ -45,7 +45,8 @@ internal static class GroupsDeleteCommand
         foreach (GroupListing group in (await admin.Groups.ListAvailableAsync(cancellation: cancellation))
             .Where(group => ids.Contains(group.Id) && group.State is "" or "Empty"))
         {
-            var offsets = await GroupLags.OffsetsAsync(admin, group.Id, group.Type == GroupType.Share, cancellation);
+            var offsets = await new LagCall(admin.Calls, cancellation)
+                .OffsetsAsync(group.Id, group.Type == GroupType.Share);
             effects.AddRange(GroupEffects.OfDeletion(group.Id, offsets.Count));
         }
 

@@ -52,12 +52,12 @@ internal static class GroupsDescribeCommand
                     continue;
                 }
 
-                LagRow[] rows = await GroupLags.OfAsync(admin, result.Value, cancellation);
-                GroupLag total = GroupLag.Sum(rows.Select(row => row.Lag));
+                PartitionLag[] rows = await new LagCall(admin.Calls, cancellation).OfAsync(result.Value);
+                GroupLag total = GroupLag.Sum(rows.Select(GroupLag.Of));
                 string? caveat = context.Screen.IsForPerson ? total.Note() : total.Caveat();
                 caveats.AddRange(caveat is null ? [] : [$"{id}: {caveat}"]);
                 if (context.Screen.IsForPerson && result.Value.Type == GroupType.Share
-                    && rows.Any(row => row.Committed >= 0 && row.LogEnd - row.Committed > row.Lag.Counted))
+                    && rows.Any(row => row.LogEnd - row.Committed > row.Lag))
                 {
                     caveats.Add($"{id}: The lag leaves out the records after the start offset that are done.");
                 }
@@ -81,7 +81,7 @@ internal static class GroupsDescribeCommand
         return command;
     }
 
-    private static Page Describe(GroupDescription group, LagRow[] rows, Cell total, Screen screen)
+    private static Page Describe(GroupDescription group, PartitionLag[] rows, Cell total, Screen screen)
     {
         bool isForPerson = screen.IsForPerson;
         Dictionary<string, string> clients = ClientNames(group);
@@ -90,12 +90,12 @@ internal static class GroupsDescribeCommand
         {
             Heading = ["topic"],
         };
-        foreach (LagRow row in rows.Where(row => row.IsListed || (isForPerson && row.Lag.Full != 0)))
+        foreach (PartitionLag row in rows.Where(row => row.IsListed || (isForPerson && row.Lag != 0)))
         {
-            Cell lag = row.HasCommit || isForPerson ? GroupLags.CellOf(row.Lag, screen) : Cell.None;
+            Cell lag = row.HasCommit || isForPerson ? GroupLags.CellOf(GroupLag.Of(row), screen) : Cell.None;
             offsets.Add(
-                row.Partition.Topic, row.Partition.Partition, Cell.Known(row.Committed), Cell.Known(row.LogEnd),
-                lag.As(row.Lag.IsCaughtUp() ? Tone.Good : Tone.Warning),
+                row.Partition.Topic, row.Partition.Partition, Cell.Known(row.Committed ?? -1),
+                Cell.Known(row.LogEnd ?? -1), lag.As(GroupLag.Of(row).IsCaughtUp() ? Tone.Good : Tone.Warning),
                 isForPerson && row.Member is { } owner ? clients[owner] : row.Member);
         }
 
@@ -139,8 +139,8 @@ internal static class GroupsDescribeCommand
             .Add("memberStates", members);
     }
 
-    /// <summary>Maps each <see cref="LagRow.Member"/> to its instance id, or else its client id. Members that share a
-    /// client id, as those with a library's default do, are numbered.</summary>
+    /// <summary>Maps each <see cref="PartitionLag.Member"/> to its instance id, or else its client id. Members that
+    /// share a client id, as those with a library's default do, are numbered.</summary>
     private static Dictionary<string, string> ClientNames(GroupDescription group) => group.Members
         .DistinctBy(member => member.InstanceId ?? member.Id).OrderBy(member => member.Id, StringComparer.Ordinal)
         .GroupBy(member => member.InstanceId ?? member.ClientId, member => member.InstanceId ?? member.Id)

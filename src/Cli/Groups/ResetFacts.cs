@@ -16,9 +16,11 @@ internal sealed class ResetFacts(KafkaAdmin admin, CancellationToken cancellatio
 
     public async Task<GroupOffsets?> FindGroupAsync(string group)
     {
-        var offsets = await GroupLags.OffsetsAsync(admin, group, await IsShareAsync(group), cancellation);
+        var offsets = await new LagCall(admin.Calls, cancellation).OffsetsAsync(group, await IsShareAsync(group));
         return offsets.Count > 0 || (await Groups).Any(one => one.Id == group)
-            ? new(GroupLags.Committed(offsets), offsets.Values.All(one => one.Offset != GroupLags.Unreadable))
+            ? new(
+                offsets.Where(one => one.Value.Offset >= 0).ToDictionary(one => one.Key, one => one.Value.Offset),
+                offsets.Values.All(one => one.Offset != LagCall.Unreadable))
             : null;
     }
 

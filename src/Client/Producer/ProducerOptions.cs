@@ -55,6 +55,10 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary><c>max.request.size</c>: the size limit of a request and a record, in bytes. Default: 1 MiB.</summary>
     public int MaxRequestSize { get; init; } = 1024 * 1024;
 
+    /// <summary>The limit of one record if it is not <see cref="MaxRequestSize"/>. The CLI sets it to let the topic's
+    /// limit decide. A record that is larger than a request may be is sent alone.</summary>
+    internal int? MaxRecordSize { get; init; }
+
     /// <summary><c>max.in.flight.requests.per.connection</c>: the limit per broker. Default: 5.</summary>
     public int MaxInFlight { get; init; } = 5;
 

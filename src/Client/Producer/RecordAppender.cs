@@ -161,7 +161,7 @@ internal sealed class RecordAppender(
     {
         int size = RecordBatchBuilder.MaxSizeOf(
             record.Key?.Length ?? 0, record.Value?.Length ?? 0, record.HeaderSpan());
-        return size <= options.MaxRequestSize ? size : throw TooLarge(size);
+        return size <= (options.MaxRecordSize ?? options.MaxRequestSize) ? size : throw TooLarge(size);
     }
 
     // This is a separate method because, within SizeOf, every send would clear the stack space for building the

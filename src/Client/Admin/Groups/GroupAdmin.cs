@@ -85,6 +85,17 @@ public sealed class GroupAdmin
                 GroupDescriptions.Read, cancellation),
         };
 
+    /// <summary>Returns how far a group of any type is behind, in all and in each partition.</summary>
+    /// <remarks>The lag counts offsets, as Kafka's tools do. So it includes the markers of transactions, and records
+    /// that were aborted or removed by compaction.</remarks>
+    /// <exception cref="KafkaException">The group does not exist, or its offsets cannot be read.</exception>
+    public async Task<LagDescription> DescribeLagAsync(string group, CancellationToken cancellation = default)
+    {
+        GroupDescription found = await DescribeAsync([group], cancellation).SingleValueAsync().NoContext();
+        return new(Array.FindAll(
+            await new LagCall(_calls, cancellation).OfAsync(found).NoContext(), partition => !partition.IsDeleted));
+    }
+
     /// <summary>Deletes empty groups and their offsets.</summary>
     public Task<IReadOnlyDictionary<string, Outcome>> DeleteAsync(
         IEnumerable<string> ids, CancellationToken cancellation = default) =>

@@ -58,7 +58,12 @@ internal static class ResourceHealth
         if (behind.Count > 0)
         {
             yield return HealthCodes.QuorumLag.Finding(
-                Pluralize(behind.Count, "voter does", "voters do") + " not keep up with the metadata log", behind);
+                Pluralize(behind.Count, "voter does", "voters do") + " not keep up with the metadata log", behind) with
+            {
+                Details = LaggingVoters(quorum!).Any(voter => HasNewDisk(quorum!, voter))
+                    ? [.. LaggingVoters(quorum!).Select(voter => Advise(quorum!, voter))]
+                    : null,
+            };
         }
     }
 
@@ -90,6 +95,16 @@ internal static class ResourceHealth
         ? $"The disk of {disk.Path} on node {node} is full. Enlarge it or remove other files, then restart the node. "
             + "Retention deletes nothing in an offline directory."
         : $"The disk of {disk.Path} on node {node} has failed. Repair or replace it, then restart the node.";
+
+    // A voter is known by its id and its directory, so a node that returns with a new disk is only an observer.
+    private static bool HasNewDisk(QuorumData quorum, QuorumReplicaData voter) =>
+        quorum.Observers.Any(one => one.Id == voter.Id && one.DirectoryId != voter.DirectoryId);
+
+    private static string Advise(QuorumData quorum, QuorumReplicaData voter) => HasNewDisk(quorum, voter)
+        ? $"Node {voter.Id} has a new metadata disk, and is an observer now. To make it a voter again, run 'kraftsharp "
+            + $"quorum remove-voter {voter.Id}', and then 'kraftsharp quorum add-voter {voter.Id} --listener "
+            + "NAME=HOST:PORT'."
+        : $"Node {voter.Id} does not keep up.";
 
     /// <summary>Returns the lagging voters. The leader is always caught up, so its timestamp is the current
     /// time.</summary>

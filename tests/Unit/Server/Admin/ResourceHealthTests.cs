@@ -45,6 +45,14 @@ public sealed class ResourceHealthTests
         HealthReason reason = Assert.Single(ResourceHealth.Reasons([], Quorum(lag: 7, caughtUpMs: 89_000)));
         Assert.Equal("quorum-lag", reason.Code);
         Assert.Equal(["2"], reason.Examples);
+        Assert.Null(reason.Details);
+    }
+
+    [Fact]
+    public void Health_VoterThatReturnedWithANewDisk_IsCalledAnObserver()
+    {
+        QuorumData quorum = Quorum(lag: 7, caughtUpMs: 89_000) with { Observers = [new(2, "new", 7, 0, null, null)] };
+        Assert.Contains("remove-voter 2", Assert.Single(ResourceHealth.Reasons([], quorum)).Details![0]);
     }
 
     [Fact]

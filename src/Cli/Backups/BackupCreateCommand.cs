@@ -81,8 +81,8 @@ internal sealed class BackupCreateCommand
                 Print(context, session, point);
                 if (point.Number == 1 && !await HasSchemasAsync(context, cancellation))
                 {
-                    session.Note(
-                        "a hosted schema registry is not part of a backup; 'kraftsharp schemas copy' copies one");
+                    session.Note("the cluster stores no schemas. If its records use a registry elsewhere, that is not "
+                        + "in the backup; 'kraftsharp schemas copy' copies it");
                 }
 
                 await KnownLosses.WarnAsync(context, cancellation);

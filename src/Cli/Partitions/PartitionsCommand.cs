@@ -15,6 +15,7 @@ internal static class PartitionsCommand
             AcceptLossCommand.Create(options),
             RecoverCommand.Create(options),
             OffsetsCommand.Create(options),
+            KeyCommand.Create(options),
             VerifyCommand.Create(options),
         });
 }

@@ -28,6 +28,8 @@ internal sealed class CsvOptions
 
     public void AddTo(Command command) => Array.ForEach(All, command.Add);
 
+    public bool HasKey(ToolContext context) => context.IsGiven(_key);
+
     /// <summary>Returns null for another format.</summary>
     public CsvLayout? Read(ToolContext context, RecordEncoding format, bool allowsMissingKey)
     {

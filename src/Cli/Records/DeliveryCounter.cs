@@ -4,6 +4,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Operations;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -13,6 +14,7 @@ internal sealed class DeliveryCounter
     private readonly long _startedAt = Stopwatch.GetTimestamp();
     private long _acknowledged;
     private long _failed;
+    private long _refused;
 
     /// <summary>The total size of keys and values.</summary>
     public long Bytes { get; set; }
@@ -25,11 +27,21 @@ internal sealed class DeliveryCounter
     /// <summary>The records that were acknowledged or have failed.</summary>
     public long Ended => Acknowledged + Volatile.Read(ref _failed);
 
+    /// <summary>The records that were neither acknowledged nor refused, so that they may be written.</summary>
+    public long Uncertain => Posted - Acknowledged - Volatile.Read(ref _refused);
+
     public KafkaException? FirstError { get; private set; }
 
     public double BytesPerSecond => Bytes / Seconds;
 
     private double Seconds => Math.Max(Stopwatch.GetElapsedTime(_startedAt).TotalSeconds, 0.000001);
+
+    /// <summary>True if the broker has rejected a record for what it is, or for who sent it. After another error, such
+    /// as a timeout, the record may be written.</summary>
+    public static bool IsRefusal(KafkaException error) => error.Code is ErrorCode.InvalidRecord
+        or ErrorCode.InvalidTimestamp or ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge
+        or ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed or ErrorCode.InvalidTopic
+        or ErrorCode.PolicyViolation or ErrorCode.UnsupportedCompressionType;
 
     /// <summary>Counts one delivery result. Runs on the sender's thread, never concurrently.</summary>
     public void Count(RecordMetadata where, KafkaException? error)
@@ -41,6 +53,7 @@ internal sealed class DeliveryCounter
         else
         {
             _failed++;
+            _refused += IsRefusal(error) ? 1 : 0;
             FirstError ??= error;
         }
     }

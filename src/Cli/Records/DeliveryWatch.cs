@@ -40,7 +40,7 @@ internal sealed class DeliveryWatch(ToolContext context, KafkaProducer producer,
         if (cancellation.IsCancellationRequested)
         {
             await producer.CloseAsync(LastWait);
-            if (delivery.Posted - delivery.Acknowledged is > 0 and long open)
+            if (delivery.Uncertain is > 0 and long open)
             {
                 context.Warn($"{Amounts.Of(open, "record")} got no acknowledgement, and may or may not be written");
             }

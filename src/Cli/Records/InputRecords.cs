@@ -12,6 +12,9 @@ namespace KRaftSharp.Cli.Records;
 internal sealed class InputRecords(
     ProducerOptions options, RecordEncoding format, RecordParser parser, CsvLayout? layout, ProducerRecord template)
 {
+    /// <summary>Converts the cell of the key column.</summary>
+    public PartEncoder CsvKey { get; init; } = RecordParser.Unchanged;
+
     /// <summary>True if the whole input is one record.</summary>
     public bool IsWhole { get; init; }
 
@@ -21,16 +24,21 @@ internal sealed class InputRecords(
     /// <summary>The number of the line on which the last record began. It is 0 if no lines were read.</summary>
     public long Line { get; private set; }
 
-    private (string Key, long Bytes) Limit => options.BufferMemory < options.MaxRequestSize
+    /// <summary>True if lines were read as text, and the first one was only a bracket.</summary>
+    public bool IsIndentedJson { get; private set; }
+
+    private int MaxRecordSize => options.MaxRecordSize ?? options.MaxRequestSize;
+
+    private (string Key, long Bytes) Limit => options.BufferMemory < MaxRecordSize
         ? ("buffer.memory", options.BufferMemory)
-        : ("max.request.size", options.MaxRequestSize);
+        : ("max.request.size", MaxRecordSize);
 
     private string LimitReason => $"{Limit.Key} is {Limit.Bytes}; --command-config can raise it";
 
     /// <exception cref="KafkaException">The producer would reject the record.</exception>
     public void CheckSize(in ProducerRecord record)
     {
-        if (MaxSizeOf(record) > options.MaxRequestSize || SizeOf(record) > options.BufferMemory)
+        if (MaxSizeOf(record) > MaxRecordSize || SizeOf(record) > options.BufferMemory)
         {
             throw new KafkaException(
                 Protocol.ErrorCode.MessageTooLarge, $"the record has {MaxSizeOf(record)} bytes: {LimitReason}");
@@ -43,7 +51,7 @@ internal sealed class InputRecords(
     {
         if (IsWhole)
         {
-            await take(Place(parser.Parse(await ReadWholeAsync(input, cancellation), template)));
+            await take(Place(parser.Parse(await ReadWholeAsync(input, warn, cancellation), template)));
             return;
         }
 
@@ -59,7 +67,9 @@ internal sealed class InputRecords(
 
             if (lines.Number == 1 && format == RecordEncoding.String && line.Span is [(byte)'{' or (byte)'['])
             {
-                warn("warning: the input looks like indented JSON, but each line is a record; --whole sends it as one");
+                IsIndentedJson = true;
+                warn("warning: the input looks like indented JSON, but each line is a record"
+                    + LineErrors.AdviceOnJson(lines.Number, line.Span));
             }
 
             try
@@ -67,6 +77,7 @@ internal sealed class InputRecords(
                 if ((csv is null ? parser.Parse(line, template) : csv.Add(line.Span, template)) is { } record)
                 {
                     Line = csv?.Line ?? lines.Number;
+                    record = csv is not null && record.Key is { } key ? record with { Key = CsvKey(key) } : record;
                     await take(Place(record));
                 }
             }
@@ -93,7 +104,8 @@ internal sealed class InputRecords(
 
     private ProducerRecord Place(ProducerRecord record) => PlacesByKey ? record with { Partition = null } : record;
 
-    private async Task<ReadOnlyMemory<byte>> ReadWholeAsync(Stream input, CancellationToken cancellation)
+    private async Task<ReadOnlyMemory<byte>> ReadWholeAsync(
+        Stream input, Action<string> warn, CancellationToken cancellation)
     {
         using MemoryStream all = new();
         byte[] chunk = new byte[64 * 1024];
@@ -108,17 +120,23 @@ internal sealed class InputRecords(
             }
         }
 
-        ReadOnlyMemory<byte> bytes = WithoutByteOrderMark(all.ToArray());
-        return format == RecordEncoding.String ? bytes : bytes.TrimEnd("\r\n"u8);
-    }
+        byte[] bytes = all.ToArray();
+        string? marked = bytes is [0xEF, 0xBB, 0xBF, ..] or [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..]
+            && TextFile.Decode(bytes) is var text && !text.AsSpan().ContainsAny('\0', '\uFFFD') ? text : null;
+        if (format != RecordEncoding.String)
+        {
+            // The other formats parse text, which PowerShell saves with a byte order mark, and often as UTF-16.
+            return (marked is null ? bytes : Encoding.UTF8.GetBytes(marked)).AsMemory().TrimEnd("\r\n"u8);
+        }
 
-    /// <summary>Turns text with a byte order mark, as PowerShell saves it, into plain UTF-8. Other input stays as it
-    /// is, also a binary file that only begins like such text.</summary>
-    private static byte[] WithoutByteOrderMark(byte[] bytes) =>
-        bytes is [0xEF, 0xBB, 0xBF, ..] or [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..]
-        && TextFile.Decode(bytes) is var text && !text.AsSpan().ContainsAny('\0', '\uFFFD')
-            ? Encoding.UTF8.GetBytes(text)
-            : bytes;
+        if (marked is not null)
+        {
+            warn("the input begins with a byte order mark, and is sent unchanged; for readers that expect plain UTF-8, "
+                + "save it without the mark");
+        }
+
+        return bytes;
+    }
 
     /// <summary>Returns the length of the text of the largest record that the producer accepts.</summary>
     private int MaxTextBytes()

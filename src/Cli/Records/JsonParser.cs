@@ -26,6 +26,9 @@ internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? war
 
     private bool _hasWarnedOfTime;
 
+    /// <summary>Converts the text of <c>key</c>. The bytes of <c>keyBase64</c> stay as they are.</summary>
+    public PartEncoder Key { get; init; } = Unchanged;
+
     public override ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template)
     {
         try
@@ -42,6 +45,11 @@ internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? war
                     ? [.. template.Headers ?? [], .. ReadHeaders(headers.Value)]
                     : template.Headers,
             };
+            if (record.Key is { } text && key.Name == "key" && !fields.ContainsKey("key" + StoredForm.Suffix))
+            {
+                record = record with { Key = Key(text) };
+            }
+
             if (!_hasWarnedOfTime && record.TimestampMs is null
                 && fields.TryGetValue("timestamp", out var time) && time.Value.ValueKind == JsonValueKind.Number)
             {

@@ -8,6 +8,7 @@ using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Server.Admin.Search.Decoding;
 using KRaftSharp.Server.Admin.Search.Matching;
+using PlainFormat = KRaftSharp.Operations.PlainFormat;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -29,7 +30,21 @@ internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, Read
 
     private readonly MessagePackDecoder _messagePack = new(int.MaxValue);
     private readonly Dictionary<(int Partition, string Hex), FoundKey> _found = [];
+
+    // Bytes that read as text are not taken for a number, because the key 12 would also be the short 12594.
+    private readonly (string Name, byte[] Bytes)[] _plainForms =
+    [
+        .. from format in shown is null ? [] : PlainFormat.All
+           let form = format.ToBytes(shown!.Text)
+           where form is not null && (format == PlainFormat.Uuid || !PlainFormat.IsText(form))
+           select (format.Name, form),
+    ];
+
     private bool _hasRegistryFailed;
+
+    /// <summary>The formats, such as int, in which the topic has the key too. The bytes cannot tell whether the user
+    /// means such a key, because the float 42 is also the int 1109917696. So it is only named.</summary>
+    public SortedSet<string> OtherFormats { get; } = [];
 
     /// <summary>Names the first key that seems to have a schema but could not be decoded; null if there is none.
     /// </summary>
@@ -89,6 +104,21 @@ internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, Read
             {
                 int index = records.Partition.Partition;
                 _found[(index, Convert.ToHexString(record.Key))] = new(index, [.. record.Key], [.. header], type);
+            }
+            else if (record.HasKey && record.HasValue)
+            {
+                NoteFormats(record.Key);
+            }
+        }
+    }
+
+    private void NoteFormats(ReadOnlySpan<byte> key)
+    {
+        foreach ((string name, byte[] form) in _plainForms)
+        {
+            if (key.SequenceEqual(form))
+            {
+                OtherFormats.Add(name);
             }
         }
     }

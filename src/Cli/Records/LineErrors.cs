@@ -11,15 +11,17 @@ internal static partial class LineErrors
         // The JSON parser sees one line, so its own line number is always 0.
         string text = JsonPosition().Replace(
             message, found => $" (byte {long.Parse(found.Groups[1].ValueSpan, CultureInfo.InvariantCulture) + 1})");
-        string advice = line.Trim(" \t"u8) switch
-        {
-            _ when !isJson => "",
-            [(byte)'[', ..] when number == 1 => "; jq -c '.[]' turns a JSON array into one line for each item",
-            [(byte)'{'] => "; jq -c . puts each object on one line, and --whole sends the input as one record",
-            _ => "",
-        };
-        return $"line {number}: {text}{advice}";
+        return $"line {number}: {text}{(isJson ? AdviceOnJson(number, line) : "")}";
     }
+
+    /// <summary>Returns the way to send JSON that spans lines, if this line is a part of such JSON.</summary>
+    public static string AdviceOnJson(long number, ReadOnlySpan<byte> line) => line.Trim(" \t"u8) switch
+    {
+        [(byte)'[', ..] when number == 1 =>
+            "; jq -c '.[]' turns a JSON array into one line for each item, and --whole sends the input as one record",
+        [(byte)'{'] => "; jq -c . puts each object on one line, and --whole sends the input as one record",
+        _ => "",
+    };
 
     [GeneratedRegex(@"\.? LineNumber: 0 \| BytePositionInLine: ([0-9]{1,10})\.")]
     private static partial Regex JsonPosition();

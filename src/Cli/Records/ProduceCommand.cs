@@ -8,7 +8,6 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations;
-using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Admin.Search.Matching;
 
@@ -63,7 +62,7 @@ internal sealed class ProduceCommand
 
     private readonly Option<bool> _whole = new("--whole")
     {
-        Description = "Send the whole input as one record, such as an indented JSON file",
+        Description = "Send the whole input as one record, such as an indented JSON file or an image",
     };
 
     private readonly Option<string[]> _headers = new("--header", "-H")
@@ -106,7 +105,13 @@ internal sealed class ProduceCommand
         Check(context);
         ProducerOptions options = PartitionerOption.Apply(
             context.Value(_partitioner), _producerOptions.Connect(context, _transaction));
-        options = options with { Partitioner = options.Partitioner ?? new FirstRoundPartitioner(Random.Shared.Next()) };
+        options = options with
+        {
+            Partitioner = options.Partitioner ?? new FirstRoundPartitioner(Random.Shared.Next()),
+
+            // Unless the user sets a limit, that of the topic decides.
+            MaxRecordSize = context.Properties.ContainsKey("max.request.size") ? null : int.MaxValue,
+        };
         using RemoteSchemas schemas = new(context, _schemaOptions.Registry, cancellation);
         ProducedTopic topic = new(context, options, context.Required(_topic), schemas);
         try
@@ -142,7 +147,7 @@ internal sealed class ProduceCommand
         Usage.RejectIf(context.Value(_tombstone) && !context.IsGiven(_key), "--tombstone requires --key");
         Usage.RejectIf(
             context.Value(_tombstone) && format is not (RecordEncoding.String or RecordEncoding.Hex),
-            "--tombstone takes its --key as text, or with --format hex");
+            "--tombstone takes its --key as text, or in the --key-format");
         Usage.RejectIf(
             context.IsGiven(_key) && format is RecordEncoding.Json or RecordEncoding.Csv,
             "--key cannot be used with --format json or csv, which take the keys from the input");
@@ -160,10 +165,10 @@ internal sealed class ProduceCommand
             : context.Configuration.InputStream;
         PartEncoders encoders = await _schemaOptions.EncodersAsync(
             context, schemas, context.Required(_topic), context.Value(_format),
-            hasKeys: context.IsGiven(_key) || context.IsGiven(_separator), cancellation);
+            hasKeys: context.IsGiven(_key) || context.IsGiven(_separator) || _csvOptions.HasKey(context), cancellation);
         ProducerRecord template = TemplateOf(context, encoders.Key);
         InputRecords records = RecordsOf(context, options, encoders, template);
-        FailedLines failed = new(delivery, records);
+        FailedLines failed = new(context, delivery, records, options, cancellation);
         try
         {
             await using KafkaProducer producer = KafkaProducer.Create(options);
@@ -173,27 +178,21 @@ internal sealed class ProduceCommand
             RecordSource read = isTombstone
                 ? await TombstonesAsync(context, topic, schemas, template, cancellation)
                 : SourceOf(context, records, source, cancellation);
-            if (!isTombstone && context.Value(_file) is null && context.Configuration.IsInputTerminal)
-            {
-                string input = context.Value(_whole) ? "the record" : "a record in each line";
-                context.Warn($"reading from the terminal: type {input}, and end with "
-                    + (OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D"));
-            }
-
+            await (isTombstone ? Task.CompletedTask : ReviewInputAsync(context, records, cancellation));
             Action<string> warn = !isChecked ? context.Warn : static _ => { };
             Task Send() => SendAllAsync(
                 context, producer, topic, source, delivery, failed, take => read(warn, take), cancellation);
-            await new DeliveryWatch(context, producer, delivery).DuringAsync(
+            await failed.DuringAsync(() => new DeliveryWatch(context, producer, delivery).DuringAsync(
                 options.TransactionalId is null ? Send : () => InTransactionAsync(producer, Send, cancellation),
-                cancellation);
+                cancellation));
         }
-        catch (KafkaException) when (options.TransactionalId is not null && failed.Refusal is { } refusal)
+        catch (KafkaException error) when (options.TransactionalId is not null && failed.HasRefusal)
         {
-            throw refusal;
+            throw new ToolException("the transaction was not committed", "send all lines again", error.Code);
         }
         catch (Exception) when (options.TransactionalId is null && !context.Screen.IsJson)
         {
-            failed.Tell(context.Warn);
+            failed.List();
             if (delivery.Acknowledged > 0 && !context.Value(_quiet))
             {
                 context.Warn($"sent {Amounts.Of(delivery.Acknowledged, "record")} before the command stopped");
@@ -212,8 +211,36 @@ internal sealed class ProduceCommand
             await context.Configuration.Error.WriteLineAsync(delivery.ToString());
         }
 
-        failed.Tell(context.Warn);
-        return delivery.FirstError is null ? 0 : throw failed.Refusal ?? delivery.FirstError;
+        failed.List();
+        int code = delivery.FirstError is null ? 0 : CommandErrors.Failed;
+        return failed.OtherError is { } other ? throw other : code;
+    }
+
+    /// <summary>Says how the input is taken, where the user may expect something else. On a terminal, it asks before
+    /// a checked file of indented JSON is sent line by line.</summary>
+    private async Task ReviewInputAsync(ToolContext context, InputRecords records, CancellationToken cancellation)
+    {
+        (string? extension, bool isWhole) = (context.Value(_file)?.Extension.ToLowerInvariant(), context.Value(_whole));
+        string? note = extension switch
+        {
+            null when context.Configuration.IsInputTerminal =>
+                $"reading from the terminal: type {(isWhole ? "the record" : "a record in each line")}, and end with "
+                + (OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D"),
+            ".gz" when isWhole => "the file is unpacked; to send it as it is, give it as the standard input",
+            ".csv" or ".tsv" when !isWhole && !context.IsGiven(_format) && !context.Value(_quiet) =>
+                "each line is sent as it is, also quotes and a header row; --format csv reads a spreadsheet's table",
+            _ => null,
+        };
+        if (note is not null)
+        {
+            context.Warn(note);
+        }
+
+        if (records.IsIndentedJson && !context.IsGiven(_format) && context.Configuration.CanAsk
+            && !await Confirmation.AskAsync(context, cancellation))
+        {
+            throw new ToolException("nothing was sent", "--format string sends the lines without a question");
+        }
     }
 
     private async Task<RecordSource> TombstonesAsync(
@@ -232,7 +259,7 @@ internal sealed class ProduceCommand
         topic.NoteTombstones(records);
         if (await topic.LimitsAsync(cancellation) is { AreKnown: true, IsCompacted: false })
         {
-            Confirmation.Tell(context, RecordEffects.OfIdleTombstone(template.Topic));
+            context.Warn($"warning: {RecordInput.IdleTombstoneWarning(template.Topic)}");
         }
 
         return async (_, take) =>
@@ -289,7 +316,7 @@ internal sealed class ProduceCommand
 
             delivery.Posted++;
             delivery.Bytes += InputRecords.SizeOf(record);
-            await producer.PostAsync(record, failed.NewCallback(), cancellation);
+            await producer.PostAsync(record, failed.NewCallback(record.Value is { IsEmpty: true }), cancellation);
 
             // The bar would overwrite what the user types.
             if (progress.IsDue && (source.CanSeek || !context.Configuration.IsInputTerminal))
@@ -312,6 +339,7 @@ internal sealed class ProduceCommand
             RecordParser.For(format, context.Value(_separator), encoders, needsKey: !context.Value(_allowsMissingKey));
         return new(options, format, parser, layout, template)
         {
+            CsvKey = encoders.Key,
             IsWhole = context.Value(_whole),
             PlacesByKey = context.IsGiven(_partitioner),
         };

@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.Text;
 using System.Text.Unicode;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Operations;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
@@ -25,8 +27,9 @@ internal sealed class ProduceSchemaOptions
 
     private readonly Option<string?> _keyFormat = new("--key-format")
     {
-        Description = "schema encodes keys by the subject TOPIC-key (default: schema if that exists and the values "
-            + "have one; hex with --format hex; else string)",
+        Description = $"string, schema (by the topic's subject for keys), {string.Join(", ", PlainFormat.Names)} "
+            + "(default: schema if the keys and the values have one; hex with --format hex; else string)",
+        HelpName = "format",
     };
 
     private readonly Option<bool> _plain = new("--as-shown")
@@ -34,7 +37,7 @@ internal sealed class ProduceSchemaOptions
         Description = "With --format json, send decoded keys and values as JSON instead of in their stored format",
     };
 
-    public ProduceSchemaOptions() => _keyFormat.AcceptOnlyFromAmong("string", "hex", "schema");
+    public ProduceSchemaOptions() => _keyFormat.AcceptOnlyFromAmong(["string", "schema", .. PlainFormat.Names]);
 
     public RegistryOption Registry { get; } = new();
 
@@ -42,7 +45,7 @@ internal sealed class ProduceSchemaOptions
 
     public void AddTo(Command command) => Array.ForEach([.. OfValues, _keyFormat, _plain, Registry.Url], command.Add);
 
-    /// <summary>True if the user gives the very bytes of keys, as text or in hexadecimal.</summary>
+    /// <summary>True if the user gives the very bytes of keys, as text or in a <see cref="PlainFormat"/>.</summary>
     public bool HasExactKeys(ToolContext context, RecordEncoding encoding) =>
         context.Value(_keyFormat) is { } given ? given != "schema" : encoding == RecordEncoding.Hex;
 
@@ -57,14 +60,17 @@ internal sealed class ProduceSchemaOptions
             throw new ArgumentException($"{given.Name} requires --format avro, json-schema or protobuf");
         }
 
-        Usage.RejectIf(context.IsGiven(_keyFormat) && !hasKeys, "--key-format requires --key or --key-separator");
+        Usage.RejectIf(
+            context.IsGiven(_keyFormat) && !hasKeys && encoding != RecordEncoding.Json,
+            "--key-format requires --key, --key-separator, --key-column or --format json");
         Usage.RejectIf(context.Value(_plain) && encoding != RecordEncoding.Json, "--as-shown requires --format json");
         PartEncoder value = type is null
             ? RecordParser.Unchanged
             : await ValueEncoderAsync(context, schemas, topic, type.Value, cancellation);
         PartEncoder key = context.Value(_keyFormat) switch
         {
-            "hex" => RecordParser.FromHex,
+            var name when PlainFormat.Find(name) is { } plain =>
+                text => RecordInput.ToBytes(plain, Encoding.UTF8.GetString(text.Span).Trim(' ', '\t')),
             null when encoding == RecordEncoding.Hex => RecordParser.FromHex,
             "schema" => await KeyEncoderAsync(schemas, topic, warn: null) ?? throw new ToolException(
                 $"there is no subject '{(await schemas.SubjectAsync(topic, isKey: true)).Name}'",
@@ -72,7 +78,8 @@ internal sealed class ProduceSchemaOptions
             null when type is not null && hasKeys => await DefaultKeyEncoderAsync(context, schemas, topic),
             _ => RecordParser.Unchanged,
         };
-        return new(key, value, new JsonParser(context.Value(_plain) ? null : new(schemas, context.Warn), context.Warn));
+        ShownRecords? shown = context.Value(_plain) ? null : new(schemas, context.Warn);
+        return new(key, value, new JsonParser(shown, context.Warn) { Key = key });
     }
 
     private static PartEncoder EncoderOf(LoadedSchema schema, string? message, bool isKey)

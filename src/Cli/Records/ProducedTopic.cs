@@ -7,7 +7,6 @@ using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
-using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Cli.Records;
 
@@ -106,19 +105,19 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     /// registry's answer.</summary>
     public void CheckSchemas(ProducerRecord record, CancellationToken cancellation)
     {
-        if (!_hasCheckedValues && IsPlain(record.Value, record, isKey: false))
+        if (!_hasCheckedValues && RecordInput.IsPlain(record.Value, record.Headers, isKey: false))
         {
             _hasCheckedValues = true;
             _ofValues = WarnOfPlainAsync(isKey: false, "--format avro, json-schema or protobuf", cancellation);
         }
 
-        if (!_hasCheckedIds && record.Value is { } value && SchemaFrame.IsLikely(value.Span, header: []))
+        if (!_hasCheckedIds && record.Value is not null && !RecordInput.IsPlain(record.Value, null, isKey: false))
         {
             _hasCheckedIds = true;
             _ofIds = WarnOfIdAsync(cancellation);
         }
 
-        if (!_hasCheckedKeys && IsPlain(record.Key, record, isKey: true))
+        if (!_hasCheckedKeys && RecordInput.IsPlain(record.Key, record.Headers, isKey: true))
         {
             _hasCheckedKeys = true;
             _ofKeys = WarnOfPlainAsync(isKey: true, "--key-format schema with --key or --key-separator", cancellation);
@@ -135,7 +134,7 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
     /// key is then stored in several forms, and the tombstone for its plain text is no mistake.
     /// </summary>
     public void NoteTombstones(IEnumerable<ProducerRecord> tombstones) =>
-        _hasCheckedKeys |= tombstones.Any(one => !IsPlain(one.Key, one, isKey: true));
+        _hasCheckedKeys |= tombstones.Any(one => !RecordInput.IsPlain(one.Key, one.Headers, isKey: true));
 
     /// <summary>Warns of the first record that is older than the topic's retention.</summary>
     public async ValueTask CheckAgeAsync(long timestampMs, CancellationToken cancellation)
@@ -174,24 +173,22 @@ internal sealed class ProducedTopic(ToolContext context, ProducerOptions options
         }
     }
 
-    private static bool IsPlain(ReadOnlyMemory<byte>? part, in ProducerRecord record, bool isKey) =>
-        part is { } data && !SchemaFrame.IsLikely(data.Span, RemoteSchemas.IdHeaderOf(record.Headers, isKey));
-
     private async Task WarnOfPlainAsync(bool isKey, string option, CancellationToken cancellation)
     {
         // The look-up for the keys follows that for the values, so that both use one connection to the registry.
         await _ofValues;
-        if (await schemas.SubjectAsync(name, isKey) is { Type: { } type, Name: var subject }
-            && (isKey || type != SchemaType.Json || await LimitsAsync(cancellation) is not { AllowsPlainJson: true }))
+        if (await schemas.SubjectAsync(name, isKey) is { Exists: true } subject
+            && await RecordInput.PlainWarningAsync(
+                name, isKey, subject.Name, subject.Type == SchemaType.Json,
+                async () => (await LimitsAsync(cancellation))?.Validation) is { } text)
         {
-            context.Warn(
-                $"warning: {RecordEffects.OfPlainData(name, isKey, subject).Text} To encode it, use {option}.");
+            context.Warn($"warning: {text} To encode it, use {option}.");
         }
     }
 
     private async Task WarnOfIdAsync(CancellationToken cancellation)
     {
-        if (await LimitsAsync(cancellation) is { AllowsPlainJson: true }
+        if (await LimitsAsync(cancellation) is { Validation.AllowsPlainJson: true }
             && await schemas.SubjectAsync(name, isKey: false) is { Type: SchemaType.Json })
         {
             Confirmation.Tell(context, ValidationEffects.OfIdInPlainJson(name));

@@ -3,7 +3,6 @@ using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.SchemaRegistry;
-using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas;
@@ -66,18 +65,6 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
 
     public static string Lacks(SchemaFrame frame) =>
         $"the registry has no schema {frame.Guid?.ToString() ?? $"{frame.Id}"}";
-
-    /// <summary>Returns the value of the header that holds the schema id, or nothing.</summary>
-    public static ReadOnlySpan<byte> IdHeaderOf(IEnumerable<RecordHeader>? headers, bool isKey)
-    {
-        ReadOnlyMemory<byte>? id = null;
-        foreach (RecordHeader header in headers ?? [])
-        {
-            id = header.Key.Span.SequenceEqual(SchemaFrame.HeaderName(isKey)) ? header.Value : id;
-        }
-
-        return id.GetValueOrDefault().Span;
-    }
 
     /// <exception cref="ToolException">No registry of the cluster was found.</exception>
     public async Task<SchemaRegistryClient> ConnectAsync() =>

@@ -1,5 +1,6 @@
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Operations;
 using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Cli.Records;
@@ -55,7 +56,7 @@ internal sealed class SchemaDecoder(ToolContext context, RemoteSchemas schemas)
         }
 
         ReadOnlySpan<byte> bytes = isKey ? record.Key : record.Value;
-        ReadOnlySpan<byte> header = RemoteSchemas.IdHeaderOf(record.Headers, isKey);
+        ReadOnlySpan<byte> header = RecordInput.IdHeaderOf(record.Headers, isKey);
         if (mode == Mode.Detected && !SchemaFrame.IsLikely(bytes, header))
         {
             Warn(record, isKey, _decoded.Contains((topic, isKey)) ? "has no schema, unlike earlier ones" : null);

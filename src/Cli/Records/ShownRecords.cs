@@ -4,6 +4,7 @@ using System.Text.Json;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Operations;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Server.Admin.Search.Decoding;
@@ -31,7 +32,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
     /// </exception>
     public ProducerRecord Restore(ProducerRecord record, bool isKey, JsonElement shown, StoredForm stored, bool isCopy)
     {
-        ReadOnlySpan<byte> header = RemoteSchemas.IdHeaderOf(record.Headers, isKey);
+        ReadOnlySpan<byte> header = RecordInput.IdHeaderOf(record.Headers, isKey);
         LoadedSchema? schema = null;
         ReadOnlyMemory<byte> original;
         if (!stored.HasSchema)

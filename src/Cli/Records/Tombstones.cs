@@ -17,12 +17,14 @@ namespace KRaftSharp.Cli.Records;
 internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, ProducerRecord template, ShownKey? shown)
 {
     private const string Hint = "with --partition or --partitioner, the tombstone is sent without reading the topic";
-    private const string SchemaHint = "--registry names the registry, and --format hex takes the bytes of a key";
+    private const string SchemaHint = "--registry names the registry, and --key-format takes a number or bytes";
 
     private readonly KeyLookup _lookup = new(context, schemas, template.Key!.Value, shown);
 
     /// <summary>True to say where the key was found.</summary>
     public bool IsVerbose { get; init; }
+
+    private string FormatHint => $"to delete it, add --key-format {string.Join(" or ", _lookup.OtherFormats)}";
 
     /// <exception cref="ToolException">No partition has the key, or one cannot be read.</exception>
     public async Task<ProducerRecord[]> FindAsync(CancellationToken cancellation)
@@ -31,6 +33,11 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
         if (found.Length > 0)
         {
             return RecordsFor(found);
+        }
+
+        if (_lookup.OtherFormats.Count > 0)
+        {
+            throw new ToolException("nothing was sent, because the key is not stored as this text", FormatHint);
         }
 
         string failure = $"nothing was sent, because topic '{template.Topic}' has no value for this key";
@@ -75,7 +82,12 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
 
     private void WarnOfOtherForms(string? doubt)
     {
-        if (doubt is not null)
+        // A large long begins like a schema id, so a topic with such keys gives no reason to speak of schemas.
+        if (_lookup.OtherFormats.Count > 0)
+        {
+            context.Warn($"warning: the key is also stored in another format, and stays there; {FormatHint}");
+        }
+        else if (doubt is not null)
         {
             context.Warn($"warning: the key may also be stored with a schema, and stay: {doubt}");
         }

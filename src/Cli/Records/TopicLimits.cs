@@ -1,6 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
@@ -27,9 +28,8 @@ internal sealed class TopicLimits(IReadOnlyDictionary<string, string?> configs, 
 
     public bool IsCompacted { get; } = HasPolicy(configs, "compact");
 
-    public bool AllowsPlainJson =>
-        SchemaValidation.Of(configs.Where(one => one.Value is not null).ToDictionary(one => one.Key, one => one.Value!))
-            is { AllowsPlainJson: true };
+    public SchemaValidation? Validation { get; } =
+        SchemaValidation.Of(configs.Where(one => one.Value != null).ToDictionary(one => one.Key, one => one.Value!));
 
     /// <summary>
     /// The age at which a record expires, counted from the timestamp that the producer gives it. It is
@@ -45,6 +45,15 @@ internal sealed class TopicLimits(IReadOnlyDictionary<string, string?> configs, 
         {
             throw new KafkaException(
                 ErrorCode.InvalidRecord, $"the record has no key, which the compacted topic '{record.Topic}' needs");
+        }
+
+        if (record.Value is { IsEmpty: true } && RecordInput.IsPlain(record.Value, record.Headers, isKey: false)
+            && Validation is { Mode: not ValidationMode.Report } && Validation.Sides.Any(side => !side.IsKey))
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidRecord,
+                $"the {(record.Key is null ? "line" : "value")} is empty, which the validated topic '{record.Topic}' "
+                + "refuses");
         }
 
         if (_keepsTimestamps && record.TimestampMs is { } time

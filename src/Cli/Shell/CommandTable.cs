@@ -98,6 +98,7 @@ internal static class CommandTable
         "kraftsharp balance",
         "kraftsharp balance --drain 4 --execute",
         "kraftsharp partitions offsets orders",
+        "kraftsharp partitions for-key orders alice",
         "kraftsharp partitions reassign orders --replication-factor 3 --execute",
         "kraftsharp partitions verify orders",
         "kraftsharp quorum describe",
@@ -154,6 +155,6 @@ internal static class CommandTable
     [
         .., "list" or "describe" or "show" or "status" or "health" or "log-dirs" or "moves" or "offsets" or "producers"
             or "find-hanging" or "check" or "verify" or "wait" or "consume" or "search" or "events" or "clients"
-            or "export" or "apis" or "safe-to-restart",
+            or "export" or "apis" or "safe-to-restart" or "for-key",
     ];
 }

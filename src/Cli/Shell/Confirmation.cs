@@ -107,7 +107,7 @@ internal sealed class Confirmation
             : before[topic].Error == ErrorCode.UnknownTopicOrPartition);
     }
 
-    private static async Task<bool> AskAsync(ToolContext context, CancellationToken cancellation)
+    public static async Task<bool> AskAsync(ToolContext context, CancellationToken cancellation)
     {
         await context.Configuration.Error.WriteAsync("Continue? [y/N] ");
         using StreamReader input = new(context.Configuration.InputStream, leaveOpen: true);

@@ -106,7 +106,8 @@ internal static class Hints
         ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend =>
             "'kraftsharp topics describe TOPIC' shows which replicas are out of sync",
         ErrorCode.LeaderNotAvailable => "'kraftsharp topics describe TOPIC' shows which replicas are offline",
-        ErrorCode.MessageTooLarge => "set max.request.size with --command-config, and max.message.bytes on the topic",
+        ErrorCode.MessageTooLarge => "'kraftsharp topics alter TOPIC --config max.message.bytes=SIZE' raises the limit "
+            + "of a topic, and max.request.size in --command-config that of a command",
         ErrorCode.ElectionNotNeeded => "the partition already has the requested leader",
         ErrorCode.InvalidConfig => "'kraftsharp configs describe TYPE NAME --all' shows the settings and their values",
         ErrorCode.BrokerNotAvailable => "'kraftsharp cluster describe' shows the brokers",

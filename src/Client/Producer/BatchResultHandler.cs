@@ -13,6 +13,9 @@ internal sealed class BatchResultHandler(
     ClusterClient cluster, ProducerOptions options, Accumulator accumulator, IdentitySource identity,
     ProducerTransactionState? transaction)
 {
+    /// <summary>The start of the error of a valid record that fails together with an invalid one.</summary>
+    public const string Bystander = "another record of its batch was refused";
+
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.ProducerCategory);
     private readonly MessagingTelemetry _telemetry = new(options.TelemetryId, options.ParseBootstrap()[0]);
     private readonly ProduceResults _results = new();
@@ -194,7 +197,7 @@ internal sealed class BatchResultHandler(
         batch.Queue.HasRefusedRecords = true;
         if (transaction is not null || invalid.Count == batch.Count)
         {
-            BatchResult other = new(error, $"another record of its batch was refused: {message}", -1, -1);
+            BatchResult other = new(error, $"{Bystander}: {message}", -1, -1);
             Fail(batch, error, message, [.. Enumerable.Range(0, batch.Count).Select(
                 index => invalid.GetValueOrDefault(index, other))]);
             return;

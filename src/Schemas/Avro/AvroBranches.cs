@@ -21,10 +21,13 @@ internal sealed class AvroBranches
         _isAlone = [.. types.Select(type => _byKind[KindOf(type)].Length == 1)];
         HasText = _byKind.ContainsKey(JsonValueKind.String);
 
-        // JSON has no numbers for NaN and the infinities, so they arrive as strings. For a string, therefore try the
-        // float and double branches too, but only after the branches that take text.
+        // JSON has no numbers for NaN and the infinities, so they arrive as strings, and so can a date. For a string,
+        // therefore try the branches of such numbers too, but only after the branches that take text.
         _byKind[JsonValueKind.String] =
-            [.. For(JsonValueKind.String), .. For(JsonValueKind.Number).Where(index => types[index].IsReal)];
+        [
+            .. For(JsonValueKind.String),
+            .. For(JsonValueKind.Number).Where(index => types[index].IsReal || AvroTime.Of(types[index]) is not null),
+        ];
     }
 
     public bool HasText { get; }

@@ -9,8 +9,8 @@ namespace KRaftSharp.Schemas.Avro;
 
 /// <summary>Converts one JSON value to an Avro payload.</summary>
 /// <remarks>A union is its plain value, or names the branch as in <c>{"int":1}</c>. Bytes are a string of code points
-/// up to 255, and decimals are numbers. The methods return the reason if a value does not match, otherwise null.
-/// </remarks>
+/// up to 255, and decimals are numbers. A date or time is its number, or a text of <see cref="AvroTime"/>. The methods
+/// return the reason if a value does not match, otherwise null.</remarks>
 internal sealed class AvroEncoder(WorkLimit limit)
 {
     private const int MaxLongDigits = 19;
@@ -65,6 +65,9 @@ internal sealed class AvroEncoder(WorkLimit limit)
                 when IntegerOf(value) is { } integer && type.Holds(integer):
                 WriteZigZag(_output, integer);
                 return null;
+            case (AvroKind.Int or AvroKind.Long, JsonValueKind.String)
+                when !_isDefault && AvroTime.Of(type) is { } time:
+                return WriteTime(time, value);
             case (AvroKind.Float or AvroKind.Double, JsonValueKind.Number or JsonValueKind.String):
                 return WriteReal(type, value);
             case (AvroKind.String, JsonValueKind.String):
@@ -105,6 +108,18 @@ internal sealed class AvroEncoder(WorkLimit limit)
         }
 
         WriteFixed(_output, bits, reals.Size);
+        return null;
+    }
+
+    private string? WriteTime(AvroTime time, JsonElement value)
+    {
+        limit.Step(StepsPerNumber);
+        if (time.ToNumber(value.GetString()!) is not { } number)
+        {
+            return $"{value.Describe()} is neither a number nor a valid text of the form {time.Example}";
+        }
+
+        WriteZigZag(_output, number);
         return null;
     }
 

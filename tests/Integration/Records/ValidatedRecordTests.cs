@@ -1,6 +1,8 @@
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Tests.Integration.Tool;
@@ -70,6 +72,57 @@ public sealed class ValidatedRecordTests(RecordsNode node)
             "produce two-reasons -q", string.Join('\n', Valid, Invalid, Valid + new string(' ', 3000)));
 
         Assert.All(["line 2: ", "line 3: ", "lines 2-3 failed"], text => Assert.Contains(text, run.Error));
+    }
+
+    [Fact]
+    public async Task Produce_ManyRefusalsOfOneKind_HideNoOtherKind()
+    {
+        await CreateAsync("many-refusals", "payload");
+        IEnumerable<string> lines = Enumerable.Range(0, 200).Select(number => $$"""{"id":"text {{number}}"}""");
+
+        ToolRun run = await node.RunAsync("produce many-refusals -q", string.Join('\n', [.. lines, "{", "", Valid]));
+
+        string[] told = ["line 1: ", "line 201: ", "line 202: its value is empty", "lines 1-202 failed"];
+        Assert.All(told, text => Assert.Contains(text, run.Error));
+        Assert.InRange(run.Error.Split('\n').Length, 7, 30);
+    }
+
+    [Fact]
+    public async Task Produce_FromAnOpenPipe_TellsARefusalBeforeItsEnd()
+    {
+        await CreateAsync("open-pipe", "payload");
+        Pipe input = new(), errors = new();
+        await using StreamWriter writer = new(errors.Writer.AsStream()) { AutoFlush = true };
+        using StreamReader told = new(errors.Reader.AsStream());
+        using CancellationTokenSource stop = new();
+        ToolConfiguration configuration =
+            new() { InputStream = input.Reader.AsStream(), Error = writer, ProcessTerminationTimeout = null };
+        Task<int> run = Cli.Tool.CreateRoot(_ => null).Parse($"produce open-pipe -b {node.Bootstrap}")
+            .InvokeAsync(configuration, stop.Token);
+
+        await input.Writer.WriteAsync(Encoding.UTF8.GetBytes(Invalid + "\n"));
+        string? first = await told.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        await stop.CancelAsync();
+        await run;
+        await errors.Writer.CompleteAsync();
+
+        Assert.Contains("line 1: the value does not match", first);
+        Assert.DoesNotContain("may not be written", await told.ReadToEndAsync());
+    }
+
+    [Theory]
+    [InlineData("payload", 0)]
+    [InlineData("report", 2)]
+    public async Task Produce_FileWithAnEmptyLine_SendsNothingIfTheTopicRefusesIt(string mode, int stored)
+    {
+        string topic = await CreateAsync($"empty-line-{mode}", mode), file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, Valid + "\n\n");
+
+        ToolRun run = await node.RunAsync($"produce {topic} --file {file}");
+        File.Delete(file);
+
+        Assert.Equal(stored, (await node.StoredAsync(topic)).Length);
+        Assert.Equal(stored == 0, run.Error.Contains("line 2: the line is empty"));
     }
 
     [Fact]

@@ -24,10 +24,17 @@ public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
         ToolRun plain = await cluster.RunAsync([.. send, "-z", "none"], line);
 
         Assert.Equal((1, 0, 1), (without.Code, compressed.Code, plain.Code));
-        Assert.Contains("line 2 is longer than 1048576 bytes: max.request.size", without.Error);
-        Assert.Contains("sent 1 record before", without.Error);
+        Assert.Contains("line 2 failed", without.Error);
         Assert.Contains("lingr.ms", compressed.Error);
         Assert.Contains("MESSAGE_TOO_LARGE", plain.Error);
+
+        await cluster.RunAsync("topics", "alter", "configured", "-c", "max.message.bytes=3MB");
+        await WriteAsync("max.request.size=1000000");
+        ToolRun limited = await cluster.RunAsync(send, "a\n" + line);
+
+        Assert.Equal(0, (await cluster.RunAsync(send[..2], line)).Code);
+        Assert.Contains("line 2 is longer than 1000000 bytes: max.request.size", limited.Error);
+        Assert.Contains("sent 1 record before", limited.Error);
     }
 
     [Fact]

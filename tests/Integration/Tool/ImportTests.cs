@@ -40,17 +40,43 @@ public sealed class ImportTests(ToolCluster cluster) : IDisposable
     }
 
     [Theory]
-    [InlineData("efbbbfc3a90a", "c3a90a")]
-    [InlineData("fffee9000a00", "c3a90a")]
-    [InlineData("fffe00d84100", "fffe00d84100")]
-    public async Task Produce_WholeFileWithAByteOrderMark_BecomesUtf8IfItIsText(string saved, string sent)
+    [InlineData("efbbbfc3a90a", "string", "efbbbfc3a90a")]
+    [InlineData("fffee9000a00", "string", "fffee9000a00")]
+    [InlineData("fffe00d84100", "string", "fffe00d84100")]
+    [InlineData("fffe320061000a00", "hex", "2a")]
+    public async Task Produce_WholeFileWithAByteOrderMark_IsUnchangedUnlessItIsParsed(
+        string saved, string format, string sent)
     {
         await RunAsync($"topics create import-{saved}");
         await File.WriteAllBytesAsync(_file, Convert.FromHexString(saved));
 
-        await RunAsync($"produce import-{saved} --whole --file {_file}");
+        await RunAsync($"produce import-{saved} --whole -f {format} --file {_file}");
 
         Assert.Equal(sent, await ReadAsync($"import-{saved}", "%x"), ignoreCase: true);
+    }
+
+    [Theory]
+    [InlineData("import-declined", true, "")]
+    [InlineData("import-scripted", false, "[,1,],")]
+    public async Task Produce_IndentedArray_NamesJqAndAsksAPerson(string topic, bool onTerminal, string sent)
+    {
+        await RunAsync($"topics create {topic} -p 1");
+        await WriteAsync("[\n1\n]\n");
+
+        ToolRun run = await ToolCluster.RunLineAsync($"produce {topic} -F {_file}", cluster.Bootstrap, "n", onTerminal);
+
+        Assert.Contains("jq -c '.[]'", run.Error);
+        Assert.Equal(sent, await ReadAsync(topic, "%s,"));
+    }
+
+    [Fact]
+    public async Task ForKey_KeyThatIsNotWritten_NamesThePartitionOfEachHash()
+    {
+        await RunAsync("topics create import-hashes -p 6");
+
+        ToolRun run = await RunAsync("partitions for-key import-hashes alice");
+
+        Assert.Equal(["murmur2 3", "crc32 5"], run.Rows.Select(row => $"{row[0]} {row[1]}"));
     }
 
     [Theory]

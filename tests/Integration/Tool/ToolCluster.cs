@@ -76,7 +76,7 @@ public sealed class ToolCluster : IAsyncLifetime
             OutputStream = output,
             IsOutputClosed = isOutputClosed ?? (() => false),
             Output = writer,
-            Error = error,
+            Error = TextWriter.Synchronized(error),
             IsOutputTerminal = terminalWidth is not null,
             CanAsk = terminalWidth is not null,
             HasColors = terminalWidth is not null,

@@ -42,7 +42,8 @@ internal sealed record ProduceHeaderBody(string Name, string? Value = null);
 
 /// <summary>A key or value. The fields after the data name a schema, as a <see cref="Registry.SchemaChoice"/> does.
 /// </summary>
-/// <param name="Type">BINARY (base64), STRING or JSON for plain data; else none, AVRO, JSONSCHEMA or PROTOBUF.</param>
+/// <param name="Type">BINARY (base64), STRING, JSON or a <see cref="Operations.PlainFormat"/> for plain data; else
+/// none, AVRO, JSONSCHEMA or PROTOBUF.</param>
 internal sealed record ProduceDataBody(
     string? Type = null, JsonElement? Data = null, int? SchemaId = null, string? Subject = null,
     string? SubjectNameStrategy = null, int? SchemaVersion = null, string? Schema = null,

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Acls;
@@ -30,8 +31,8 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
     private bool MayReadSchemas => services.Image.Topics.ByName.ContainsKey(SchemasTopic.Name)
         && call.Caller.Allows(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
 
-    private bool AllowsPlainJson =>
-        SchemaValidation.Of(services.Image.Configs.For(ConfigResource.Topic(topic))) is { AllowsPlainJson: true };
+    private SchemaValidation? Validation =>
+        SchemaValidation.Of(services.Image.Configs.For(ConfigResource.Topic(topic)));
 
     public static byte[] FromBase64(string what, string text)
     {
@@ -49,22 +50,33 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
     public async ValueTask<(ReadOnlyMemory<byte>? Bytes, ProducedDataResult? Result, string? Warning)> EncodeAsync(
         bool isKey, ProduceDataBody? body, List<RecordHeader> headers, RequestWork work)
     {
-        // A JSON null means no data, for every type.
-        if (body?.Data is not { } data)
+        try
         {
-            return default;
+            // A JSON null means no data, for every type.
+            return body?.Data is { } data
+                ? await EncodeAsync(isKey, body.WithoutBlanks(), data, headers, work)
+                : default;
         }
+        catch (FormatException error)
+        {
+            throw AdminHttpException.BadRequest($"{(isKey ? "key" : "value")}: {error.Message}");
+        }
+    }
 
-        body = body.WithoutBlanks();
+    private async ValueTask<(ReadOnlyMemory<byte>?, ProducedDataResult?, string?)> EncodeAsync(
+        bool isKey, ProduceDataBody body, JsonElement data, List<RecordHeader> headers, RequestWork work)
+    {
         string what = isKey ? "key" : "value";
-        int index = headers.FindLastIndex(header => header.Key.Span.SequenceEqual(RecordDecoder.HeaderName(isKey)));
-        byte[]? idHeader = index >= 0 && headers[index].Value is { IsEmpty: false } id ? id.ToArray() : null;
+        byte[]? idHeader = RecordInput.IdHeaderOf(headers, isKey) is [_, ..] id ? id.ToArray() : null;
         bool isJson = body.Type is null or "JSON";
         if (body.Type is "AVRO" or "PROTOBUF" or JsonSchema || (body.Type is null && body.NamesSchema)
             || (isJson && !body.NamesSchema && await IsKnownAsync(isKey, idHeader)))
         {
-            EncodedRecord record = await BySchemaAsync(what, ChoiceOf(isKey, body, idHeader), data, work);
-            bool isOutOfPlace = record.Type == "JSON" && !isKey && idHeader is null && AllowsPlainJson;
+            call.Caller.Require(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
+            EncodedRecord record = await services.Registry.Api.EncodeAsync(
+                ChoiceOf(isKey, body, idHeader), JsonMarshal.GetRawUtf8Value(data).ToArray(), work);
+            bool isOutOfPlace =
+                record.Type == "JSON" && !isKey && idHeader is null && Validation is { AllowsPlainJson: true };
             return (record.Bytes, new(record.Type == "JSON" ? JsonSchema : record.Type, record.Bytes.Length)
             {
                 Subject = record.Subject,
@@ -74,7 +86,7 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
         }
 
         byte[] bytes = Plain(what, body.Type, data);
-        bool hasId = RecordDecoder.HasSchemaId(bytes, idHeader);
+        bool hasId = !RecordInput.IsPlain(bytes, headers, isKey);
         if (body.NamesSchema && !(body.Type == "BINARY" && hasId))
         {
             throw AdminHttpException.BadRequest(
@@ -92,14 +104,18 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
         return (bytes, new(body.Type ?? "JSON", bytes.Length), warning);
     }
 
-    /// <summary>Converts BINARY from base64, STRING to UTF-8, and takes JSON verbatim.</summary>
+    /// <summary>Converts BINARY from base64, STRING to UTF-8, takes JSON verbatim, and writes a number or a UUID as
+    /// its plain serializer does.</summary>
     private static byte[] Plain(string what, string? type, JsonElement data) => type switch
     {
         "BINARY" => FromBase64(what, Text(what, data)),
         "STRING" => Encoding.UTF8.GetBytes(Text(what, data)),
         "JSON" or null => JsonMarshal.GetRawUtf8Value(data).ToArray(),
+        _ when PlainFormat.Find(type) is { } format =>
+            RecordInput.ToBytes(format, data.ValueKind == JsonValueKind.String ? data.GetString()! : data.GetRawText()),
         _ => throw AdminHttpException.BadRequest(
-            $"{what}: the type must be BINARY, STRING or JSON, or AVRO, JSONSCHEMA or PROTOBUF, not {type}"),
+            $"{what}: the type must be BINARY, STRING or JSON, or AVRO, JSONSCHEMA or PROTOBUF, or one of "
+            + $"{string.Join(", ", PlainFormat.Names).ToUpperInvariant()}, not {type}"),
     };
 
     private static string Text(string what, JsonElement data) => data.ValueKind == JsonValueKind.String
@@ -123,29 +139,15 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, string
     private async ValueTask<bool> IsKnownAsync(bool isKey, byte[]? idHeader) => idHeader is not null && MayReadSchemas
         && (await services.Registry.Api.CreateDecoderAsync()).Knows(topic, isKey, idHeader);
 
-    private async Task<EncodedRecord> BySchemaAsync(
-        string what, SchemaChoice choice, JsonElement data, RequestWork work)
-    {
-        call.Caller.Require(AclOperation.Read, AclResourceType.Topic, SchemasTopic.Name);
-        try
-        {
-            return await services.Registry.Api.EncodeAsync(choice, JsonMarshal.GetRawUtf8Value(data).ToArray(), work);
-        }
-        catch (FormatException error)
-        {
-            throw AdminHttpException.BadRequest($"{what}: {error.Message}");
-        }
-    }
-
     private async ValueTask<string?> WarnOfPlainAsync(bool isKey)
     {
         if (!_warnings.TryGetValue(isKey, out string? warning))
         {
             if (MayReadSchemas && await services.Registry.Api.SubjectOfAsync(topic, isKey) is var (subject, type)
-                && (isKey || type != "JSON" || !AllowsPlainJson))
+                && await RecordInput.PlainWarningAsync(
+                    topic, isKey, subject, type == "JSON", () => Task.FromResult(Validation)) is { } text)
             {
-                warning = Warn($"{RecordEffects.OfPlainData(topic, isKey, subject).Text} To encode it, give "
-                    + $"\"subject\":\"{subject}\" in place of the type.");
+                warning = Warn($"{text} To encode it, give \"subject\":\"{subject}\" in place of the type.");
             }
 
             _warnings[isKey] = warning;

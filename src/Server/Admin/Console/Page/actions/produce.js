@@ -8,6 +8,7 @@ import { field, lines, pair } from '../ui/forms.js';
 import { REGISTRY } from './schemas.js';
 
 const MAX_REFERENCES = 20;
+const PLAIN_KEYS = ['short', 'int', 'long', 'float', 'double', 'uuid', 'uuid-bytes', 'guid-bytes', 'hex'];
 
 const stored = data => data && toBase64(storedBytes(data));
 const headerLine = ({ name, value }) => `${name}=${
@@ -28,13 +29,18 @@ function part(name, label, record, latest, allowsPlainJson) {
   const text = format === 'BINARY' ? stored(data)
     : data?.text.replace(/\r\n?/g, '\n') ?? (!record && latest?.example || '');
   const isUnchanged = values => record && values[formatName] === format && values[name] === text;
+  const bySchema = schema && `JSON, encoded by ${schema.subject} v${schema.version}`;
   return {
     text: field(name, label, { value: text, rows: name === 'key' ? Math.min(4, text.split('\n').length) : 8,
       optional: true, placeholder: name === 'key' && 'No key', when: values => values[formatName] !== 'NULL' }),
     format: field(formatName, `${label} format`, { value: format, half: true, choices: [
       ['STRING', 'Text or JSON, as typed'], ['BINARY', 'Base64'],
       ['NULL', name === 'key' ? 'Null' : 'Null (tombstone)'],
-      ...schema ? [['SCHEMA', `JSON, encoded by ${schema.subject} v${schema.version}`]] : []] }),
+      ...schema ? [['SCHEMA', bySchema]] : [],
+      ...name === 'key' ? PLAIN_KEYS.map(plain => [plain.toUpperCase(), plain]) : []] }),
+    /** Replaces the broker's advice, which is for programs, by the choice in this form. */
+    advise: message => schema && message.includes(`the ${name} has no schema id`)
+      ? `The ${name} needs a schema. As its format, choose "${bySchema}".` : message,
     /** True if the part no longer has the header's schema. An edit keeps the header, so that a key keeps its form. */
     isOutdated: (header, values) => header.name === idHeader?.name && format === 'SCHEMA'
       && (values[formatName] !== 'SCHEMA' || (name === 'key' && values[name] === '')),
@@ -64,14 +70,20 @@ async function withExample(schema, signal) {
   return { ...schema, example: exampleOf(schema.schemaType, sources) };
 }
 
+/** Returns the latest version of the subject that the topic's settings give its keys or values, if there is one. */
+async function latestOf(topic, name, signal) {
+  const { subject } = await get(REGISTRY + url`/topics/${topic}/subjects/${name}`, signal);
+  const all = subject ? await get(REGISTRY + url`/schemas?latestOnly=true&subjectPrefix=${subject}`, signal) : [];
+  const schema = all.find(one => one.subject === subject);
+  return schema && withExample(schema, signal).catch(() => schema);
+}
+
 export async function produce(topic, record, allowsPlainJson = false) {
   const signal = AbortSignal.timeout(3000);
-  const all = await get(REGISTRY + url`/schemas?latestOnly=true&subjectPrefix=${topic}-`, signal).catch(() => []);
-  const schemas = await Promise.all(all.filter(({ subject }) => /^-(key|value)$/.test(subject.slice(topic.length)))
-    .map(schema => withExample(schema, signal).catch(() => schema)));
+  const schemas = await Promise.all(['key', 'value'].map(name => latestOf(topic, name, signal).catch(() => undefined)));
   if (document.querySelector('dialog:modal')) return; // after a double click
-  const [key, value] = [['key', 'Key'], ['value', 'Value']].map(([name, label]) =>
-    part(name, label, record, schemas.find(schema => schema.subject === `${topic}-${name}`), allowsPlainJson));
+  const [key, value] = [['key', 'Key'], ['value', 'Value']].map(([name, label], i) =>
+    part(name, label, record, schemas[i], allowsPlainJson));
   const headerOf = line => {
     const original = record?.headers.find(header => headerLine(header) === line);
     return original ? { name: original.name, value: stored(original.value) }
@@ -82,7 +94,7 @@ export async function produce(topic, record, allowsPlainJson = false) {
   openAction({
     title: record ? 'Produce again' : 'Produce a record',
     submit: 'Produce',
-    about: !record && schemas.some(schema => schema.example) && 'The form has an example from the schema.',
+    about: !record && schemas.some(schema => schema?.example) && 'The form has an example from the schema.',
     fields: [
       key.text, value.text, key.format, value.format,
       field('headers', 'Headers, one per line',
@@ -99,7 +111,9 @@ export async function produce(topic, record, allowsPlainJson = false) {
         .filter(header => !key.isOutdated(header, values) && !value.isOutdated(header, values)),
     }],
     done: result => {
-      if (result.error_code !== 200) throw new Error(result.message);
+      if (result.error_code !== 200) {
+        throw new Error(key.advise(value.advise(result.message.replace(/^Record 0 of the batch: /, ''))));
+      }
       emit('records');
       return `Produced to ${result.topic_name}-${result.partition_id} at offset ${result.offset}.`;
     },

@@ -7,6 +7,7 @@
 #   mirror-maker                       MirrorMaker 2
 #   streams-classic, streams-streams   Kafka Streams with each group protocol; also a failover and a restore
 #   flink                              Flink with an exactly-once sink; also a failover and a restore
+#   --validated                        only the kills, with topics that validate: Java's producer, Connect and Streams
 #   --remove-record, --double-record   spoils the first application's output, so the check must fail
 # It needs Debian's openjdk-17-jdk-headless, postgresql, prometheus and curl, and Maven for the jars that it does not
 # find. The applications' output is in artifacts/stack.
@@ -17,7 +18,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 for argument in "$@"; do
   case $argument in
     -h | --help) usage; exit 0 ;;
-    --remove-record | --double-record) ;;
+    --remove-record | --double-record | --validated) ;;
     -*) fail "unknown option $argument" ;;
   esac
 done

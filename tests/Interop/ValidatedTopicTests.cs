@@ -19,6 +19,8 @@ namespace KRaftSharp.Tests.Interop;
 /// <summary>Real serializers and producers write to topics that check each payload, on three processes.</summary>
 public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : IClassFixture<SchemaRegistryTests.Nodes>
 {
+    private const int GeneratedRounds = 40;
+
     private static readonly string[] Languages = ["avro", "json", "protobuf"];
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -47,12 +49,7 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
         using SchemaRegistryClient registry = Connect();
         await registry.SetCompatibilityAsync(null, "NONE");
         string running = cluster.PathOf("running");
-        string modules = $"{Installed.SchemaClientsFolder}/node_modules{Path.PathSeparator}"
-            + $"{Installed.KafkaJsFolder}/node_modules";
-        string script = Repository.PathOf("tests", "Interop", "KafkaJs", "validated.js");
-        Task<string> node = Shell.RunAsync(
-            "node", [script, cluster.Bootstrap, cluster.Urls, running], null, 2 * Patience,
-            new Dictionary<string, string> { ["NODE_PATH"] = modules });
+        Task<string> node = RunNodeAsync("validated.js", running);
         await Wait.UntilAsync(() => node.IsCompleted || File.Exists(running));
 
         Task killing = cluster.KillEachInTurnAsync();
@@ -69,6 +66,61 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
         }
     }
 
+    [Fact]
+    public async Task GeneratedClasses_WhatConfluentsSerializerForNetAccepts_IsNotRefused()
+    {
+        const string Topic = "generated-net";
+        await CreateAsync(Topic);
+        using SchemaRegistryClient ours = Connect();
+        await ours.SetCompatibilityAsync($"{Topic}-value", "NONE");
+        using CachedSchemaRegistryClient registry = new(new SchemaRegistryConfig { Url = cluster.Urls });
+        await using KafkaProducer producer = KafkaProducer.Create(new() { BootstrapServers = cluster.Bootstrap });
+        GeneratedClasses classes = new(new(GeneratedValues.First(1)));
+        SerializationContext to = new(MessageComponentType.Value, Topic);
+        List<Task<string?>> refusals = [];
+        for (int round = 0; round < GeneratedRounds; round++)
+        {
+            Type type = classes.NewClass();
+            dynamic serializer = Activator.CreateInstance(
+                typeof(JsonSerializer<>).MakeGenericType(type), registry, null, null, null)!;
+            for (int i = 0; i < 10; i++)
+            {
+                dynamic instance = classes.NewInstance(type);
+                try
+                {
+                    refusals.Add(SendAsync((byte[])await serializer.SerializeAsync(instance, to)));
+                }
+                catch (InvalidDataException)
+                {
+                    // The serializer's own validation has refused the record.
+                }
+            }
+        }
+
+        Assert.InRange(refusals.Count, 3 * GeneratedRounds, (10 * GeneratedRounds) - 1);
+        Assert.Equal("", string.Join('\n', (await Task.WhenAll(refusals)).OfType<string>()));
+
+        async Task<string?> SendAsync(byte[] value) =>
+            await Record.ExceptionAsync(() => producer.SendAsync(new() { Topic = Topic, Value = value }).AsTask()) is
+            { } error ? $"{Encoding.UTF8.GetString(value.AsSpan(5))}: {error.Message}" : null;
+    }
+
+    [Fact]
+    public async Task GeneratedSchemas_WhatConfluentsSerializersForNodeAccept_IsNotRefused()
+    {
+        Require.All(Installed.SchemaClients, Installed.KafkaJs);
+        await CreateAsync([.. Languages.Select(language => $"generated-{language}")]);
+        await cluster.ToolAsync(
+            "topics", "alter", "generated-protobuf",
+            "--config", "confluent.value.subject.name.strategy=TopicRecordNameStrategy");
+        using SchemaRegistryClient registry = Connect();
+        await registry.SetCompatibilityAsync(null, "NONE");
+
+        string[] counts = (await RunNodeAsync("generated.js", $"{GeneratedRounds / 2}")).Trim().Split('\n');
+
+        Assert.Equal(Languages.Length, counts.Count(count => int.Parse(count, provider: null) >= GeneratedRounds));
+    }
+
     private static SchemaDefinition SchemaOf(string language, string field) => language switch
     {
         "avro" => new(
@@ -80,10 +132,19 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
     private SchemaRegistryClient Connect() =>
         new(new SchemaRegistryOptions { Urls = cluster.Urls, Timeout = Patience });
 
+    private Task<string> RunNodeAsync(string script, string argument) => Shell.RunAsync(
+        "node", [Repository.PathOf("tests", "Interop", "KafkaJs", script), cluster.Bootstrap, cluster.Urls, argument],
+        null, 2 * Patience, new Dictionary<string, string>
+        {
+            ["NODE_PATH"] = $"{Installed.SchemaClientsFolder}/node_modules{Path.PathSeparator}"
+                + $"{Installed.KafkaJsFolder}/node_modules",
+        });
+
     private async Task CreateAsync(params string[] topics) => await cluster.ToolAsync(
     [
         "topics", "create", .. topics, "--partitions", "1", "--config", "confluent.value.schema.validation=true",
-        "--config", "kraftsharp.schema.validation=payload", "--timeout-ms", "120000",
+        "--config", "kraftsharp.schema.validation=payload", "--config", "kraftsharp.schema.validation.strict=true",
+        "--timeout-ms", "120000",
     ]);
 
     private async Task<int> WriteWithOursAsync(Task until)

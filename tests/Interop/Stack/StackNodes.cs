@@ -6,12 +6,15 @@ namespace KRaftSharp.Tests.Interop.Stack;
 /// <summary>A cluster on which the applications run.</summary>
 internal sealed class StackNodes(int count) : ThreeNodes
 {
+    public string RegistryUrls => string.Join(',', Enumerable.Range(1, count).Select(id => RegistryOf($"{id}")));
+
     protected override int NodeCount => count;
 
-    protected override string Configs => """
+    protected override string Configs => $"""
         num.partitions=3
         offsets.topic.num.partitions=3
         transaction.state.log.num.partitions=3
+        schema.registry.listeners={RegistryOf("{id}")}
         """;
 
     /// <summary>Runs the tool, with time for a machine on which many JVMs start.</summary>
@@ -20,6 +23,8 @@ internal sealed class StackNodes(int count) : ThreeNodes
     /// <summary>Returns the committed values of a topic. An open transaction hides the later ones.</summary>
     public Task<List<string>> ReadAsync(string topic) =>
         Task.Factory.StartNew(() => Read(topic), TaskCreationOptions.LongRunning);
+
+    private string RegistryOf(string id) => $"http://127.0.0.{id}:{SparePort}";
 
     private List<string> Read(string topic)
     {

@@ -8,6 +8,7 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
 {
     private const string Remove = "--remove-record";
     private const string Double = "--double-record";
+    private const string Validated = "--validated";
 
     private static readonly Dictionary<string, Func<string, Workbench, Application>> Known = new()
     {
@@ -21,6 +22,7 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
 
     private readonly Numbers _input = new(applications);
     private readonly List<StackNodes> _clusters = [];
+    private ValidatedTopics? _validated;
 
     /// <summary>The cluster that has the applications.</summary>
     private StackNodes Current => _clusters[0];
@@ -28,17 +30,25 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
     /// <param name="arguments">Options, and the names of applications. Without a name, all run.</param>
     public static async Task RunAsync(string[] arguments)
     {
-        string[] names = [.. arguments.Except([Remove, Double])];
+        string[] names = [.. arguments.Except([Remove, Double, Validated])];
         Assert.True(names.All(Known.ContainsKey), $"unknown application (known: {string.Join(", ", Known.Keys)})");
+        bool validates = arguments.Contains(Validated);
+        string[] usual = validates ? ["connect", "streams-classic", "streams-streams"] : [.. Known.Keys];
         Workbench bench = new();
         await bench.InitializeAsync();
-        StackRun run = new(
-            bench, [.. (names.Length > 0 ? names : [.. Known.Keys]).Select(name => Known[name](name, bench))],
-            [.. arguments.Except(names)]);
+        List<Application> chosen = [.. (names.Length > 0 ? names : usual).Select(name => Known[name](name, bench))];
+        chosen.AddRange(validates ? [new JavaProducer("java", bench)] : []);
+        StackRun run = new(bench, chosen, [.. arguments.Except(names)]);
         try
         {
-            await run.StartAsync();
+            await run.StartAsync(validates);
             await run.KillNodesAsync();
+            if (run._validated is { } topics)
+            {
+                await topics.ExpectRefusalsAsync();
+                return;
+            }
+
             await run.MoveAsync();
             await run.LoseClustersAsync();
         }
@@ -50,7 +60,7 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
         }
     }
 
-    private async Task StartAsync()
+    private async Task StartAsync(bool validates)
     {
         // One by one, because Maven may download the same jars for them.
         foreach (Application application in applications)
@@ -59,7 +69,10 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
         }
 
         await AddClusterAsync(LocalNodes.Count);
-        await Current.RunAsync(["topics", "create", Numbers.Topic, .. applications.Select(one => one.Topic)]);
+        string[] topics = [Numbers.Topic, .. applications.Select(one => one.Topic)];
+        await Current.RunAsync(["topics", "create", .. topics]);
+        _validated = validates ? new(Current, topics) : null;
+        await (_validated?.EnforceAsync() ?? Task.CompletedTask);
         await EachAsync(one => one.StartAsync(Current.Bootstrap));
     }
 
@@ -72,6 +85,7 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
             for (int node = 1; node <= LocalNodes.Count; node++)
             {
                 await Current.KillAsync(node);
+                await (_validated?.RegisterAsync() ?? Task.CompletedTask);
                 await ProgressAsync();
                 await Current.StartAsync(node);
                 await Workbench.UntilAsync(

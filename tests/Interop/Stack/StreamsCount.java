@@ -5,7 +5,8 @@ import org.apache.kafka.streams.kstream.*;
 import org.apache.kafka.streams.state.Stores;
 
 /**
- * Writes "NUMBER COUNT" for each number. Ten keys count in steps of ten, so the right counts are the numbers again.
+ * Writes the JSON string "NUMBER COUNT" for each number. Ten keys count in steps of ten, so the right counts are the
+ * numbers again.
  * Arguments: BOOTSTRAP NAME PROTOCOL FOLDER
  */
 public final class StreamsCount {
@@ -17,7 +18,7 @@ public final class StreamsCount {
                 () -> "",
                 (key, number, last) -> number + " " + (last.isEmpty() ? key : Long.parseLong(last.split(" ")[1]) + 10),
                 Materialized.<String, String>as(Stores.inMemoryKeyValueStore("count")).withCachingDisabled())
-            .toStream().to(args[1]);
+            .toStream().mapValues(line -> '"' + line + '"').to(args[1]);
         var streams = new KafkaStreams(builder.build(), new StreamsConfig(Map.of(
             "bootstrap.servers", args[0], "application.id", args[1], "group.protocol", args[2], "state.dir", args[3],
             "processing.guarantee", "exactly_once_v2", "commit.interval.ms", 1000, "transaction.timeout.ms", 60000,

@@ -9,8 +9,8 @@ internal sealed record Tally(int Missing, int Repeated, int Unexpected)
         string[] due = [.. Enumerable.Range(1, last).Select(number => $"{number}")];
         string[][] columns =
         [
-            .. lines.SelectMany(line => line.Split(' ').Index()).GroupBy(word => word.Index, word => word.Item)
-                .Select(column => column.ToArray()).DefaultIfEmpty([]),
+            .. lines.SelectMany(line => line.Trim('"').Split(' ').Index())
+                .GroupBy(word => word.Index, word => word.Item).Select(column => column.ToArray()).DefaultIfEmpty([]),
         ];
         return new(
             columns.Max(column => due.Except(column).Count()),

@@ -63,6 +63,25 @@ public sealed class ConsoleFormTests(ConsoleFixture console) : IClassFixture<Con
         await page.SubmitAsync("compacted", ".strip");
     }
 
+    [Fact]
+    public async Task Validation_ThatWouldRefuseStoredRecords_IsShownBeforeTheChange()
+    {
+        Require.All(Installed.Chromium);
+        await console.CreateAsync("tried", ConsoleFixture.Record("a", "1"), ConsoleFixture.Record("b", "true"));
+        await using ConsolePage page = await console.OpenAsync("schemas");
+        await page.BeginAsync(
+            "Register schema", "Subject", "tried-value", "Type", "JSON", "Schema", """{"type":"integer"}""");
+        await page.SubmitAsync("Registered");
+        await page.GoAsync("topics/tried/configs?edit=kraftsharp.schema.validation");
+        await page.FillAsync("kraftsharp.schema.validation", "payload");
+        await page.ClickAsync("Save");
+        await page.ShowsAsync("would refuse 1 of its newest 2 records", "dialog");
+        await page.SubmitAsync("Saved");
+        await page.GoAsync("schemas/tried-value");
+        await page.BeginAsync("New version", "Schema", """{"type":["integer","string"],"pattern":"\\w"}""");
+        await page.ShowsAsync("can refuse records that a serializer has accepted", "dialog");
+    }
+
     [Theory]
     [InlineData("AVRO", Avro, """{"id":1,"next":null,"state":"NEW","tags":["text"],"price":1}""")]
     [InlineData("JSON", Json, """{"id":5,"to":{"city":"text"}}""")]

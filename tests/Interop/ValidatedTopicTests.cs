@@ -80,7 +80,7 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
         List<Task<string?>> refusals = [];
         for (int round = 0; round < GeneratedRounds; round++)
         {
-            Type type = classes.NewClass();
+            System.Type type = classes.NewClass();
             dynamic serializer = Activator.CreateInstance(
                 typeof(JsonSerializer<>).MakeGenericType(type), registry, null, null, null)!;
             for (int i = 0; i < 10; i++)

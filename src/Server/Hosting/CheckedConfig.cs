@@ -17,20 +17,16 @@ namespace KRaftSharp.Server.Hosting;
 internal sealed class CheckedConfig
 {
     /// <param name="remembered">See <see cref="RememberedMetadata"/>.</param>
+    /// <param name="isBesideNode">See <see cref="Try"/>.</param>
     /// <exception cref="NodeConfigException">A value is invalid, or a file that it names.</exception>
     public CheckedConfig(
-        NodeConfig config, MetadataImage remembered, ServerServices services, Func<MetadataImage> image, ILogger logger,
-        ConditionBoard conditions, Action<string> warn)
-        : this(
-            config, new(config, image, JavaOptions, services.Time, logger, conditions, remembered),
-            needsStore: services.DefaultStore is null, warn)
+        NodeConfig config, MetadataImage remembered, ServerServices services, ILogger logger, ConditionBoard conditions,
+        Action<string> warn, bool isBesideNode = false)
     {
-    }
-
-    private CheckedConfig(NodeConfig config, NodeSecurity security, bool needsStore, Action<string> warn)
-    {
-        Security = security;
-        Store = StoreConfig.From(config, needsStore);
+        Security = new(
+            config, () => LoginImage(), Environment.GetEnvironmentVariable("KAFKA_OPTS"), services.Time, logger,
+            conditions, remembered, isTrial: isBesideNode);
+        Store = StoreConfig.From(config, services.DefaultStore is null);
         foreach (string warning in ConfigWarnings.Of(config).Concat(Security.Warnings())
             .Concat(Store?.Warnings ?? StoreConfig.UnusedOn(config)))
         {
@@ -60,18 +56,16 @@ internal sealed class CheckedConfig
 
     public AdminOptions Admin { get; }
 
-    private static string? JavaOptions => Environment.GetEnvironmentVariable("KAFKA_OPTS");
+    /// <summary>Returns the metadata whose users <see cref="Security"/> accepts. Without a node, it is empty.</summary>
+    public Func<MetadataImage> LoginImage { get; set; } = static () => MetadataImage.Empty;
 
     /// <summary>Makes the same checks without a start.</summary>
     /// <param name="isBesideNode">True if a node runs in this process, whose Kerberos settings must not change.</param>
     /// <exception cref="NodeConfigException">A value is invalid, or a file that it names.</exception>
-    public static CheckedConfig Try(NodeConfig config, MetadataImage remembered, bool isBesideNode, Action<string> warn)
-    {
-        NodeSecurity security = new(
-            config, static () => MetadataImage.Empty, JavaOptions, TimeProvider.System, NullLogger.Instance,
-            ConditionLog.NewBoard(TimeProvider.System, NullLogger.Instance), remembered, isTrial: isBesideNode);
-        return new(config, security, needsStore: true, warn);
-    }
+    public static CheckedConfig Try(
+        NodeConfig config, MetadataImage remembered, bool isBesideNode, Action<string> warn) => new(
+            config, remembered, ServerServices.None, NullLogger.Instance,
+            ConditionLog.NewBoard(TimeProvider.System, NullLogger.Instance), warn, isBesideNode);
 
     private bool HasCertificate(NodeConfig config, AdminEndpoint endpoint)
     {

@@ -28,6 +28,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Server.Hosting;
 
 /// <summary>A node with real files, sockets and time.</summary>
+/// <remarks>The constructor checks the config, binds the ports, and creates the <see cref="KafkaNode"/>, which reads
+/// its disks. Nothing is sent or accepted before <see cref="StartAsync"/>. See "The path of a start" in
+/// docs/internals/design.md.</remarks>
 public sealed class KafkaServer : IAsyncDisposable
 {
     private readonly List<SocketListener> _listeners = [];
@@ -53,20 +56,16 @@ public sealed class KafkaServer : IAsyncDisposable
         ServerServices services)
     {
         _services = services;
-        TimeProvider time = services.Time;
         _logger = loggers.CreateLogger("kraftsharp.server");
-        ConditionBoard conditions = ConditionLog.NewBoard(time, loggers.CreateLogger(ConditionLog.Category));
+        ConditionBoard conditions = ConditionLog.NewBoard(services.Time, loggers.CreateLogger(ConditionLog.Category));
         MetadataImage remembered = RememberedMetadata.Read(services.Storage, config);
         CheckedConfig valid = new(
-            config, remembered, services, () => Node!.Authorizer.LoginImage, _logger, conditions,
+            config, remembered, services, _logger, conditions,
             warning => HostingLogMessages.ConfigWarning(_logger, warning));
         Security = valid.Security;
         ITransport transport = NewTransport(config, Security.ToBrokers, loggers);
         _monitor = new StartMonitor(config, NewTransport(config, Security.ToControllers, loggers), _logger)
         {
-            Image = () => Node!.Image,
-            Wait = () => Node!.Quorum.Wait,
-            Conflict = () => Node!.Quorum.Conflict,
             LoginProvider = Security.LoginProvider,
             HasJoinedBefore = remembered.Provenance.EndOffset > 0,
         };
@@ -90,7 +89,10 @@ public sealed class KafkaServer : IAsyncDisposable
             throw;
         }
 
-        Logins = new UserLogins(Node, Security, valid.Admin, time, _logger);
+        // The node needed the security and the monitor for its connections. Now they can read its metadata.
+        valid.LoginImage = () => Node.Authorizer.LoginImage;
+        (_monitor.Image, _monitor.Quorum) = (() => Node.Image, Node.Quorum);
+        Logins = new UserLogins(Node, Security, valid.Admin, services.Time, _logger);
         _admin = new AdminPart(valid.Admin, Node, loggers, _listeners, Logins)
         {
             NextStart = services.ReadConfig is { } read ? new(Node, Security, read, NewTrial(), services) : null,

@@ -32,13 +32,10 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
     private volatile bool _isStopped;
 
     /// <summary>Returns the node's current metadata.</summary>
-    public Func<MetadataImage> Image { get; init; } = static () => MetadataImage.Empty;
+    public Func<MetadataImage> Image { get; set; } = static () => MetadataImage.Empty;
 
-    /// <inheritdoc cref="IQuorum.Wait"/>
-    public Func<QuorumWait?> Wait { get; init; } = static () => null;
-
-    /// <inheritdoc cref="IQuorum.Conflict"/>
-    public Func<string?> Conflict { get; init; } = static () => null;
+    /// <summary>The node's replica of the metadata log, which knows why it has no leader.</summary>
+    public IQuorum? Quorum { get; set; }
 
     /// <summary>The other service that the node's login at the controllers needs, in words, or null.</summary>
     public string? LoginProvider { get; init; }
@@ -172,7 +169,7 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
         string login = LoginProvider is null ? "" : $" The nodes also need {LoginProvider} to log in to each other.";
         return _registration switch
         {
-            _ when Conflict() is { } conflict => conflict,
+            _ when Quorum?.Conflict is { } conflict => conflict,
             _ when HasOtherHistory() => "the controllers lack metadata that this broker has: they have lost their "
                 + $"data or were formatted again. Restore it; {config.MetadataDirectory}/{DirectoryNames.MetadataLog} "
                 + "may be the last copy, for 'kraftsharp storage recover-quorum --from'. To join them without it, run "
@@ -190,7 +187,7 @@ internal sealed class StartMonitor(NodeConfig config, ITransport transport, ILog
             null when _leaderHasOwnId => $"node.id {config.NodeId} is taken by the active controller. "
                 + "Give this node an unused node.id.",
             { } error => $"the controller rejects the registration with {error}.",
-            null when Wait() is { } wait => $"there is no active controller. {wait}.{login}",
+            null when Quorum?.Wait is { } wait => $"there is no active controller. {wait}.{login}",
             null => $"no active controller is reachable: {peers}. Start a majority of the controllers, and check "
                 + $"that {key} has the addresses of their controller listeners.{login}",
         };

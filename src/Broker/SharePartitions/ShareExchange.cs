@@ -41,7 +41,7 @@ internal sealed class ShareExchange(LocalShareGroup group, ShareRequest request,
         if (request is { Fetch: { } fetch, OnlyRenews: false } && request.SessionEpoch != ShareSession.FinalEpoch)
         {
             _pendingSteps++;
-            ShareFetchOperation operation = new(group, fetch, request.SessionEpoch, parts =>
+            ShareFetchOperation operation = new(group, fetch, parts =>
             {
                 _parts = parts;
                 CompleteStep();

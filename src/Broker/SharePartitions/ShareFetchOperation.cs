@@ -8,10 +8,9 @@ namespace KRaftSharp.Broker.SharePartitions;
 
 /// <summary>One share fetch. It acquires records as soon as there are enough, and is parked until then.</summary>
 /// <remarks>Owned by the group's strand. Any thread may wake it.</remarks>
-/// <param name="epoch">The session epoch of the request.</param>
 /// <param name="done">Called once, on the group's strand.</param>
 internal sealed class ShareFetchOperation(
-    LocalShareGroup group, ShareFetchOptions fetch, int epoch, Action<IReadOnlyList<SharePartResult>> done) : IWaiter
+    LocalShareGroup group, ShareFetchOptions fetch, Action<IReadOnlyList<SharePartResult>> done) : IWaiter
 {
     private readonly ShareSession _session = group.Session(fetch.MemberId)!;
     private readonly HashSet<TopicIdPartition> _seen = [];
@@ -38,7 +37,6 @@ internal sealed class ShareFetchOperation(
     public bool Start()
     {
         group.TakeChanges();
-        _session.Apply((fetch.Access, group.Options.IsReadCommitted));
         if (fetch.MaxRecords <= 0 || fetch.MaxBytes <= 0)
         {
             AddActive();
@@ -89,14 +87,13 @@ internal sealed class ShareFetchOperation(
         }
     }
 
-    /// <summary>Adds the session's active partitions that this fetch lacks. It rotates them by the session epoch, so
-    /// that each one comes first in turn.</summary>
+    /// <summary>Adds the session's active partitions that this fetch lacks. The one that was served longest ago comes
+    /// first, so a backlog in one partition starves no other.</summary>
     private void AddActive()
     {
-        IReadOnlyList<TopicIdPartition> active = IsSessionOpen ? _session.Active : [];
-        for (int i = 0; i < active.Count; i++)
+        _session.Apply((fetch.Access, group.Options.IsReadCommitted));
+        foreach (TopicIdPartition name in IsSessionOpen ? _session.Active : [])
         {
-            TopicIdPartition name = active[(i + (epoch % active.Count)) % active.Count];
             if (!_seen.Add(name))
             {
                 continue;

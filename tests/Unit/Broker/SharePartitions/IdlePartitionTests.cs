@@ -74,6 +74,27 @@ public sealed class IdlePartitionTests
         Assert.Equal([5], Delivered(parked, withinMs: 1000));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Fetch_BesideABacklog_ServesAQuietPartitionNext(int emptyFetches)
+    {
+        for (int i = 0; i < emptyFetches; i++)
+        {
+            _first.Fetch(maxWaitMs: 0).Await();
+        }
+
+        for (int i = 0; i < 40; i++)
+        {
+            _cluster.Connect().Produce(partition: 3).Await();
+        }
+
+        Assert.Equal([3], Delivered(_first.Fetch(maxWaitMs: 0), withinMs: 100));
+        _cluster.Connect().Produce(partition: 5).Await();
+
+        Assert.Contains(5, Delivered(_first.Fetch(maxWaitMs: 0), withinMs: 100));
+    }
+
     [Fact]
     public void ParkedFetch_LeaderChanges_EndsWithAnErrorForEachPartition()
     {

@@ -94,15 +94,18 @@ internal sealed class ParsedJsonSchema : ParsedSchema
         own = new(BaseSteps + (Factor * steps), BaseBytes + (Factor * bytes)) { Check = Charge };
         try
         {
-            _payload.Strict = Load(documents, new(own, isStrict: true), own);
+            JsonShape strict = Load(documents, new(own, isStrict: true), own);
+            Charge();
+            _payload.Strict = strict;
         }
         catch (FormatException error)
         {
             _payload.StrictError = $"a strict check cannot use the schema: {error.Message}";
+            limit.ReleaseTo(held);
         }
 
-        // If the caller's limit has caused the error, it throws again here.
-        Charge();
+        // If the caller's steps are spent, this throws again.
+        limit.Step();
 
         void Charge()
         {

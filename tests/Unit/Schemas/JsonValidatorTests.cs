@@ -139,6 +139,18 @@ public sealed class JsonValidatorTests
             Assert.Null(type.Check(Bytes($"'{new string('a', length)}'"), limit));
         });
 
+    [Theory]
+    [InlineData(@"^(\\S+\\s*){1,12000}$", 10_000, 100_000)]
+    [InlineData(@"^(\\w{1,64} ?)*\\.pdf$", 10_000, 100_000)]
+    [InlineData(@".{1,4000}\\.pdf$", 600, 500_000)]
+    [InlineData(@".{1,255}\\.pdf$", 60, 30_000)]
+    public void Pattern_WithALargeCount_CostsNoMoreThanBacktracking(string pattern, int words, long maxSteps)
+    {
+        PayloadType type = Parse("JSON", $"{{'pattern':'{pattern}'}}").TypeAt([]);
+
+        Assert.Null(type.Check(Bytes($"'{string.Join(' ', Enumerable.Repeat("report", words))}.pdf'"), new(maxSteps)));
+    }
+
     [Fact]
     public void Record_WithRememberedResults_AllocatesNothing()
     {

@@ -46,8 +46,9 @@ internal sealed class EcmaPattern
     public bool Matches(ReadOnlySpan<char> text, WorkLimit limit)
     {
         long held = limit.HeldBytes;
-        bool matches = PatternMatcher.Matches(_program ?? throw new FormatException(Error), text, limit)
-            ?? Scan(text, limit);
+        bool? backtracked = PatternMatcher.Matches(_program ?? throw new FormatException(Error), text, limit);
+        limit.ReleaseTo(held);
+        bool matches = backtracked ?? Scan(text, limit);
         limit.ReleaseTo(held);
         return matches;
     }
@@ -75,4 +76,7 @@ internal sealed record PatternProgram(Instruction[] Instructions, int Registers,
         Instructions[0] is { Operation: Operation.Edge, Direction: < 0 } first && first.Set == CodePointSet.None;
 
     public bool CanBeScanned { get; } = PatternScanner.CanRun(Instructions);
+
+    /// <inheritdoc cref="PatternScanner.CountedThreadsOf"/>
+    public double CountedThreads { get; } = PatternScanner.CountedThreadsOf(Instructions);
 }

@@ -35,8 +35,8 @@ internal sealed class PatternMatcher
     /// proportion to the text.</summary>
     public static bool? Matches(PatternProgram program, ReadOnlySpan<char> text, WorkLimit limit)
     {
-        // Loops and groups leave entries on the trail, which a long text would fill anyway.
-        if (program.CanBeScanned && text.Length > (program.Registers > 0 ? MaxEntries : MaxLength))
+        // The matcher copies the text, with four bytes for each character.
+        if (program.CanBeScanned && text.Length > MaxLength)
         {
             return null;
         }
@@ -65,9 +65,10 @@ internal sealed class PatternMatcher
         _registers = _registers.Length < program.Registers ? new int[program.Registers] : _registers;
         Array.Fill(_registers, Unset, 0, program.Registers);
         _trail.Clear();
-        _lastStep = program.CanBeScanned
-            ? limit.UsedSteps + Math.Min(BaseSteps + (StepsPerCharacter * text.Length), MaxSteps)
-            : long.MaxValue;
+
+        // The scanner can need a step for each thread and character, so backtracking may take as many.
+        double allowance = BaseSteps + ((StepsPerCharacter + program.CountedThreads) * text.Length);
+        _lastStep = program.CanBeScanned ? limit.UsedSteps + (long)Math.Min(allowance, MaxSteps) : long.MaxValue;
     }
 
     private bool Search()

@@ -11,7 +11,8 @@ namespace KRaftSharp.Schemas.Json.Patterns;
 /// <param name="code">A program that was compiled for scanning.</param>
 internal sealed class PatternScanner(Instruction[] code, WorkLimit limit)
 {
-    private const int MaxThreads = 100_000;
+    // A count such as {1,255} makes as many states, each with up to as many threads. They must fit into the cache.
+    private const int MaxThreads = 300;
     private const int MaxLookarounds = 40;
     private const int CodePointBits = 21;
     private const int MaxCachedBytes = 4 * 1024 * 1024;
@@ -26,18 +27,24 @@ internal sealed class PatternScanner(Instruction[] code, WorkLimit limit)
 
     /// <summary>False if the result depends on the order of the alternatives or on a group's text, or if the counts of
     /// the loops allow too many threads.</summary>
-    public static bool CanRun(Instruction[] code)
+    public static bool CanRun(Instruction[] code) => CountedThreadsOf(code) <= MaxThreads
+        && code.Count(one => one.Operation == Operation.Look) <= MaxLookarounds
+        && !code.Any(one => one.Operation is Operation.BackReference or Operation.Atomic);
+
+    /// <summary>Returns the number of threads that counts such as <c>{1,255}</c> add to those of the instructions.
+    /// </summary>
+    public static double CountedThreadsOf(Instruction[] code)
     {
         (double threads, double copies) = (0, 1);
         foreach (Instruction one in code)
         {
-            copies *= one.Operation == Operation.Loop ? CountsOf(one) : 1;
-            threads += copies * (one.Operation == Operation.Take ? CountsOf(one) : 1);
-            copies /= one.Operation == Operation.EndRound ? CountsOf(one) : 1;
+            double counts = Math.Max(1, CountsOf(one) - 1);
+            copies *= one.Operation == Operation.Loop ? counts : 1;
+            threads += one.Operation == Operation.Take ? (copies * counts) - 1 : 0;
+            copies /= one.Operation == Operation.EndRound ? counts : 1;
         }
 
-        return threads <= MaxThreads && code.Count(one => one.Operation == Operation.Look) <= MaxLookarounds
-            && !code.Any(one => one.Operation is Operation.BackReference or Operation.Atomic);
+        return threads;
     }
 
     public bool Matches(ReadOnlySpan<char> text, bool isAnchored) => Scan(text, 0, 1, isAnchored, null);

@@ -38,17 +38,20 @@ internal sealed class PlainJsonVersions(RegistryState state, RegistryOptions opt
     {
         WorkLimit limit = new(WorkLimit.RequestSteps, options.Limits.MaxCachedBytes) { Check = check };
         SubjectConfig config = new RegistryChange(state, options, 0, limit).ConfigOf(newer.Subject);
-        ComparisonOptions how = new(
-            config.Direction == CompatibilityLevel.Forward, config.Policy?.Known == CompatibilityPolicy.Lenient, limit);
-        (SchemaVersion reader, SchemaVersion writer) = how.IsForward ? (older, newer) : (newer, older);
         try
         {
-            return state.Parse(reader.Subject, reader.Content, limit)
-                .CheckReads(state.Parse(writer.Subject, writer.Content, limit), how) is [];
+            // A version that reads the older records counts under each level, so a new level does not refuse them.
+            return Reads(newer, older, isForward: false)
+                || (config.Direction == CompatibilityLevel.Forward && Reads(older, newer, isForward: true));
         }
         catch (FormatException)
         {
             return false;
         }
+
+        bool Reads(SchemaVersion reader, SchemaVersion writer, bool isForward) =>
+            state.Parse(reader.Subject, reader.Content, limit).CheckReads(
+                state.Parse(writer.Subject, writer.Content, limit),
+                new(isForward, config.Policy?.Known == CompatibilityPolicy.Lenient, limit)) is [];
     }
 }

@@ -12,7 +12,7 @@ public enum VerdictKind
     Valid,
     Invalid,
 
-    /// <summary>Valid, but a topic with stricter settings would refuse it.</summary>
+    /// <summary>Valid, but only by an earlier version, or because the topic is not strict.</summary>
     Reported,
 
     /// <summary>Invalid for the schemas that this node has loaded. A newer registration can make it valid.</summary>
@@ -103,7 +103,8 @@ public sealed class RecordValidator
         RegistryState state = _state() ?? new();
         string[] subjects = _rule.Strategy == SubjectStrategy.TopicName ? _rule.SubjectsIn(state, null) : [];
         SchemaVersion? latest = LatestOf(state, subjects);
-        bool isUsable = _checks.ForbidsId ? IsJson(latest) : subjects.Any(state.Subjects.ContainsKey);
+        bool hasDeleted = !_checks.AllowsPlainJson && subjects.Any(state.Subjects.ContainsKey);
+        bool isUsable = _checks.ForbidsId ? IsJson(latest) : latest is not null || hasDeleted;
         return new(
             isUsable ? null : subjects.FirstOrDefault(), state.Subjects.Keys.Except(subjects),
             latest is not null && _checks.ChecksPayload ? CaveatsOf(latest) : []);
@@ -235,12 +236,13 @@ public sealed class RecordValidator
     // A mismatch is Unknown instead of Invalid, because the producer may know a newer version than this node.
     private Verdict CheckPlain(Lookups lookups, ReadOnlySpan<byte> data, ValidationBudget budget)
     {
-        Accepted? last = lookups.LastPlain;
+        Accepted? last = lookups.LatestPlain;
         Verdict? ofLast = last is not null && HasPayloadType(last, out PayloadType? known)
             ? CheckPayload(last, known, data, VerdictKind.Unknown, budget)
             : null;
-        if (ofLast?.Kind == VerdictKind.Valid || (ofLast?.Kind == VerdictKind.Reported && !last!.IsSuperseded))
+        if (ofLast?.Kind is VerdictKind.Valid or VerdictKind.Reported)
         {
+            _hasTakenPlainJson = true;
             return ofLast.Value;
         }
 
@@ -265,13 +267,15 @@ public sealed class RecordValidator
         {
             budget.Limit.Step(StepsPerLookup);
             PayloadType type = Parse(state, version, budget).TypeAt([]);
-            Accepted accepted = new(version, [], new(type)) { IsSuperseded = ofLatest is not null };
+            Accepted accepted = new(version, [], new(type));
             Verdict verdict = (version.Key == last?.Version.Key ? ofLast : null)
                 ?? CheckPayload(accepted, type, data, VerdictKind.Unknown, budget);
+            lookups.LatestPlain = ofLatest is null ? accepted : lookups.LatestPlain;
             if (verdict.Kind is VerdictKind.Valid or VerdictKind.Reported)
             {
-                (lookups.LastPlain, _hasTakenPlainJson) = (accepted, true);
-                return verdict;
+                // The report of a record that only an earlier version takes shows whether that version is still needed.
+                _hasTakenPlainJson = true;
+                return ofLatest is { Reason: var reason } ? new(VerdictKind.Reported, reason) : verdict;
             }
 
             ofLatest ??= verdict;
@@ -326,11 +330,7 @@ public sealed class RecordValidator
     /// <param name="Prefix">The id, followed by the indexes of a Protobuf message if they matter.</param>
     /// <param name="Type">Null if only the id is checked. Weak, so that a topic keeps no schema that has left the
     /// cache.</param>
-    private sealed record Accepted(SchemaVersion Version, byte[] Prefix, WeakReference<PayloadType>? Type)
-    {
-        /// <summary>For plain JSON: true if the subject has a newer version.</summary>
-        public bool IsSuperseded { get; init; }
-    }
+    private sealed record Accepted(SchemaVersion Version, byte[] Prefix, WeakReference<PayloadType>? Type);
 
     /// <summary>The schemas that records have used since the registry last changed.</summary>
     private sealed class Lookups(RegistryState state, RegistryOptions options)
@@ -341,8 +341,8 @@ public sealed class RecordValidator
 
         public PlainJsonVersions PlainVersions { get; } = new(state, options);
 
-        /// <summary>The version that plain JSON has last matched, which the next record tries first.</summary>
-        public Accepted? LastPlain { get; set; }
+        /// <summary>The subject's latest version, which plain JSON tries first.</summary>
+        public Accepted? LatestPlain { get; set; }
 
         public bool IsFor(RegistryState other) => ReferenceEquals(other.Subjects, state.Subjects)
             && ReferenceEquals(other.Configs, state.Configs) && ReferenceEquals(other.Associations, state.Associations);

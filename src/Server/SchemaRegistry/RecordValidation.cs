@@ -203,7 +203,8 @@ internal sealed class RecordValidation(
     {
         if (check.FirstReport is { } why)
         {
-            Report(context, partition, check.Reported, $"with a stricter {SchemaValidation.StrictKey}", why);
+            const string Condition = $"with a stricter {SchemaValidation.StrictKey}, or without earlier versions";
+            Report(context, partition, check.Reported, Condition, why);
         }
     }
 

@@ -56,6 +56,16 @@ public sealed class ValidationGuardTests(RecordsNode node) : IDisposable
         Assert.Equal("", (await node.DoAsync($"topics alter mended -c {Payload}")).Error);
     }
 
+    [Fact]
+    public async Task Enforcing_RecordsInOneOfManyPartitions_TriesAllOfThem()
+    {
+        await node.RegisterAsync("skewed-value", SchemaType.Json, Numbers);
+        await node.DoAsync("topics create skewed -p 20");
+        await node.DoAsync("produce skewed -q --key k", string.Join('\n', ["wrong", .. Enumerable.Repeat("{}", 99)]));
+
+        Assert.Contains("1 of its newest 100", (await node.DoAsync($"topics alter skewed -c {Payload}")).Error);
+    }
+
     [Theory]
     [InlineData("mistyped", Payload, "Subject 'mistyped-value' has no schema, so topic 'mistyped' will refuse")]
     [InlineData("mistyped", Payload, "Did you mean 'mistiped-value'")]

@@ -172,15 +172,17 @@ internal sealed class ValidationTrial(AdminServices services, object owner, Func
         TopicImage image = services.Image.Topics.TryGet(topic, out TopicImage? found)
             ? found
             : throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, null);
-        long count = Math.Max(RecordsOfTopic / image.Partitions.Count, MinRecordsOfPartition);
+        IGrouping<int, int>[] leaders = [.. image.Partitions.GroupBy(one => one.Value.Leader, one => one.Key)];
         budget.Aborted.ThrowIfCancellationRequested();
-        await Task.WhenAll(image.Partitions.GroupBy(one => one.Value.Leader, one => one.Key).Select(TryLeaderAsync));
+        await Task.WhenAll(leaders.Select(TryLeaderAsync));
 
         // Each leader is asked by itself, so that an unresponsive one does not keep the others from being tried.
         async Task TryLeaderAsync(IEnumerable<int> partitions)
         {
-            foreach (((_, int partition), (long? start, long? end)) in
-                await services.Offsets.RangesAsync([.. partitions.Select(partition => (topic, partition))]))
+            var ranges = await services.Offsets.RangesAsync([.. partitions.Select(partition => (topic, partition))]);
+            int filled = Math.Max(1, ranges.Count(one => one.Value is (var start, var end) && start < end));
+            long count = Math.Max(RecordsOfTopic / leaders.Length / filled, MinRecordsOfPartition);
+            foreach (((_, int partition), (long? start, long? end)) in ranges)
             {
                 if (start is null || end is null)
                 {

@@ -14,8 +14,8 @@ public sealed record DecodedRecord(int Id, string Type, string Subject, int Vers
 
     public bool IsProtobuf { get; init; }
 
-    /// <summary>True if the JSON has parts that are only bytes, such as the value of a Protobuf Any.</summary>
-    public bool HasBytes { get; init; }
+    /// <summary>The contents of the parts that are only bytes, such as the value of a Protobuf Any.</summary>
+    public IReadOnlyList<byte[]> Bytes { get; init; } = [];
 
     /// <summary>True if the record has a date or time of Avro.</summary>
     public bool HasDates { get; init; }
@@ -75,13 +75,15 @@ public sealed class RecordDecoder
             SchemaVersion version = known.Version;
             long steps = Math.Min(WorkLimit.StepsFor(bytes.Length), WorkLimit.RequestSteps);
             JsonOutput json = _buffers.OfThread();
+            List<byte[]> fields = json.Bytes = [];
             WorkLimit limit = new(steps, 2L * _buffers.MaxBytes) { Check = check };
             SchemaCodec.Decode(schema, bytes, idHeader, json, withDefaults, limit, withDates);
+            json.Bytes = null;
             return new(version.Id, version.Content.Type, version.Subject, version.Version, json.Written.ToArray())
             {
                 Guid = version.Guid,
                 IsProtobuf = known.IsProtobuf,
-                HasBytes = json.HasBytes,
+                Bytes = fields,
                 HasDates = json.HasDates,
             };
         }

@@ -19,14 +19,14 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
 
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, Length);
 
-    /// <summary>True if the value has bytes, which JSON cannot show as they are stored.</summary>
-    public bool HasBytes { get; private set; }
+    /// <summary>If set, it gets the value's fields of bytes, which JSON cannot show as they are stored.</summary>
+    public List<byte[]>? Bytes { get; set; }
 
     /// <summary>True if the value has a date or time of Avro, which can be written as a number or as text.</summary>
     public bool HasDates { get; set; }
 
     /// <summary>Makes the buffer ready for the next value.</summary>
-    public void Clear() => (Length, HasBytes, HasDates) = (0, false, false);
+    public void Clear() => (Length, Bytes, HasDates) = (0, null, false);
 
     public void StartObject() => Raw("{"u8);
 
@@ -92,7 +92,7 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
     /// <summary>Writes bytes as a string of the code points 0 to 255.</summary>
     public void Latin1(ReadOnlySpan<byte> bytes)
     {
-        HasBytes |= !bytes.IsEmpty;
+        Keep(bytes);
         Raw("\""u8);
         while (bytes.IndexOfAnyInRange((byte)0x80, byte.MaxValue) is >= 0 and int high)
         {
@@ -107,7 +107,7 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
 
     public void Base64(ReadOnlySpan<byte> bytes)
     {
-        HasBytes |= !bytes.IsEmpty;
+        Keep(bytes);
         Raw("\""u8);
         Span<byte> part = stackalloc byte[1024];
         while (!bytes.IsEmpty)
@@ -121,6 +121,14 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
     }
 
     public override string ToString() => Encoding.UTF8.GetString(Written.Span);
+
+    private void Keep(ReadOnlySpan<byte> bytes)
+    {
+        if (!bytes.IsEmpty)
+        {
+            Bytes?.Add(bytes.ToArray());
+        }
+    }
 
     private void AppendEscaped(ReadOnlySpan<byte> text)
     {

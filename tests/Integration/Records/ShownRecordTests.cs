@@ -162,6 +162,35 @@ public sealed class ShownRecordTests(RecordsNode node)
         Assert.False((await FindAsync(topic, "text", "customer-1")).Warns);
     }
 
+    [Fact]
+    public async Task Text_ThatRunsOnIntoATag_IsNoHit()
+    {
+        // The tag of field 6 is the byte of the digit 2.
+        const string Schema = "syntax = 'proto3'; message O { bytes b = 1; string order = 5; string note = 6; }";
+        await node.RegisterAsync("tagged-value", SchemaType.Protobuf, Schema);
+        await node.DoAsync("topics create tagged -p 1");
+        await node.DoAsync("produce tagged -f protobuf", """
+            {"b":"AA==","order":"order-4","note":"n"}
+            {"order":"order-42"}
+            """);
+
+        Assert.Equal([1], (await FindAsync("tagged", "text", "order-42")).Offsets);
+    }
+
+    [Theory]
+    [InlineData("numbered", "000000000000002a", "regex", "41|42", true)]
+    [InlineData("coloured", "1b5b33316d6572726f721b5b306d", "text", "4711", false)]
+    public async Task Number_WithoutAHit_WarnsOnlyOfBinaryData(
+        string topic, string hex, string kind, string query, bool warns)
+    {
+        await node.DoAsync($"topics create {topic} -p 1");
+        await node.ProduceAsync(new ProducerRecord { Topic = topic, Key = Convert.FromHexString(hex) });
+
+        (int[] offsets, bool hasWarned) = await FindAsync(topic, kind, query);
+
+        Assert.Equal((0, warns), (offsets.Length, hasWarned));
+    }
+
     /// <summary>Draws numbers of each magnitude, and writes them as Java's serializers do.</summary>
     private static (string Text, byte[] Bytes) DrawPlain(string format, Random random)
     {

@@ -60,9 +60,12 @@ internal sealed partial class BinaryForms
 
     public bool IsNumber { get; }
 
+    /// <summary>True for a regular expression with a digit, whose binary forms cannot be listed.</summary>
+    public bool MayBeAnyNumber { get; init; }
+
     /// <summary>Returns false if a batch has no record for which <see cref="Names"/>, <see cref="AreIn"/> or
     /// <see cref="MayBeIn"/> is true, unless it also has the text itself.</summary>
-    public bool MayOccurIn(ReadOnlySpan<byte> payload) => IsNumber || Contains(payload, size: null);
+    public bool MayOccurIn(ReadOnlySpan<byte> payload) => IsNumber || MayBeAnyNumber || Contains(payload, size: null);
 
     /// <summary>True if the bytes are the text in one of its forms.</summary>
     public bool Names(ReadOnlySpan<byte> bytes) => IsAmong(_certain, bytes);
@@ -79,7 +82,7 @@ internal sealed partial class BinaryForms
         bool mayHide = IsNumber
             ? !mayBePlain || bytes.Length is not (2 or 4 or 8 or UuidBytes) || HasHalf(bytes)
             : (_isWhole && _text.Length > 0 && bytes.IndexOf(_text) >= 0) || Contains(bytes, size: null);
-        return IsAmong(_doubtful, bytes) || (mayHide && !PlainFormat.IsText(bytes));
+        return IsAmong(_doubtful, bytes) || ((mayHide || MayBeAnyNumber) && !PlainFormat.IsColouredText(bytes));
     }
 
     private static bool IsAmong(List<byte[]> forms, ReadOnlySpan<byte> bytes)

@@ -73,9 +73,9 @@ internal sealed partial class JsonCondition
 
         _literalText = new TextPattern(Encoding.UTF8.GetString(_literal), isRegex: false, ignoresCase);
 
-        // With these operators, a date already has the right order to any timestamp as text.
+        // A date is ordered to a timestamp as text, so it stands for the start of its day.
         _time = JsonTime.Parse(_literal);
-        _time = _time is { HasTime: false } && _operator is ">" or ">=" or "<" ? null : _time;
+        _time = _time is { HasTime: false } && _operator is ">" or ">=" or "<" or "<=" ? null : _time;
         if (!rest.IsEmpty)
         {
             throw new FormatException($"unexpected '{rest}': quote the value, and join conditions with and/or");

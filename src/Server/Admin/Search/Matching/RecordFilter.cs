@@ -143,6 +143,9 @@ internal sealed record RecordFilter(string Topic)
         return isMatch;
     }
 
+    private static bool IsInBytes(ShownText pattern, DecodedRecord decoded) =>
+        decoded.Bytes.Any(field => pattern.IsIn(field, mayHoldJson: true));
+
     private bool HasKey(ShownKey wanted, in RecordView record, ShownJson? shown, ref long seen, Action? check)
     {
         if (record.HasKey && Decoder.KeyFormat?.ToText(record.Key) is { } text)
@@ -178,12 +181,11 @@ internal sealed record RecordFilter(string Topic)
             return false;
         }
 
-        // JSON hides the text in a field of bytes, and a Protobuf field that a later one overwrites. It hides nothing
-        // else, and there the bytes of numbers would only match a short text or an expression by chance.
+        // Where a schema decodes the bytes, a match in them is no hit: it can run on into a tag or a length.
         ReadOnlySpan<byte> stored = isKey ? record.Key : record.Value;
         DecodedRecord? schema = shown?.Schema;
-        mayBeStored &= schema is null || schema.HasBytes || (schema.IsProtobuf && !pattern.IsRegex);
-        if ((mayBeStored && pattern.IsIn(stored, mayHoldJson: shown is not null)) || pattern.Forms.AreIn(stored)
+        if ((mayBeStored && (schema is null ? pattern.IsIn(stored, shown is not null) : IsInBytes(pattern, schema)))
+            || pattern.Forms.AreIn(stored)
             || (shown is { } decoded && pattern.IsIn(decoded.Json))
             || ((schema is { HasDates: true } ? pattern.MayBeDate : pattern.MaySpanFields)
                 && OtherForm(record, isKey, shown, check) is { } other && pattern.IsIn(other)))
@@ -196,9 +198,11 @@ internal sealed record RecordFilter(string Topic)
             return pattern.IsIn(Encoding.UTF8.GetBytes(text));
         }
 
+        // JSON also hides a Protobuf field that a later one overwrites.
         bool mayHide = shown is null
             ? !Evidence.Has(seen, Evidence.Binary) && pattern.Forms.MayBeIn(stored, mayBePlain: isKey)
-            : pattern.MayBeEncoded && schema is { HasBytes: true };
+            : (pattern.MayBeEncoded && schema is { Bytes.Count: > 0 })
+                || (mayBeStored && schema is { IsProtobuf: true } && !pattern.IsRegex && pattern.IsIn(stored));
         seen |= mayHide ? Evidence.Binary : 0;
         return false;
     }

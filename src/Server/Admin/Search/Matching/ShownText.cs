@@ -49,8 +49,8 @@ internal sealed partial class ShownText
 
         MaySpanFields = isRegex || text.AsSpan().ContainsAny(",{}");
         MayBeDate = isRegex || text.Any(char.IsAsciiDigit);
-        Forms = new(isRegex ? "" : text, isWhole: false);
-        MayBeEncoded = Forms.IsNumber || (isRegex && text.Any(char.IsAsciiDigit)) || EnumSymbol().IsMatch(text);
+        Forms = new(isRegex ? "" : text, isWhole: false) { MayBeAnyNumber = isRegex && text.Any(char.IsAsciiDigit) };
+        MayBeEncoded = Forms.IsNumber || Forms.MayBeAnyNumber || EnumSymbol().IsMatch(text);
     }
 
     public string Text => _spellings[0].Text;

@@ -88,6 +88,7 @@ public sealed class SearchWarningsTests
     [InlineData("10:00:00.000", "<= 10:00", true, true)]
     [InlineData("2027-01-02T10:00:00.000Z", "> 2027-01-02", true, true)]
     [InlineData("2027-01-02T10:00:00.000Z", "> 2027-01-03", false, true)]
+    [InlineData("2027-01-02T10:00:00.000Z", "<= 2027-01-01", false, true)]
     [InlineData("2027-01-02T10:00:00.000Z", "= 2027-01-02", false, false)]
     [InlineData("2027-02-30", "= 2027-02-28", false, true)]
     public void Time_IsComparedAsATime_OrNamed(string value, string condition, bool isMatch, bool isComparable)

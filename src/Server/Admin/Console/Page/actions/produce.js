@@ -3,6 +3,7 @@ import { emit, get, url } from '../lib/api.js';
 import { exampleOf } from '../lib/example.js';
 import { storedBytes, toBase64, utf8 } from '../lib/format.js';
 import { RawJson } from '../lib/json.js';
+import { recall } from '../lib/remembered.js';
 import { openAction } from '../ui/dialogs.js';
 import { field, lines, pair } from '../ui/forms.js';
 import { REGISTRY } from './schemas.js';
@@ -15,18 +16,21 @@ const headerLine = ({ name, value }) => `${name}=${
   !value ? '(null)' : value.format === 'base64' ? `(base64) ${value.text}` : value.text}`.replace(/\r\n?|\n/g, '↵');
 
 /** Returns the fields of the key or the value, and their conversion for the request. */
-function part(name, label, record, latest, allowsPlainJson) {
+function part(name, label, record, latest, allowsPlainJson, topic) {
   const data = record?.[name], idHeader = record?.headers.find(header => header.name === `__${name}_schema_id`);
   // The form names no message of a Protobuf file, so it fits only the first, whose path is a zero byte after the id.
   const frame = data?.schema?.type === 'PROTOBUF' && storedBytes(idHeader?.value ?? data);
   const isDecoded = data?.schema && !(frame && frame[frame[0] ? 17 : 5]);
   const schema = isDecoded ? data.schema : latest, formatName = `${name}Format`;
   const isPlain = allowsPlainJson && name === 'value' && schema?.schemaType === 'JSON';
-  const format = isDecoded || (!record && schema && !isPlain) ? 'SCHEMA'
-    : data?.schema || data?.encoding || data?.format === 'base64' ? 'BINARY'
-      : data === null && name === 'value' ? 'NULL' : 'STRING';
+  // A key is typed in the form in which the list shows the topic's keys.
+  const chosen = name === 'key' && (record ? data?.shown?.format : recall('keys', topic)[0]);
+  const format = PLAIN_KEYS.includes(chosen) ? chosen.toUpperCase()
+    : isDecoded || (!record && schema && !isPlain) ? 'SCHEMA'
+      : data?.schema || data?.encoding || data?.format === 'base64' ? 'BINARY'
+        : data === null && name === 'value' ? 'NULL' : 'STRING';
   // A text area normalizes line ends.
-  const text = format === 'BINARY' ? stored(data)
+  const text = PLAIN_KEYS.includes(chosen) ? data?.shown.text ?? '' : format === 'BINARY' ? stored(data)
     : data?.text.replace(/\r\n?/g, '\n') ?? (!record && latest?.example || '');
   const isUnchanged = values => record && values[formatName] === format && values[name] === text;
   const bySchema = schema && `JSON, encoded by ${schema.subject} v${schema.version}`;
@@ -83,7 +87,7 @@ export async function produce(topic, record, allowsPlainJson = false) {
   const schemas = await Promise.all(['key', 'value'].map(name => latestOf(topic, name, signal).catch(() => undefined)));
   if (document.querySelector('dialog:modal')) return; // after a double click
   const [key, value] = [['key', 'Key'], ['value', 'Value']].map(([name, label], i) =>
-    part(name, label, record, schemas[i], allowsPlainJson));
+    part(name, label, record, schemas[i], allowsPlainJson, topic));
   const headerOf = line => {
     const original = record?.headers.find(header => headerLine(header) === line);
     return original ? { name: original.name, value: stored(original.value) }

@@ -106,11 +106,12 @@ public sealed record SchemaChoice(string Topic, bool IsKey)
             typeName = Message ?? registry.WithParsed(
                     byId?.Subject ?? SubjectNames.Qualify(rule.StoredContext, Topic),
                     byId?.Content ?? SchemaContent.From(Body()), schema => schema.Name)
-                ?? throw new FormatException($"{Strategy ?? "the topic's strategy"} needs a schema with a name");
+                ?? (Strategy is null ? null : throw new FormatException($"{Strategy} needs a schema with a name"));
         }
 
         // A request that names a strategy by the record's type must name the type too.
-        return (typeName is null && Strategy is ByRecord or ByBoth ? null : rule.SubjectIn(registry.State, typeName))
+        bool lacksType = typeName is null && Strategy is ByRecord or ByBoth;
+        return (lacksType ? null : rule.SubjectIn(registry.State, typeName, fallsBack: Strategy is null))
             ?? throw new FormatException(
                 $"{Strategy ?? "the topic's subject name strategy"} needs the subject, or the schema's id or text");
     }

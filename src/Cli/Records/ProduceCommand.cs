@@ -188,7 +188,8 @@ internal sealed class ProduceCommand
         }
         catch (KafkaException error) when (options.TransactionalId is not null && failed.HasRefusal)
         {
-            throw new ToolException("the transaction was not committed", "send all lines again", error.Code);
+            throw new ToolException(
+                "the transaction was not committed", "remove the cause, and send all lines again", error.Code);
         }
         catch (Exception) when (options.TransactionalId is null && !context.Screen.IsJson)
         {

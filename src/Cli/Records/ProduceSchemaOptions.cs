@@ -186,8 +186,8 @@ internal sealed class ProduceSchemaOptions
             string scope = subject ?? (await schemas.SubjectNameAsync(topic, isKey: false, typeName: topic))!;
             ParsedSchema parsed = await registry.ParseAsync(schema, scope, cancellation);
             string? name = SchemaCodec.TypeNameOf(parsed, SchemaCodec.PrefixOf(parsed, 0, context.Value(_message)), []);
-            subject ??= await schemas.SubjectNameAsync(topic, isKey: false, name);
-            used = await registry.RegisterAsync(Known(subject), schema, normalize: false, cancellation);
+            subject ??= await schemas.SubjectNameAsync(topic, isKey: false, name) ?? SubjectNames.OfTopic(topic, false);
+            used = await registry.RegisterAsync(subject, schema, normalize: false, cancellation);
         }
         else
         {

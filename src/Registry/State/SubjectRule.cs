@@ -52,9 +52,10 @@ public sealed record SubjectRule(string Topic, bool IsKey, SubjectStrategy Strat
 
     /// <summary>Returns the subject by which to encode a record whose writer names none. It need not exist. Returns
     /// null if that depends on the name of the record's type.</summary>
-    /// <param name="typeName">Null if the writer has no schema at hand. The subject must then exist to be of use, so
-    /// the topic's subject by the default rule is the last choice.</param>
-    internal string? SubjectIn(RegistryState state, string? typeName)
+    /// <param name="typeName">Null if the writer has no schema at hand.</param>
+    /// <param name="fallsBack">True if the subject must exist to be of use, as it must without a type's name. The
+    /// topic's subject by the default rule is then the last choice.</param>
+    internal string? SubjectIn(RegistryState state, string? typeName, bool fallsBack = false)
     {
         string[] own = Strategy switch
         {
@@ -63,7 +64,7 @@ public sealed record SubjectRule(string Topic, bool IsKey, SubjectStrategy Strat
                 is [var only] => [only],
             _ => [],
         };
-        return own.Concat(typeName is null ? [state.Unalias(SubjectNames.OfTopic(Topic, IsKey))] : [])
+        return own.Concat(typeName is null || fallsBack ? [state.Unalias(SubjectNames.OfTopic(Topic, IsKey))] : [])
             .FirstOrDefault(subject => state.Latest(subject) is not null) ?? own.FirstOrDefault();
 
         bool IsOfAType(string subject) => MayNeed(state, subject) && state.Latest(subject) is not null

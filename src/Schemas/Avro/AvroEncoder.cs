@@ -23,10 +23,20 @@ internal sealed class AvroEncoder(WorkLimit limit)
     // True while a field's default value is written. Avro's specification spells a default differently from the input:
     // a union names no branch, and a decimal is a string of its bytes.
     private bool _isDefault;
+    private bool _takesDateText;
 
     public ReadOnlySpan<byte> Encode(AvroType root, JsonElement value)
     {
-        if (Write(root, value) is { } error)
+        // A text is taken for a date only if the value fits in no other way, as in a union of a date and a string.
+        string? error = Write(root, value);
+        if (error is not null)
+        {
+            _output.ResetWrittenCount();
+            _takesDateText = true;
+            error = Write(root, value);
+        }
+
+        if (error is not null)
         {
             throw new FormatException(error);
         }
@@ -66,7 +76,7 @@ internal sealed class AvroEncoder(WorkLimit limit)
                 WriteZigZag(_output, integer);
                 return null;
             case (AvroKind.Int or AvroKind.Long, JsonValueKind.String)
-                when !_isDefault && AvroTime.Of(type) is { } time:
+                when _takesDateText && !_isDefault && AvroTime.Of(type) is { } time:
                 return WriteTime(time, value);
             case (AvroKind.Float or AvroKind.Double, JsonValueKind.Number or JsonValueKind.String):
                 return WriteReal(type, value);

@@ -34,6 +34,17 @@ public sealed class AvroTimeTests
         Assert.Equal(number, Of(name).ToNumber(text));
 
     [Fact]
+    public void Text_ThatFitsADateAndAString_IsTheString()
+    {
+        const string Schema = "[{'type':'record','name':'Due','fields':[{'name':'on','type':{'type':'int',"
+            + "'logicalType':'date'}}]},{'type':'record','name':'Note','fields':[{'name':'on','type':'string'}]}]";
+
+        byte[] payload = SampleSchemas.Encode(SampleSchemas.Parse("AVRO", Schema), """{"on":"2027-01-02"}""");
+
+        Assert.Equal([2, 20, .. "2027-01-02"u8], payload);
+    }
+
+    [Fact]
     public void AnyNumber_ShownAndRead_IsTheSame_AndAnyEditIsSafe()
     {
         Random random = new(GeneratedValues.First(1));

@@ -174,7 +174,7 @@ public sealed class ShownRecordTests(RecordsNode node)
             {"order":"order-42"}
             """);
 
-        Assert.Equal([1], (await FindAsync("tagged", "text", "order-42")).Offsets);
+        Assert.Equal(1, Assert.Single((await FindAsync("tagged", "text", "order-42")).Offsets));
     }
 
     [Theory]

@@ -134,7 +134,9 @@ public sealed class JsonValidatorTests
         Assert.All([40, 20_000, 400_000], length =>
         {
             PayloadType type = Parse("JSON", $"{{'pattern':'{pattern}'}}").TypeAt([]);
-            WorkLimit limit = new(maxSteps: 5000 + (5 * length), maxBytes: 2_000_000 + (3 * length));
+
+            // A character takes two bytes in the text, and four in the matcher's copy.
+            WorkLimit limit = new(maxSteps: 5000 + (5 * length), maxBytes: 2_000_000 + (6 * length));
 
             Assert.Null(type.Check(Bytes($"'{new string('a', length)}'"), limit));
         });

@@ -94,8 +94,10 @@ internal static class LeaderFlow
 
         bool Drain(int level)
         {
+            // An end takes leaders up to one above the level. If it gave that one away at once, it would be the nearest
+            // giver in each pass, and the surplus of a farther end would arrive one leader at a time.
             int passes = 0;
-            while (Pass(ends, all, level))
+            while (Pass(ends, all, level, kept: level + 1) || Pass(ends, all, level, kept: level))
             {
                 passes++;
             }
@@ -104,15 +106,21 @@ internal static class LeaderFlow
         }
     }
 
-    /// <summary>Moves leaders from the ends above a level to the others. Returns false if no move is a gain.</summary>
-    private static bool Pass(List<Node> ends, List<Node> all, int level)
+    /// <summary>Moves leaders to the ends that are not above a level. Returns false if no move is a gain.</summary>
+    /// <param name="kept">The number of leaders that a giver keeps.</param>
+    private static bool Pass(List<Node> ends, List<Node> all, int level, int kept)
     {
-        Node[] givers = [.. ends.Where(end => end.Count > level).OrderByDescending(end => end.Count)];
+        Node[] givers = [.. ends.Where(end => end.Count > kept).OrderByDescending(end => end.Count)];
+        if (givers.Length == 0)
+        {
+            return false;
+        }
+
         FindDistances(givers, all);
         bool hasMoved = false;
         foreach (Node giver in givers.Where(giver => giver.Distance == 0))
         {
-            while (giver.Count > level && Push(giver, giver, level))
+            while (giver.Count > kept && Push(giver, giver, level))
             {
                 giver.Count--;
                 hasMoved = true;

@@ -109,11 +109,18 @@ internal readonly ref struct JsonValues(ReadOnlySpan<byte> utf8, JsonTokens toke
         return true;
     }
 
-    // A decimal's own hash is the same for many regular numbers, so the remainder is mixed in.
-    private static int HashOf(ComparableNumber number) =>
-        (number.Small ?? ComparableNumber.Of(number.Exact).Small) is { } small
-            ? HashCode.Combine(small, (int)(small % 1_000_003))
-            : number.Exact.GetHashCode();
+    private static int HashOf(ComparableNumber number)
+    {
+        if ((number.Small ?? ComparableNumber.Of(number.Exact).Small) is not { } small)
+        {
+            return number.Exact.GetHashCode();
+        }
+
+        // A decimal's own hash is the same for many regular numbers. The division removes trailing zeros.
+        Span<int> words = stackalloc int[4];
+        decimal.GetBits(small / 1.0000000000000000000000000000m, words);
+        return HashCode.Combine(words[0], words[1], words[2], small);
+    }
 
     private bool AreEqual(int value, int other)
     {

@@ -125,6 +125,17 @@ public sealed class JsonValidatorTests
     }
 
     [Theory]
+    [InlineData("{0}")]
+    [InlineData("0.{0:D18}")]
+    public void UniqueItems_NumbersWhoseHalvesAreEqual_CostInProportion(string format)
+    {
+        IEnumerable<string> numbers =
+            Enumerable.Range(100, 2000).Select(i => string.Format(null, format, i * 0x1_0000_0001L));
+
+        Assert.InRange(Steps("{'uniqueItems':true}", $"[{string.Join(',', numbers)}]"), 1, 20_000);
+    }
+
+    [Theory]
     [InlineData("^(.|\\\\n)*$")]
     [InlineData("^(?:[a-z]{4})*(?:[a-z]{2}==|[a-z]{3}=)?$")]
     [InlineData("^((?!ab).)*$")]

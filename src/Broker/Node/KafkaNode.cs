@@ -100,7 +100,7 @@ public sealed class KafkaNode
         {
             _controller = new ControllerRole(_core, _silence, new QuorumController(
                 NodeOptionsFactory.Controller(
-                    config, properties.ClusterId,
+                    config, environment.Storage, properties.ClusterId,
                     NodeStorage.ReadBootstrap(environment.Storage, _storage.MetadataDirectory)),
                 quorum, environment.Transport, NewStrand(), time, environment.Random.Fork(),
                 environment.Loggers.CreateLogger("kraftsharp.controller"), conditions)

@@ -31,6 +31,11 @@ internal sealed class FolderOwners(IStorage storage, IReadOnlyList<string> direc
     public string? NameConflict(string directory, TopicPartition partition)
     {
         string name = partition.ToString();
+        if (storage.IsDeviceName(name))
+        {
+            return $"this version of Windows takes {name} for a device. Delete the topic and choose another name.";
+        }
+
         string path = $"{directory}/{name}";
         if (!storage.DirectoryExists(path))
         {

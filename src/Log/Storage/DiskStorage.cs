@@ -55,6 +55,10 @@ public sealed class DiskStorage : IStorage
 
     public string? LinkTarget(string path) => Guard(path, () => new DirectoryInfo(path).LinkTarget);
 
+    // The names differ between the versions of Windows, so the system decides. It turns aux.orders-0 into \\.\aux.
+    public bool IsDeviceName(string name) =>
+        OperatingSystem.IsWindows() && !Path.GetFullPath($"./{name}").EndsWith(name, StringComparison.Ordinal);
+
     public void CreateDirectory(string path) => Guard(path, () => Directory.CreateDirectory(path));
 
     public void CreatePrivateDirectory(string path) => Guard(path, () => OperatingSystem.IsWindows()

@@ -21,6 +21,9 @@ public interface IStorage
     /// <summary>Returns the target of a symbolic link, which need not exist; null for any other path.</summary>
     string? LinkTarget(string path) => null;
 
+    /// <summary>True if a name means a device in every directory, so that no file can have it.</summary>
+    bool IsDeviceName(string name) => false;
+
     /// <summary>Creates a directory and its parents if they do not exist.</summary>
     void CreateDirectory(string path);
 

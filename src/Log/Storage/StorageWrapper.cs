@@ -27,6 +27,8 @@ public abstract class StorageWrapper(IStorage inner) : IStorage
 
     public virtual IDisposable LockDirectory(string directory) => inner.LockDirectory(directory);
 
+    public virtual bool IsDeviceName(string name) => inner.IsDeviceName(name);
+
     public bool TryAllocate(string path, long bytes) => inner.TryAllocate(path, bytes);
 
     public bool FileExists(string path) => inner.FileExists(path);

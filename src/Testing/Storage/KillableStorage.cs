@@ -23,6 +23,8 @@ internal sealed class KillableStorage(IStorage inner, NodeLifetime life) : IStor
 
     public string? LinkTarget(string path) => inner.LinkTarget(path);
 
+    public bool IsDeviceName(string name) => inner.IsDeviceName(name);
+
     public void CreateDirectory(string path)
     {
         ThrowIfKilled(path);

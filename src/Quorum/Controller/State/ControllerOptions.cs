@@ -47,6 +47,9 @@ public sealed record ControllerOptions
     /// <summary>The topics that brokers create for themselves, also above a <see cref="PartitionLimit"/>.</summary>
     public IReadOnlyList<string> InternalTopics { get; init; } = [];
 
+    /// <summary>Tells the names that no folder can have on this node's disk.</summary>
+    public Func<string, bool> IsDeviceName { get; init; } = static _ => false;
+
     /// <summary>controller.quota.window.num and controller.quota.window.size.seconds.</summary>
     public QuotaWindows MutationWindows { get; init; } = QuotaWindows.Default;
 

@@ -83,6 +83,14 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
             return new(ErrorCode.TopicAlreadyExists, $"Topic '{name}' already exists.");
         }
 
+        if (state.Options.IsDeviceName($"{name}-0"))
+        {
+            return new(
+                ErrorCode.InvalidTopic,
+                $"Topic name is invalid: this version of Windows cannot store '{name}', because the part before its "
+                + "first dot names a device. Choose another name.");
+        }
+
         return state.Image.Topics.CollidesWith(name) is not { } other
             ? ApiError.None
             : new(ErrorCode.InvalidTopic, $"Topic '{name}' collides with existing topic: {other}");

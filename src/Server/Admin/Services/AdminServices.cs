@@ -44,7 +44,9 @@ internal sealed class AdminServices : IDisposable
         Time = time;
         Kafka = new KafkaGateway(
             node.Peers, time, node.Config.NodeId, node.UserRequests, Watch,
-            new ControllerDryRun(NodeOptionsFactory.Controller(node.Config, node.ClusterId, []), time.WallClockMs),
+            new ControllerDryRun(
+                NodeOptionsFactory.Controller(node.Config, node.Environment.Storage, node.ClusterId, []),
+                time.WallClockMs),
             node.Watching.Changes);
         Effective = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId);
         Configs = new ConfigCalls(Kafka);

@@ -92,6 +92,9 @@ internal sealed class PartitionVerifier(
     {
         ErrorCode.ProducerFenced => ErrorCode.InvalidProducerEpoch,
         ErrorCode.TransactionAbortable when !supportsAbortable => ErrorCode.InvalidTxnState,
+
+        // This broker lacks CLUSTER_ACTION. The producer would take the error for a lack of its own rights.
+        ErrorCode.ClusterAuthorizationFailed => ErrorCode.InvalidTxnState,
         _ => error,
     };
 

@@ -2,7 +2,9 @@ using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Tests.Unit.Broker.Apis;
 
 namespace KRaftSharp.Tests.Unit.Broker.Transactions;
 
@@ -104,6 +106,22 @@ public sealed class BrokerCallTests
     [Fact]
     public void Verification_CoordinatorOfKafkaDidNotAttemptIt_IsRetriedByTheProducer() => Assert.True(
         ErrorCodes.IsRetriable(PartitionVerifier.ForProduce(ErrorCode.OperationNotAttempted, adds: true).Error));
+
+    [Fact]
+    public void Verification_LeaderLacksClusterAction_IsInvalidTxnState()
+    {
+        SecuredCluster secured = new(
+            "allow.everyone.if.no.acl.found=true", "2:super.users=User:root", "3:super.users=User:root");
+        int coordinator = secured.Cluster.Coordinator("tx", keyType: 1);
+        Assert.NotEqual(1, coordinator);
+        secured.Allow(AclOperation.ClusterAction, AclResourceType.Cluster, "kafka-cluster");
+        byte[] batch = Orders.Batch(
+            1, new() { ProducerId = Producer, ProducerEpoch = 1, BaseSequence = 0, IsTransactional = true });
+
+        var result = secured.Cluster.Connect().Produce(batch, transactionalId: "tx").Await();
+
+        Assert.Equal(ErrorCode.InvalidTxnState, result.Responses[0].PartitionResponses[0].ErrorCode);
+    }
 
     private static WriteTxnMarkersRequest.WritableTxnMarker MarkerFor(string topic, int partition) => new()
     {

@@ -34,25 +34,40 @@ internal sealed class PrivateKey(string label, byte[] bytes)
         string key = PemEncoding.WriteString(label, bytes);
         foreach (X509Certificate2 candidate in certificates.Where(one => UnusableAlgorithm(one) is null))
         {
+            X509Certificate2 leaf;
             try
             {
-                X509Certificate2 leaf = label == Encrypted
+                leaf = label == Encrypted
                     ? X509Certificate2.CreateFromEncryptedPem(candidate.ExportCertificatePem(), key, password)
                     : X509Certificate2.CreateFromPem(candidate.ExportCertificatePem(), key);
-
-                // Windows cannot use an ephemeral key for TLS.
-                leaf = OperatingSystem.IsWindows()
-                    ? X509CertificateLoader.LoadPkcs12(leaf.Export(X509ContentType.Pkcs12), null)
-                    : leaf;
-                return new TlsIdentity(leaf, [.. certificates.Where(one => !ReferenceEquals(one, candidate))]);
             }
             catch (Exception error) when (error is CryptographicException or ArgumentException)
             {
-                // The key belongs to another certificate.
+                continue; // the key belongs to another certificate
             }
+
+            return new TlsIdentity(
+                OperatingSystem.IsWindows() ? Store(leaf) : leaf,
+                [.. certificates.Where(one => !ReferenceEquals(one, candidate))]);
         }
 
         throw new CryptographicException(DescribeMismatch(certificates));
+    }
+
+    // Windows cannot use an ephemeral key for TLS.
+    private static X509Certificate2 Store(X509Certificate2 leaf)
+    {
+        try
+        {
+            return X509CertificateLoader.LoadPkcs12(leaf.Export(X509ContentType.Pkcs12), null);
+        }
+        catch (CryptographicException error)
+        {
+            throw new CryptographicException(
+                $"Windows cannot store the key of {leaf.Subject} ({error.Message}); it needs the user's profile, "
+                + "which IIS loads only with 'Load User Profile'",
+                error);
+        }
     }
 
     private string DescribeMismatch(X509Certificate2Collection certificates)

@@ -34,6 +34,9 @@ public sealed class TestServer : IAsyncDisposable
     /// <summary>The end of the metadata that the node has applied.</summary>
     public long MetadataOffset => _server.Node.Image.Provenance.EndOffset;
 
+    /// <summary>Completes when all parts of the node have the metadata up to <see cref="MetadataOffset"/>.</summary>
+    public Task ImageApplied => _server.Node.ImageApplied;
+
     /// <summary>The fatal error that would have stopped the process.</summary>
     public Exception? Fault { get; private set; }
 

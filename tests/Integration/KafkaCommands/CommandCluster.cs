@@ -68,5 +68,6 @@ public sealed class CommandCluster : IAsyncLifetime
     {
         long committed = (await _admin.Quorum.DescribeAsync()).HighWatermark;
         await Wait.UntilAsync(() => Nodes.All(node => node.MetadataOffset >= committed));
+        await Task.WhenAll(Nodes.Select(node => node.ImageApplied));
     }
 }

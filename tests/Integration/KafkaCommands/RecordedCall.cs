@@ -18,9 +18,6 @@ internal sealed class RecordedCall(string[] lines)
 
     public bool IsBackground => lines[0][0] == '&';
 
-    /// <summary>True for a query, which can be repeated until earlier changes are complete.</summary>
-    public bool IsQuery => Regex.IsMatch(CommandLine, @"^kafka-get-offsets| (--)?(list|describe|verify)\b");
-
     public string Input => string.Concat(Marked('<').Select(line => line + "\n"));
 
     public IEnumerable<(string Name, string Text)> Files => lines.Index().Where(one => one.Item[0] == '@').Select(
@@ -29,6 +26,10 @@ internal sealed class RecordedCall(string[] lines)
 
     public static IEnumerable<RecordedCall> Parse(string scenario) => Regex.Split(scenario, "(?m)^(?=[$&] )").Skip(1)
         .Select(block => new RecordedCall(block.Split('\n', StringSplitOptions.RemoveEmptyEntries)));
+
+    /// <summary>True if the output lacks a text that shows the end of some work in the background.</summary>
+    public bool IsEarly(ToolRun run) =>
+        Rules("until ").Any(text => !Normalize(run.Output).Contains(text, StringComparison.Ordinal));
 
     /// <summary>Compares the exit code, the output of a success, and half of the words of the error text.</summary>
     public string? FindDifference(ToolRun run)

@@ -59,10 +59,10 @@ internal sealed class Scenario(CommandCluster cluster) : IDisposable
         {
             ToolRun run =
                 await CommandCluster.RunAsync(CommandOf(call), Fill(call.Input)).WaitAsync(Wait.Timeout);
-            string? difference = call.FindDifference(new ToolRun(run.Code, Mask(run.Output), Mask(run.Error)));
-            if (difference is null || !call.IsQuery || pauseMs > MaxPauseMs)
+            ToolRun masked = new(run.Code, Mask(run.Output), Mask(run.Error));
+            if (!call.IsEarly(masked) || pauseMs > MaxPauseMs)
             {
-                return difference;
+                return call.FindDifference(masked);
             }
 
             await Task.Delay(pauseMs);

@@ -51,9 +51,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0
-      - uses: actions/setup-dotnet@v5
-        with:
-          dotnet-version: 10.0.x
+      - uses: ./.github/actions/sdk
       - name: The README's commands, with the bash of macOS
         if: runner.os == 'macOS'
         run: |

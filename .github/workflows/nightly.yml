@@ -16,13 +16,37 @@ jobs:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the chart takes over the manifest of an earlier release
-      - uses: actions/setup-dotnet@v5
+      - uses: ./.github/actions/sdk
+      - uses: azure/setup-helm@v4
         with:
-          dotnet-version: 10.0.x
+          version: v4.2.0 # as in docs/reference/tested-with.md
       - run: sudo apt-get -q update && sudo apt-get -q -y install kcat
       - run: scripts/check.sh install --docker default image
       - run: kind create cluster && kind load docker-image kraftsharp:latest
       - run: scripts/check.sh install --kubernetes kind-kind kubernetes
+
+  sdks:
+    strategy:
+      fail-fast: false
+      matrix:
+        sdk: [10.0.100, 11.0.x] # the oldest and the newest that global.json accepts
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    env:
+      DOTNET_ROLL_FORWARD: LatestMajor # the installer adds a runtime of .NET 10 to each SDK
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/sdk
+        with:
+          version: ${{ matrix.sdk }}
+      - run: scripts/cluster.sh up && scripts/test.sh && scripts/cluster.sh down
+      - run: scripts/check.sh efcore
+        if: matrix.sdk == '11.0.x'
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: sdk-${{ matrix.sdk }}
+          path: artifacts/tests
 
   threads:
     strategy:
@@ -33,9 +57,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
-        with:
-          dotnet-version: 10.0.x
+      - uses: ./.github/actions/sdk
       - run: scripts/check.sh chaos --threads --minutes 20
       - uses: actions/upload-artifact@v6
         if: failure()
@@ -143,4 +165,6 @@ jobs:
         if: failure() && matrix.name == 'platforms'
         with:
           name: platforms
-          path: artifacts/platforms/*/*/*.log
+          path: |
+            artifacts/platforms/*/*/*.log
+            artifacts/platforms/*/default/results

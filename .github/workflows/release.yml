@@ -25,9 +25,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the version counts the commits
-      - uses: actions/setup-dotnet@v5
-        with:
-          dotnet-version: 10.0.x
+      - uses: ./.github/actions/sdk
       - name: Compare the tag with the version
         id: version
         run: |

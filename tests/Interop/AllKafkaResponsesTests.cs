@@ -13,7 +13,7 @@ public sealed class AllKafkaResponsesTests(OneNode node) : IClassFixture<OneNode
     public async Task DifferentialTester_EveryCase_AgreesWithKafka()
     {
         Require.All(Installed.Peers);
-        IReadOnlyList<string> differences = await DifferentialTester.CompareAsync(node);
+        IReadOnlyList<DifferingRun> differences = await DifferentialTester.CompareAsync(node);
 
         Assert.True(differences.Count == 0, string.Join('\n', differences));
     }

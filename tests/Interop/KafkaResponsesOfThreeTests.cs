@@ -11,7 +11,7 @@ public sealed class KafkaResponsesOfThreeTests(ThreeDefaultNodes cluster) : ICla
     public async Task DifferentialTester_EveryCase_AgreesWithKafka()
     {
         Require.All(Installed.Peers);
-        IReadOnlyList<string> differences = await DifferentialTester.CompareAsync(cluster);
+        IReadOnlyList<DifferingRun> differences = await DifferentialTester.CompareAsync(cluster);
 
         Assert.True(differences.Count == 0, string.Join('\n', differences));
     }

@@ -33,7 +33,7 @@ internal static class DifferentialTester
 
     /// <summary>Runs all single-node cases at every API version. Exclusive cases take a second each, so they run only
     /// at the latest version unless KRAFTSHARP_DIFF_VERSIONS is "all".</summary>
-    public static async Task<IReadOnlyList<string>> CompareAsync(OneNode node)
+    public static async Task<IReadOnlyList<DifferingRun>> CompareAsync(OneNode node)
     {
         ILookup<Need, string> cases = Cases();
 
@@ -50,18 +50,19 @@ internal static class DifferentialTester
 
     /// <summary>Runs all three-node cases at every API version.</summary>
     /// <remarks>Many cases create a topic, wait until its leader serves it, and then ask another node. On a busy
-    /// machine, that node may not have read the topic from the metadata log yet, as can happen in Kafka too. So a case
-    /// that differs runs again with the cluster to itself, and counts only if it differs each time.</remarks>
-    public static async Task<IReadOnlyList<string>> CompareAsync(ThreeDefaultNodes cluster)
+    /// machine, that node may not have read the topic from the metadata log yet, as can happen in Kafka too. Only such
+    /// a run is repeated, with the cluster to itself. Any other difference counts at once.</remarks>
+    public static async Task<IReadOnlyList<DifferingRun>> CompareAsync(ThreeDefaultNodes cluster)
     {
-        IReadOnlyList<string> differences = await RunAsync(cluster, ThreeNodesRecording, ["*"], []);
-        for (int repetition = 0; repetition < Repetitions && differences.Count > 0; repetition++)
+        List<DifferingRun> runs = await RunAsync(cluster, ThreeNodesRecording, ["*"], []);
+        for (int repetition = 0; repetition < Repetitions && runs.Exists(run => run.IsTopicUnknown); repetition++)
         {
-            IEnumerable<string> cases = differences.Select(line => line[..line.IndexOf(' ')]).Distinct();
-            differences = await RunAsync(cluster, ThreeNodesRecording, cases, [], jobs: 1);
+            string[] cases = [.. runs.Where(run => run.IsTopicUnknown).Select(run => run.Case).Distinct()];
+            runs.RemoveAll(run => run.IsTopicUnknown);
+            runs.AddRange(await RunAsync(cluster, ThreeNodesRecording, cases, [], jobs: 1));
         }
 
-        return differences;
+        return runs;
     }
 
     /// <summary>Returns the case names, by what they need of the node.</summary>
@@ -81,8 +82,7 @@ internal static class DifferentialTester
         _ => Need.Nothing,
     };
 
-    /// <returns>The differences, each of which begins with the name of its case.</returns>
-    private static async Task<IReadOnlyList<string>> RunAsync(
+    private static async Task<List<DifferingRun>> RunAsync(
         ThreeNodes cluster, string recording, IEnumerable<string> cases, string[] options, int jobs = RunsAtATime)
     {
         string report = cluster.PathOf("report.json");
@@ -102,8 +102,8 @@ internal static class DifferentialTester
         Assert.NotEmpty(runs);
         return
         [
-            .. runs.Where(run => (string)run!["verdict"]! != "agree" && !DiffersOnPurpose(run)).Select(run =>
-                $"{run!["case"]} v{run["version"]}: {run["differences"] ?? run["verdict"]}"),
+            .. runs.Where(run => (string)run!["verdict"]! != "agree" && !DiffersOnPurpose(run))
+                .Select(run => new DifferingRun(run!)),
         ];
     }
 }

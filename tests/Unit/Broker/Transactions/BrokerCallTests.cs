@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
@@ -110,15 +111,25 @@ public sealed class BrokerCallTests
     [Fact]
     public void Verification_LeaderLacksClusterAction_IsInvalidTxnState()
     {
-        SecuredCluster secured = new(
-            "allow.everyone.if.no.acl.found=true", "2:super.users=User:root", "3:super.users=User:root");
-        int coordinator = secured.Cluster.Coordinator("tx", keyType: 1);
-        Assert.NotEqual(1, coordinator);
-        secured.Allow(AclOperation.ClusterAction, AclResourceType.Cluster, "kafka-cluster");
+        ManualCluster cluster = new(
+            $"authorizer.class.name={AuthorizerOptions.StandardClass}", "allow.everyone.if.no.acl.found=true",
+            "0:super.users=User:ANONYMOUS");
+        int leader = (cluster.Coordinator("tx", keyType: 1) % 3) + 1;
+        CreateTopicsRequest.CreatableTopic topic = new()
+        {
+            Name = Orders.Name,
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { BrokerIds = [leader] }],
+        };
+        cluster.Call<CreateTopicsResponse>(new CreateTopicsRequest { Topics = [topic] });
+        var onlyAlice = SecuredCluster.Acl(AclOperation.ClusterAction, AclResourceType.Cluster, "kafka-cluster");
+        cluster.Call<CreateAclsResponse>(new CreateAclsRequest { Creations = [onlyAlice] });
+        cluster.Advance(600);
         byte[] batch = Orders.Batch(
             1, new() { ProducerId = Producer, ProducerEpoch = 1, BaseSequence = 0, IsTransactional = true });
 
-        var result = secured.Cluster.Connect().Produce(batch, transactionalId: "tx").Await();
+        var result = cluster.Connect(leader).Produce(batch, transactionalId: "tx").Await();
 
         Assert.Equal(ErrorCode.InvalidTxnState, result.Responses[0].PartitionResponses[0].ErrorCode);
     }

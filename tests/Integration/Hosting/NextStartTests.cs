@@ -54,8 +54,8 @@ public sealed class NextStartTests
             string before = await File.ReadAllTextAsync(node.ConfigFile);
             node.Edit(lines);
 
-            ToolRun warned =
-                await cluster.UntilAsync($"cluster safe-to-restart {node.Id}", run => run.Error.Contains(cause));
+            ToolRun warned = await cluster.RunAsync($"cluster safe-to-restart {node.Id}");
+            Assert.Contains(cause, warned.Error);
             Assert.Equal(0, warned.Code);
             Assert.Contains("only after you correct", warned.Output);
             await cluster.UntilAsync("cluster health", run => run.Output.Contains(Code) && run.Output.Contains(cause));
@@ -103,8 +103,9 @@ public sealed class NextStartTests
             await cluster.UntilAsync("cluster safe-to-restart 2 --must-start");
             node.Edit(lines);
 
-            await cluster.UntilAsync(
-                "cluster safe-to-restart 2 --must-start", run => run.Code == 1 && run.Error.Contains(cause));
+            ToolRun refused = await cluster.RunAsync("cluster safe-to-restart 2 --must-start");
+            Assert.Contains(cause, refused.Error);
+            Assert.Equal(1, refused.Code);
             await File.WriteAllTextAsync(node.ConfigFile, before);
         }
     }
@@ -122,7 +123,7 @@ public sealed class NextStartTests
 
         await File.WriteAllTextAsync(node.ConfigFile, without);
 
-        await cluster.UntilAsync("cluster safe-to-restart 1", run => run.Error.Contains("voters is missing"));
+        Assert.Contains("voters is missing", (await cluster.RunAsync("cluster safe-to-restart 1")).Error);
     }
 
     [Fact]
@@ -306,7 +307,7 @@ public sealed class NextStartTests
         foreach (string file in new[] { secret, node.ConfigFile })
         {
             File.Delete(file);
-            await cluster.UntilAsync("cluster safe-to-restart 1", run => run.Error.Contains($"needs {file}"));
+            Assert.Contains($"needs {file}", (await cluster.RunAsync("cluster safe-to-restart 1")).Error);
             await cluster.UntilAsync("cluster health");
         }
 
@@ -326,7 +327,7 @@ public sealed class NextStartTests
         Assert.Equal(0, (await cluster.RunAsync("produce orders -k :", "1:a\n2:b\n3:c\n4:d\n5:e\n6:f\n")).Code);
         await cluster.UntilAsync($"configs alter broker 1 --set cordoned.log.dirs={c}");
         node.Edit($"log.dirs={a},{c}");
-        await cluster.UntilAsync("cluster safe-to-restart 1", run => run.Error.Contains($"{b} (id"));
+        Assert.Contains($"{b} (id", (await cluster.RunAsync("cluster safe-to-restart 1")).Error);
 
         await cluster.UntilAsync($"cluster empty-dir 1 {b}", run => run.Rows is [[_, _, var x], [_, _, var y]]
             && x == a && y == a);

@@ -12,11 +12,11 @@
 #   stack             Connect, Debezium, MirrorMaker 2, Streams and Flink under kills, and their move to a new cluster
 #   install           installs and uses the packages, the image, the manifests and the .deb; runs the guides
 #   platforms         a node, the test cluster and the log's tests on win-x64 (Wine) and linux-arm64 (qemu)
-#   efcore            the outbox and the inbox with the next EF Core, on the next .NET
 #   kafka-tools       Apache Kafka's command-line tools against our cluster
 #   copies            a mirror and a backup of a running Apache Kafka, with Java clients
 #   pages             the console's pages in each theme and width; the guide on adding and removing brokers
 #   commands          our commands with Kafka's names against all recordings of Kafka's tools
+#   efcore            the outbox and the inbox with the next EF Core, on the next .NET
 #   lint              shellcheck for the scripts, and the TypeScript compiler for the console's JavaScript
 #   advisories        fails if a package that we use has a security advisory
 #   rooms             prints the directories of each project in the order of their dependencies

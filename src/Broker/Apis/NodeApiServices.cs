@@ -10,4 +10,4 @@ namespace KRaftSharp.Broker.Apis;
 /// <summary>The parts of a node that the handlers of both roles use.</summary>
 internal sealed record NodeApiServices(
     NodeConfig Config, string ClusterId, Func<MetadataImage> Image, IQuorum Quorum, NodeLoggers Loggers,
-    TimeProvider Time, AccessServices Access, OwnHandlers Own);
+    TimeProvider Time, AccessServices Access, OwnHandlers Own, Func<string, bool> IsDeviceName);

@@ -60,7 +60,7 @@ internal sealed record NodeCore(
         new AccessServices(
             Authorizer, () => Loader.Current, Config.GetBool("auto.create.topics.enable"),
             Config.GetBool("delete.topic.enable")),
-        OwnHandlers);
+        OwnHandlers, Environment.Storage.IsDeviceName);
 
     public ControllerChannel NewControllerChannel(string purpose) => new(
         () => ActiveController, Environment.ControllerTransport, Environment.Time, purpose, Environment.OnFatalError);

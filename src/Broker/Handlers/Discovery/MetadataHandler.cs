@@ -10,7 +10,8 @@ namespace KRaftSharp.Broker.Handlers.Discovery;
 /// v5: offline replicas; v6: LISTENER_NOT_FOUND; v7: leader epochs; v8: authorized operations; v10: topic ids in the
 /// response, v12 in the request; v13: top-level error.</summary>
 internal sealed class MetadataHandler(
-    Func<MetadataImage> image, string clusterId, int nodeId, TopicAutoCreator creator) : IRequestHandler
+    Func<MetadataImage> image, string clusterId, int nodeId, TopicAutoCreator creator, Func<string, bool> isDeviceName)
+    : IRequestHandler
 {
     private const short WithNullForAll = 1;
     private const short WithListenerNotFound = 6;
@@ -128,16 +129,19 @@ internal sealed class MetadataHandler(
 
         foreach (string name in missing)
         {
-            response.Topics.Add(Rejected(name, Uuid.Zero, TopicNames.IsValid(name)
+            response.Topics.Add(Rejected(name, Uuid.Zero, CanExist(name)
                 ? ErrorCode.UnknownTopicOrPartition
                 : ErrorCode.InvalidTopic));
         }
 
         if (request.AllowAutoTopicCreation)
         {
-            creator.Create(missing.Where(TopicNames.IsValid), context);
+            creator.Create(missing.Where(CanExist), context);
         }
     }
+
+    // The controller would refuse such a topic too, but a producer would not learn that, and would wait for it.
+    private bool CanExist(string name) => TopicNames.IsValid(name) && !isDeviceName($"{name}-0");
 
     /// <summary>Picks the broker to report as the controller. Any unfenced broker can forward to the real
     /// one.</summary>

@@ -27,7 +27,13 @@ public sealed class Dialer(string host, int port)
     /// address.</summary>
     public TimeSpan? RedialInterval { get; init; }
 
+    /// <summary>True if the caller wants a refusal at once, and tries again by itself after a lost packet. Loopback
+    /// loses none, so there this is always assumed.</summary>
+    public bool IsProbe { get; init; }
+
     internal Func<string, Task<IPAddress[]>> Resolve { get; init; } = NameLookups.Shared.ResolveAsync;
+
+    internal Action<Socket> SkipRetransmissions { get; init; } = LocalPorts.SkipRetransmissions;
 
     /// <summary>Connects for an HTTP client: a <see cref="SocketsHttpHandler.ConnectCallback"/>.</summary>
     public static async ValueTask<Stream> DialHttpAsync(
@@ -182,6 +188,11 @@ public sealed class Dialer(string host, int port)
             {
                 // Lets a listener bind this socket's local port, also during TIME_WAIT.
                 socket.SetRawSocketOption(LinuxSocketLevel, LinuxReuseAddress, BitConverter.GetBytes(1));
+            }
+
+            if (IsProbe || IPAddress.IsLoopback(target.Address))
+            {
+                SkipRetransmissions(socket);
             }
 
             await Connect(socket, target, cancellation);

@@ -59,6 +59,23 @@ public static class LocalPorts
         return Array.Exists(addresses, address => Accepts(new IPEndPoint(address, endpoint.Port)));
     }
 
+    /// <summary>Makes the socket's connect fail at the first refusal, which Windows otherwise repeats for two seconds.
+    /// It also fails at the first lost packet.</summary>
+    internal static void SkipRetransmissions(Socket socket)
+    {
+        try
+        {
+            if (OperatingSystem.IsWindows())
+            {
+                socket.IOControl(SetInitialTimeout, [0xFF, 0xFF, 0xFE, 0], null); // the default timeout, no repeats
+            }
+        }
+        catch (SocketException)
+        {
+            // An older system, or Wine. The caller's timeout applies.
+        }
+    }
+
     private static bool CanBind(IPAddress address)
     {
         try
@@ -101,22 +118,6 @@ public static class LocalPorts
         catch (SocketException)
         {
             return false;
-        }
-    }
-
-    // Otherwise Windows repeats a refused connection for two seconds.
-    private static void SkipRetransmissions(Socket probe)
-    {
-        try
-        {
-            if (OperatingSystem.IsWindows())
-            {
-                probe.IOControl(SetInitialTimeout, [0xFF, 0xFF, 0xFE, 0], null); // the default timeout, no repeats
-            }
-        }
-        catch (SocketException)
-        {
-            // An older system. The probe's timeout applies.
         }
     }
 }

@@ -60,6 +60,31 @@ public sealed class DialerTests : IDisposable
         Assert.Equal(_listener.LocalEndpoint, socket.RemoteEndPoint);
     }
 
+    /// <summary>No packet leaves, because the connect is replaced.</summary>
+    [Theory]
+    [InlineData("127.0.0.1", false, true)]
+    [InlineData("::ffff:127.0.0.1", false, true)]
+    [InlineData("192.0.2.1", true, true)]
+    [InlineData("192.0.2.1", false, false)]
+    public async Task Dial_LoopbackOrAProbe_TakesTheFirstRefusal(string host, bool isProbe, bool takesFirst)
+    {
+        List<string> calls = [];
+        Dialer dialer = new(host, Port)
+        {
+            IsProbe = isProbe,
+            SkipRetransmissions = _ => calls.Add("skip"),
+            Connect = (_, _, _) =>
+            {
+                calls.Add("connect");
+                throw new SocketException((int)SocketError.ConnectionRefused);
+            },
+        };
+
+        await Assert.ThrowsAsync<SocketException>(() => dialer.DialAsync(default));
+
+        Assert.Equal(takesFirst ? ["skip", "connect"] : ["connect"], calls);
+    }
+
     [Fact]
     public async Task Lookup_IsSlow_IsSharedUntilItEnds()
     {

@@ -21,6 +21,7 @@ public sealed class UnsetOptionTests
         ["SocketTransport.NewSession"] = Outside,
         ["SocketTransport.Defer"] = Outside,
         ["Dialer.Resolve"] = Outside,
+        ["Dialer.SkipRetransmissions"] = Outside,
         ["DynamicLimits.Resolve"] = Outside,
         ["DevContext.Processes"] = Outside,
         ["ClientRuntime.Continuations"] = Outside,

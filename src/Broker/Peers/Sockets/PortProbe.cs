@@ -14,7 +14,7 @@ internal static class PortProbe
         try
         {
             using CancellationTokenSource limit = new(timeout, time);
-            using Socket socket = await new Dialer(target.Host, target.Port).DialAsync(limit.Token);
+            using Socket socket = await new Dialer(target.Host, target.Port) { IsProbe = true }.DialAsync(limit.Token);
         }
         catch (SocketException error)
         {

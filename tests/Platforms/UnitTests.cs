@@ -15,7 +15,7 @@ internal static class UnitTests
 {
     public static async Task<string> RunAsync()
     {
-        AppContext.SetSwitch(Require.WithoutRsaSwitch, true);
+        AppContext.SetSwitch(Require.WithoutKeysSwitch, true);
 
         // A skip is an exception. Wine can overflow the stack when one crosses the native frames of a reflection
         // call that is interpreted.

@@ -1,11 +1,28 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
 namespace KRaftSharp.Tests;
 
 /// <summary>Skips the current test if the machine lacks something. scripts/test.sh prints each reason once.</summary>
+/// <remarks>A test names the limit that it meets, so that it runs on each system without that limit. The limits of the
+/// product are those of docs/reference/limits.md.</remarks>
 internal static class Require
 {
-    /// <summary>Wine 8 lacks a call that .NET makes for each RSA key, and the libraries for qemu include no OpenSSL.
-    /// So tests/Platforms sets this switch.</summary>
-    public const string WithoutRsaSwitch = "KRaftSharp.Tests.WithoutRsa";
+    /// <summary>tests/Platforms sets this switch under qemu, whose libraries include no OpenSSL.</summary>
+    public const string WithoutKeysSwitch = "KRaftSharp.Tests.WithoutKeys";
+
+    private static readonly Lazy<bool> HasTls13 = new(() => Task.Run(SpeaksTls13Async).GetAwaiter().GetResult());
+
+    /// <summary>The reason of <see cref="Keys"/> or null, for a fixture, which cannot skip.</summary>
+    public static string? MissingKeys => Portable.IsWine switch
+    {
+        true => "Wine 8 lacks the calls that .NET makes for RSA and ECDSA keys",
+        false => AppContext.TryGetSwitch(WithoutKeysSwitch, out bool isOn) && isOn ? "needs OpenSSL" : null,
+    };
 
     /// <param name="reasons">For each need, null if it is met, or else the reason to skip.</param>
     public static void All(params string?[] reasons)
@@ -16,10 +33,63 @@ internal static class Require
         }
     }
 
-    public static void Linux() => Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
+    /// <param name="need">What only Linux has.</param>
+    public static void Linux(string? need = null) =>
+        Assert.SkipUnless(OperatingSystem.IsLinux(), need is null ? "needs Linux" : $"only Linux has {need}");
 
-    public static void Links() => Assert.SkipWhen(OperatingSystem.IsWindows(), "symbolic links need a privilege");
+    public static void Links() => NotWindows("symbolic links need a privilege on Windows");
 
-    public static void Rsa() =>
-        Assert.SkipWhen(AppContext.TryGetSwitch(WithoutRsaSwitch, out bool isOn) && isOn, "needs RSA keys");
+    public static void OpenFolders() => NotWindows("Windows cannot rename or delete a folder with open files");
+
+    public static void CipherSuites() => NotWindows("a program cannot choose cipher suites on Windows");
+
+    public static void NamedAuthorities() => NotWindows("a node on Windows does not name its authorities to a client");
+
+    public static void KeyTabs() => Linux("Kerberos with keytabs and ticket files");
+
+    /// <summary>Asks the system, because macOS lacks the protocol, and so do older versions of Windows.</summary>
+    public static void Tls13()
+    {
+        Keys();
+        Assert.SkipUnless(HasTls13.Value, "the system has no TLS 1.3");
+    }
+
+    /// <summary>Requires that two names in an existing folder may differ only in case.</summary>
+    public static void DistinctCase(string folder) => Assert.SkipWhen(IgnoresCase(folder), "the disk ignores case");
+
+    /// <summary>Requires RSA and ECDSA, on which certificates and signed tokens depend.</summary>
+    public static void Keys() => All(MissingKeys);
+
+    public static void Scram() => NotWine("Wine 8 lacks the call that .NET makes for PBKDF2, which SCRAM needs");
+
+    /// <summary>Skips a test that Windows itself can run.</summary>
+    public static void NotWine(string reason) => Assert.SkipWhen(Portable.IsWine, reason);
+
+    private static void NotWindows(string reason) => Assert.SkipWhen(OperatingSystem.IsWindows(), reason);
+
+    private static bool IgnoresCase(string folder)
+    {
+        string name = $"case-{Guid.NewGuid():N}";
+        using FileStream file = File.Create(Path.Combine(folder, name), 1, FileOptions.DeleteOnClose);
+        return File.Exists(Path.Combine(folder, name.ToUpperInvariant()));
+    }
+
+    // Uses none of the product's code, so that a fault of the product cannot cause a skip.
+    private static async Task<bool> SpeaksTls13Async()
+    {
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 created = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        using X509Certificate2 stored = X509CertificateLoader.LoadPkcs12(created.Export(X509ContentType.Pkcs12), null);
+        using TcpListener port = new(IPAddress.Loopback, 0);
+        port.Start();
+        using TcpClient dialed = new(AddressFamily.InterNetwork);
+        await dialed.ConnectAsync((IPEndPoint)port.LocalEndpoint);
+        using TcpClient accepted = await port.AcceptTcpClientAsync();
+        await using SslStream client = new(
+            dialed.GetStream(), leaveInnerStreamOpen: false, (_, shown, _, _) => stored.Equals(shown));
+        await using SslStream server = new(accepted.GetStream());
+        await Task.WhenAll(client.AuthenticateAsClientAsync("localhost"), server.AuthenticateAsServerAsync(stored));
+        return server.SslProtocol > SslProtocols.Tls12;
+    }
 }

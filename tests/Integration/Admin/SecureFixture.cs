@@ -11,11 +11,25 @@ namespace KRaftSharp.Tests.Integration.Admin;
 /// <summary>A secure node with an HTTPS endpoint, and a topic that only super users may see.</summary>
 public sealed class SecureFixture : IAsyncLifetime
 {
-    public KafkaTestCluster Cluster { get; private set; } = null!;
+    private KafkaTestCluster? _cluster;
+
+    public KafkaTestCluster Cluster
+    {
+        get
+        {
+            Require.Keys();
+            return _cluster!;
+        }
+    }
 
     public async ValueTask InitializeAsync()
     {
-        Cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        if (Require.MissingKeys is not null)
+        {
+            return;
+        }
+
+        _cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
             Secure = true,
             Properties = new Dictionary<string, string>
@@ -30,8 +44,11 @@ public sealed class SecureFixture : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        await Cluster.Nodes[0].StopAsync();
-        await Cluster.DisposeAsync();
+        if (_cluster is not null)
+        {
+            await _cluster.Nodes[0].StopAsync();
+            await _cluster.DisposeAsync();
+        }
     }
 
     public HttpClient Connect(SaslOptions? user = null, (string Certificate, string Key)? identity = null)

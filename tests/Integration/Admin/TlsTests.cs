@@ -9,8 +9,8 @@ namespace KRaftSharp.Tests.Integration.Admin;
 /// <summary>HTTPS and client certificates.</summary>
 public sealed class TlsTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-tls-").FullName;
     private readonly X509Certificate2 _authority = NewAuthority("authority");
+    private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-tls-").FullName;
 
     [Fact]
     public async Task ClientCertificate_OnlyFromTheAuthority_IsAccepted()
@@ -111,6 +111,7 @@ public sealed class TlsTests : IDisposable
 
     private static X509Certificate2 NewAuthority(string name)
     {
+        Require.Keys();
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = new($"CN={name}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));

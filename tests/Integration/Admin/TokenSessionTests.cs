@@ -52,6 +52,7 @@ public sealed class TokenSessionTests
     [Trait("Category", "Slow")]
     public async Task Login_OfAUser_HoldsOnAllNodesUntilThePasswordChanges(string tokens)
     {
+        Require.Keys();
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
             Nodes = 3,

@@ -17,6 +17,7 @@ public sealed class BackupSecurityTests : IDisposable
     [Fact]
     public async Task Backup_WithTheRightsOfTheManual_SavesAclsAndQuotasAndNoLogin()
     {
+        Require.Keys();
         await using KafkaTestCluster cluster =
             await KafkaTestCluster.StartAsync(new TestClusterOptions { Secure = true });
         await using KafkaAdmin admin = cluster.CreateAdmin();

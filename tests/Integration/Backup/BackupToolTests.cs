@@ -164,7 +164,7 @@ public sealed class BackupToolTests(BackupClusters clusters) : IClassFixture<Bac
         string file = Directory.GetFiles(folder, "*.batches", SearchOption.AllDirectories).Order().Last();
         byte[] bytes = await File.ReadAllBytesAsync(file);
         await File.WriteAllBytesAsync(file, [.. bytes[..7], (byte)(bytes[7] + 1), .. bytes[8..]]);
-        string key = Path.GetRelativePath(folder, file).Replace('\\', '/');
+        string key = Portable.Slashes(Path.GetRelativePath(folder, file));
 
         ToolRun verified = await RunAsync(Source, "backup", "verify", folder);
         ToolRun stopped = await clusters.RestoreAsync("damage");

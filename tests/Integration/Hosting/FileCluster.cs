@@ -37,7 +37,7 @@ internal sealed class FileCluster : IAsyncDisposable
         }
     }
 
-    public string Folder { get; } = Directory.CreateTempSubdirectory("kraftsharp-test-").FullName.Replace('\\', '/');
+    public string Folder { get; } = Portable.NewFolder("kraftsharp-test-");
 
     public FileNode[] Nodes { get; }
 

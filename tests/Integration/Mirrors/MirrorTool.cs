@@ -12,7 +12,7 @@ internal sealed class MirrorTool(KafkaTestCluster cluster) : IDisposable
     /// <summary>The file for <c>--command-config</c>, or null.</summary>
     public string? CommandConfig { get; set; }
 
-    public string PathOf(string name) => Path.Combine(_folder, name).Replace('\\', '/');
+    public string PathOf(string name) => Portable.Slashes(Path.Combine(_folder, name));
 
     /// <summary>Writes a file as Notepad does, and returns its path.</summary>
     public string Write(string text)

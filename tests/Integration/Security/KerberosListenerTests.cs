@@ -12,6 +12,7 @@ public sealed class KerberosListenerTests
     [Fact]
     public async Task Gssapi_WithKeyTab_AdmitsNodesAndClients()
     {
+        Require.KeyTabs();
         Require.All(TestKdc.Missing);
         using TestKdc kdc = new();
         await kdc.StartAsync();

@@ -11,10 +11,12 @@ namespace KRaftSharp.Tests.Integration.Security;
 internal sealed class MockProvider : IDisposable
 {
     private readonly HttpListener _listener = new();
-    private readonly RSA _key = RSA.Create(2048);
+    private readonly RSA _key;
 
     public MockProvider()
     {
+        Require.Keys();
+        _key = RSA.Create(2048);
         _listener.Prefixes.Add(Url);
         _listener.Start();
         _ = ServeAsync();

@@ -11,6 +11,7 @@ public sealed class SecureBalanceTests
     [Fact]
     public async Task AutomaticMode_WithTlsSaslAndAcls_NeedsAlterAndEvensOut()
     {
+        Require.Keys();
         await using KafkaTestCluster cluster =
             await KafkaTestCluster.StartAsync(new TestClusterOptions { Nodes = 3, Secure = true });
         await using KafkaAdmin admin = cluster.CreateAdmin();

@@ -21,7 +21,7 @@ internal sealed class SecureNode : IAsyncDisposable, ILoggerFactory, ILogger
     public const string Modules = "org.apache.kafka.common.security.";
 
     public static readonly string Stores =
-        Path.GetFullPath("../../../../Unit/Protocol/Security/Stores", AppContext.BaseDirectory);
+        Portable.Slashes(Repository.PathOf("tests/Unit/Protocol/Security/Stores"));
 
     private static readonly string Common = $"""
         process.roles=broker,controller
@@ -47,7 +47,7 @@ internal sealed class SecureNode : IAsyncDisposable, ILoggerFactory, ILogger
         connection.failed.authentication.delay.ms=1
         """;
 
-    private readonly string _directory = Directory.CreateTempSubdirectory("kraftsharp-test-").FullName;
+    private readonly string _directory = Portable.NewFolder("kraftsharp-test-");
     private Exception? _fatal;
 
     public KafkaServer Server { get; private set; } = null!;
@@ -59,6 +59,7 @@ internal sealed class SecureNode : IAsyncDisposable, ILoggerFactory, ILogger
 
     public static async Task<SecureNode> StartAsync(string lines = "", int id = 1, int[]? controllerPorts = null)
     {
+        Require.Keys();
         SecureNode node = new();
         controllerPorts ??= [TestServer.FreePort()];
         int own = controllerPorts.ElementAtOrDefault(id - 1);

@@ -142,7 +142,7 @@ public sealed class KitCallTests
               \S+ shop joined.*
               \S+ rebalanced to 1 member
             """,
-            timeout.Message.ReplaceLineEndings("\n"));
+            Portable.Lines(timeout.Message));
     }
 
     [Fact]
@@ -170,7 +170,7 @@ public sealed class KitCallTests
             No crash was tried: that needs a service that is started with StartService.
             No node was killed: that needs three nodes.
             """,
-            $"{await FaultSweep.RunAsync(WriteAsync, options)}".ReplaceLineEndings("\n"));
+            Portable.Lines($"{await FaultSweep.RunAsync(WriteAsync, options)}"));
 
         static async Task WriteAsync(KafkaTestCluster kafka)
         {

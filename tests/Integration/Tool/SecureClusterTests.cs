@@ -22,6 +22,11 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
     [InlineData("ssl.ca.pem=", "hint: check the address")]
     public async Task Login_WrongConfig_NamesWhatToChange(string config, string advice)
     {
+        if (advice == "ssl.cipher.suites")
+        {
+            Require.CipherSuites();
+        }
+
         ToolRun run = await RunAsync(node.Cluster, "topics list", config: config);
 
         Assert.True(run.Code == 1 && run.Error.Contains(advice), run.Error);
@@ -34,6 +39,11 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
     [InlineData("ssl.ca.pem=\nssl.ca.location=DIR")]
     public async Task Login_TlsKeysOfOtherClients_Succeeds(string config)
     {
+        if (config.Contains("TLS_AES", StringComparison.Ordinal))
+        {
+            Require.Tls13();
+        }
+
         string folder = Directory.CreateTempSubdirectory().FullName;
         await File.WriteAllTextAsync($"{folder}/1a2b3c4d.0", node.Cluster.Security.AuthorityPem);
 

@@ -49,7 +49,7 @@ public abstract class LocalNodes : IAsyncLifetime
     public string AdminAddressOf(int node) => ListenerOf(node, 2);
 
     /// <summary>Returns a path in the cluster's data folder.</summary>
-    public string PathOf(params string[] parts) => Path.Combine([_folder, .. parts]);
+    public string PathOf(params string[] parts) => Portable.Slashes(Path.Combine([_folder, .. parts]));
 
     public async ValueTask InitializeAsync()
     {

@@ -58,7 +58,7 @@ internal static class Shell
         }
 
         Assert.True(process.ExitCode == 0, await DescribeAsync($"ended with {process.ExitCode}"));
-        return await output;
+        return Portable.Lines(await output);
 
         // A command can be a long script, and a CI log may be cut. So the cause comes first.
         async Task<string> DescribeAsync(string outcome) =>

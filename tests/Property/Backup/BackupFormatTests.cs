@@ -17,7 +17,7 @@ public sealed class BackupFormatTests
     private static readonly Dictionary<string, byte[]> Example = Directory
         .GetFiles(Path.Combine(Folder, "version-1"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
         .ToDictionary(
-            file => Path.GetRelativePath(Path.Combine(Folder, "version-1"), file).Replace('\\', '/'),
+            file => Portable.Slashes(Path.GetRelativePath(Path.Combine(Folder, "version-1"), file)),
             File.ReadAllBytes);
 
     private static readonly string[] OddValues =

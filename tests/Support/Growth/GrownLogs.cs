@@ -12,7 +12,7 @@ internal sealed class GrownLogs : IDisposable
 {
     private const int Repeats = 20;
 
-    private readonly string _root = Directory.CreateTempSubdirectory("kraftsharp-growth-").FullName.Replace('\\', '/');
+    private readonly string _root = Portable.NewFolder("kraftsharp-growth-");
     private readonly CountingStorage _storage = new();
     private readonly ManualTime _time = new();
     private readonly Growing _kind;

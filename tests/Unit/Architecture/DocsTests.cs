@@ -199,7 +199,7 @@ public sealed partial class DocsTests
     }
 
     private static IEnumerable<string> FilesIn(string folder) => Directory.EnumerateFiles(folder)
-        .Select(file => Path.GetRelativePath(SourceTree.Root, file).Replace('\\', '/'))
+        .Select(file => Portable.Slashes(Path.GetRelativePath(SourceTree.Root, file)))
         .Concat(Directory.EnumerateDirectories(folder)
             .Where(it => Path.GetFileName(it)
                 is not (['.', ..] or "bin" or "obj" or "artifacts" or "data" or "node_modules"))

@@ -19,7 +19,7 @@ internal static class SourceTree
         .. Folders.Select(folder => Path.Combine(Root, folder))
             .Where(Directory.Exists)
             .SelectMany(SourcesIn)
-            .Select(file => Path.GetRelativePath(Root, file).Replace('\\', '/'))
+            .Select(file => Portable.Slashes(Path.GetRelativePath(Root, file)))
             .Order(StringComparer.Ordinal),
     ];
 

@@ -31,9 +31,9 @@ public sealed partial class HelpTests
     [Fact]
     public void Help_OfEachCommand_FitsInto80ColumnsAndEndsWithTheGeneralOptions() => Assert.All(All(_root), command =>
     {
-        using StringWriter output = new() { NewLine = "\n" };
+        using StringWriter output = new();
         HelpPage.Write(command, new ToolConfiguration { Output = output, Width = 80 });
-        string help = output.ToString();
+        string help = Portable.Lines(output);
 
         Assert.All(help.Split('\n'), line => Assert.True(line.Length < 80, line));
         Assert.All(command.Options.Where(option => !option.Hidden), option => Assert.Contains(option.Name, help));

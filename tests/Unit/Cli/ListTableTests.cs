@@ -18,7 +18,7 @@ public sealed class ListTableTests
 
         new Screen(new() { Output = output, IsOutputTerminal = true }, OutputFormat.Text).Show(report);
 
-        Assert.Equal(["group  lag", line], output.ToString().ReplaceLineEndings("\n").Split('\n')[..2]);
+        Assert.Equal(["group  lag", line], Portable.Lines(output).Split('\n')[..2]);
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class ListTableTests
 
         new Screen(new() { Output = output, IsOutputTerminal = true, Width = width }, OutputFormat.Text).Show(report);
 
-        string[] lines = output.ToString().ReplaceLineEndings("\n").Split('\n');
+        string[] lines = Portable.Lines(output).Split('\n');
         Assert.Matches($"^{titles}$", lines[0]);
         Assert.StartsWith(Name, lines[1]);
         Assert.EndsWith(end, lines[1]);

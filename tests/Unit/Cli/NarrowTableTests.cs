@@ -18,7 +18,7 @@ public sealed class NarrowTableTests
 
         new Screen(new() { Output = output, IsOutputTerminal = true, Width = width }, OutputFormat.Text).Show(report);
 
-        Assert.Equal(expected, output.ToString().ReplaceLineEndings("\n").TrimEnd().Split('\n'));
+        Assert.Equal(expected, Portable.Lines(output).TrimEnd().Split('\n'));
     }
 
     [Theory]
@@ -36,7 +36,7 @@ public sealed class NarrowTableTests
 
         new Screen(new() { Output = output, IsOutputTerminal = true, Width = width }, OutputFormat.Text).Show(report);
 
-        Assert.Equal(expected, output.ToString().ReplaceLineEndings("\n").TrimEnd().Split('\n'));
+        Assert.Equal(expected, Portable.Lines(output).TrimEnd().Split('\n'));
     }
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class UsageTests
 
     [Fact]
     public async Task Help_UnknownCommand_OffersTheRightOne() => Assert.Equal(
-        (2, "", $"kraftsharp help: unknown command 'topic'; did you mean 'topics'?{Environment.NewLine}"),
+        (2, "", "kraftsharp help: unknown command 'topic'; did you mean 'topics'?\n"),
         await RunAsync("help", "topic"));
 
     [Fact]
@@ -108,6 +108,6 @@ public sealed class UsageTests
         using StringWriter error = new();
         int code = await Usage.RunAsync(
             Tool.CreateRoot(), args, new ToolConfiguration { Output = output, Error = error });
-        return (code, output.ToString(), error.ToString());
+        return (code, Portable.Lines(output), Portable.Lines(error));
     }
 }

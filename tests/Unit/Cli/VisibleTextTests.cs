@@ -90,8 +90,8 @@ public sealed class VisibleTextTests
 
     private static string Print(OutputFormat format, bool isTerminal, int width, Action<Screen> show)
     {
-        using StringWriter output = new() { NewLine = "\n" };
+        using StringWriter output = new();
         show(new Screen(new() { Output = output, IsOutputTerminal = isTerminal, Width = width }, format));
-        return output.ToString();
+        return Portable.Lines(output);
     }
 }

@@ -39,7 +39,8 @@ public sealed class ForeignFolderTests : IDisposable
     [Fact]
     public async Task Create_LinkHasLostItsFolder_IsRefusedWithoutADiskFailure()
     {
-        Require.Linux();
+        Require.Links();
+        Require.DistinctCase(_node.Files.Root);
         await FillAndLinkAsync();
         _node.Manager.Delete(ManagerFixture.Orders);
 
@@ -59,7 +60,7 @@ public sealed class ForeignFolderTests : IDisposable
     [Fact]
     public async Task Start_FolderIsALinkToAnotherDisk_LoadsIt()
     {
-        Require.Linux();
+        Require.Links();
         await _node.FillAsync(highWatermark: 60);
         await _node.RestartAsync(isClean: true, () =>
         {

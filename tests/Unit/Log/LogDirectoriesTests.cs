@@ -115,11 +115,10 @@ public sealed class LogDirectoriesTests : IDisposable
         Assert.DoesNotContain("t-0", Directory.GetDirectories(First).Select(Path.GetFileName));
     }
 
-    /// <summary>Windows cannot delete a folder with open files.</summary>
     [Fact]
     public async Task Future_CrashJustAfterItsRename_KeepsTheLogStart()
     {
-        Require.Linux();
+        Require.OpenFolders();
         using (LogManager manager = Open())
         {
             PartitionLog log = Fill(manager, First);

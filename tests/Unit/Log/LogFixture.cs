@@ -21,7 +21,7 @@ internal sealed class LogFixture : IDisposable
 
     public LogOptions Options { get; set; } = new() { IndexIntervalBytes = 200 };
 
-    public string Root => _root.FullName.Replace('\\', '/');
+    public string Root => Portable.Slashes(_root.FullName);
 
     /// <summary>The opened logs. Their flushes must finish before the directory is deleted.</summary>
     public List<PartitionLog> Opened { get; } = [];

@@ -79,9 +79,9 @@ internal static partial class CliPage
     /// <summary>Returns the sections of a help page by title, on lines that are never wrapped.</summary>
     private static Dictionary<string, string> HelpOf(Command command)
     {
-        using StringWriter output = new() { NewLine = "\n" };
+        using StringWriter output = new();
         HelpPage.Write(command, new ToolConfiguration { Output = output, Width = 100_000 });
-        return output.ToString().TrimEnd().Split("\n\n").Skip(1).Select(section => section.Split(":\n", 2))
+        return Portable.Lines(output).TrimEnd().Split("\n\n").Skip(1).Select(section => section.Split(":\n", 2))
             .ToDictionary(section => section[0], section => section[1]);
     }
 

@@ -10,7 +10,7 @@ public sealed class DevCommandTests : IDisposable
 {
     private const string Node = "listeners=PLAINTEXT://127.0.0.1:11,CONTROLLER://127.0.0.1:12\n";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-dev-").FullName;
+    private readonly string _folder = Portable.NewFolder("kraftsharp-dev-");
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -93,8 +93,9 @@ public sealed class DevCommandTests : IDisposable
     {
         Write("1.properties", Node);
         Write("1.pid", pid.Replace("own", $"{Environment.ProcessId}", StringComparison.Ordinal) + "\n");
+        DevContext context = new(new ClusterFolder(_folder), new ToolConfiguration(), IsScript: false, default);
 
-        Assert.Null(new UnixProcesses().Find(new NodeFiles(_folder, 1)));
+        Assert.False(context.IsUp(new NodeFiles(_folder, 1)));
         Assert.Equal((0, "node 1 is down already\n"), await RunAsync("kill 1"));
         Assert.Equal((0, ""), await RunAsync("down"));
         Assert.Equal(["1.properties"], Files());
@@ -234,7 +235,7 @@ public sealed class DevCommandTests : IDisposable
     private string[] Files() =>
     [
         .. Directory.GetFiles(_folder, "*", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(_folder, file)).Order(StringComparer.Ordinal),
+            .Select(file => Portable.Slashes(Path.GetRelativePath(_folder, file))).Order(StringComparer.Ordinal),
     ];
 
     private async Task<(int Code, string Output)> RunAsync(string line)
@@ -243,6 +244,6 @@ public sealed class DevCommandTests : IDisposable
         int code = await Usage.RunAsync(
             Tool.CreateRoot(), ["dev", .. line.Split(' '), "--data", _folder],
             new ToolConfiguration { Output = output, Error = output });
-        return (code, output.ToString());
+        return (code, Portable.Slashes(Portable.Lines(output)));
     }
 }

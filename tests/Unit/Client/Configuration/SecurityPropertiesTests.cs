@@ -76,6 +76,7 @@ public sealed class SecurityPropertiesTests
     [Fact]
     public void Security_KeysOfLibrdkafka_AreRead()
     {
+        Require.Keys();
         using ECDsa key = ECDsa.Create();
         using X509Certificate2 certificate = new CertificateRequest("CN=me", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
@@ -116,6 +117,7 @@ public sealed class SecurityPropertiesTests
     [Fact]
     public void Tls_CertificatesAndRulesAreRead()
     {
+        Require.Keys();
         using RSA key = RSA.Create(2048);
         using X509Certificate2 certificate = new CertificateRequest(
             "CN=me", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1).CreateSelfSigned(

@@ -13,7 +13,7 @@ public sealed class LayoutTests
 {
     private readonly MemoryStore _store = new(new ManualTime());
 
-    public LayoutTests() => Require.Rsa();
+    public LayoutTests() => Require.Keys();
 
     public static TheoryData<int> Forms => [Plain, Compressed, Encrypted, CompressedAndEncrypted];
 

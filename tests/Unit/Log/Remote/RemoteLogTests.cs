@@ -25,7 +25,7 @@ public sealed class RemoteLogTests
         LayoutOptions? layout = null;
         if (seed == 0)
         {
-            Require.Rsa();
+            Require.Keys();
             layout = new() { Keys = PluginVectors.Ring("k1"), ChunkBytes = 700 };
         }
 

@@ -37,7 +37,7 @@ public sealed class StoreUrlTests
     [InlineData("./~/s3//a", "~/s3/a")]
     [InlineData("backups/12:00", "backups/12:00")]
     public void Parse_Folder_GivesTheFullPath(string url, string path) =>
-        Assert.Equal(Path.GetFullPath(path).Replace('\\', '/'), StoreAddress.Parse(url).Root);
+        Assert.Equal(Portable.Slashes(Path.GetFullPath(path)), StoreAddress.Parse(url).Root);
 
     [Theory]
     [InlineData(" ", "empty")]

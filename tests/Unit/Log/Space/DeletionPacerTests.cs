@@ -17,7 +17,7 @@ public sealed class DeletionPacerTests : IDisposable
 
     public DeletionPacerTests()
     {
-        Require.Linux();
+        Require.Linux("the file status that paced deletion needs");
         _pacer = DeletionPacer.For(_fixture.Storage, _time)!;
         _storage =
             new(_fixture.Storage, [new DirectorySpace(_fixture.Storage, _fixture.Root, 1) { Deletions = _pacer }]);

@@ -18,7 +18,7 @@ public sealed class DiskStorageTests : IDisposable
     [Fact]
     public void Flush_ErrorThatTheRuntimeIgnores_Fails()
     {
-        Require.Linux();
+        Require.Linux("an fsync that fails for /dev/null");
         File.CreateSymbolicLink($"{_fixture.Root}/a.tmp", "/dev/null");
         using IStorageFile file = _fixture.Storage.Open($"{_fixture.Root}/a.tmp", StorageOpenMode.Existing);
 
@@ -29,7 +29,7 @@ public sealed class DiskStorageTests : IDisposable
     [Fact]
     public async Task FlushTogether_AFileOfAnotherFileSystem_IsDeclined()
     {
-        Require.Linux();
+        Require.Linux("syncfs");
         File.CreateSymbolicLink($"{_fixture.Root}/b", "/dev/null");
         using IStorageFile first = _fixture.Storage.Open($"{_fixture.Root}/a", StorageOpenMode.OpenOrCreate);
         using IStorageFile other = _fixture.Storage.Open($"{_fixture.Root}/b", StorageOpenMode.Existing);
@@ -64,7 +64,7 @@ public sealed class DiskStorageTests : IDisposable
     [Fact]
     public async Task Flush_AfterARoll_CoversPartitionMetadataOnlyIfItIsNew()
     {
-        Require.Linux();
+        Require.Linux("an fsync that fails for /dev/null");
         using PartitionLog log = _fixture.Open();
         await log.FlushAsync();
         File.CreateSymbolicLink($"{_fixture.LogPath}/partition.metadata", "/dev/null"); // fails every flush
@@ -82,7 +82,7 @@ public sealed class DiskStorageTests : IDisposable
     [SupportedOSPlatform("linux")]
     public void Lock_AndTheRecordLockOfKafka_ExcludeEachOther()
     {
-        Require.Linux();
+        Require.Linux("the record locks that a node takes");
         IDisposable ours = _fixture.Storage.LockDirectory(_fixture.Root);
         Assert.Equal(StorageErrorKind.Locked, LockError());
 
@@ -99,7 +99,7 @@ public sealed class DiskStorageTests : IDisposable
     [Fact]
     public void Lock_FileCannotBeOpened_IsADiskErrorAndNoConflict()
     {
-        Require.Linux();
+        Require.Links();
         File.CreateSymbolicLink($"{_fixture.Root}/.lock", ".lock");
 
         Assert.Equal(StorageErrorKind.Io, LockError());
@@ -108,7 +108,7 @@ public sealed class DiskStorageTests : IDisposable
     [Fact]
     public void DescriptorLimit_BelowTheHardLimit_IsRaised()
     {
-        Require.Linux();
+        Require.Linux("a limit of open files that a node raises");
         Assert.Equal(0, DescriptorLimit.GetLimit(DescriptorLimit.OnLinux, out DescriptorLimit.Limit limit));
         Assert.Equal(0, DescriptorLimit.SetLimit(DescriptorLimit.OnLinux, limit with { Current = limit.Max - 1 }));
 

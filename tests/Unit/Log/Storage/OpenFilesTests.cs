@@ -50,7 +50,7 @@ public sealed class OpenFilesTests : IDisposable
     [Fact]
     public void Flush_WriteBackFailedBeforeTheFileWasClosed_Fails()
     {
-        Require.Linux();
+        Require.Linux("an fsync that fails for /dev/null");
         string path = $"{_directory}/failing";
         File.CreateSymbolicLink(path, "/dev/null"); // accepts writes and fails fsync
         using IStorageFile file = _storage.Open(path, StorageOpenMode.Existing);

@@ -14,15 +14,10 @@ public sealed class ConfigVariablesTests : IDisposable
 
     public ConfigVariablesTests()
     {
-        Require.Links();
         Directory.CreateDirectory(In("d/sub"));
         File.WriteAllText(In("f.properties"), "rack=east\nother=a${file:x}\nsp = t \n");
         File.WriteAllText(In("d/rack"), "west");
-        File.CreateSymbolicLink(In("d/out"), In("f.properties"));
-        File.CreateSymbolicLink(In("d/in"), In("d/rack"));
-        Directory.CreateSymbolicLink(In("d/..data"), In("d/sub"));
         File.WriteAllText(In("d/sub/key"), "k");
-        File.CreateSymbolicLink(In("d/key"), Path.Combine("..data", "key"));
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -47,7 +42,6 @@ public sealed class ConfigVariablesTests : IDisposable
     [InlineData("${file:@/f.properties:nope}", "${file:@/f.properties:nope}")]
     [InlineData("${file:@/f.properties:sp}", "t ")]
     [InlineData("${dir:@/d:rack}", "west")]
-    [InlineData("${dir:@/d:key}", "k")]
     [InlineData("${dir:@/d:sub}", "${dir:@/d:sub}")]
     [InlineData("${dir:@/d:../f.properties}", "${dir:@/d:../f.properties}")]
     [InlineData("${dir:@/d:nope}", "${dir:@/d:nope}")]
@@ -59,14 +53,27 @@ public sealed class ConfigVariablesTests : IDisposable
     [InlineData("env", "allowlist.pattern", "^B", "${env:A}${env:B}", "${env:A}two")]
     [InlineData("file", "allowed.paths", "@/d", "${file:@/f.properties:rack}", null)]
     [InlineData("file", "allowed.paths", "@/d,@", "${file:@/f.properties:rack}", "east")]
-    [InlineData("file", "allowed.paths", "@/d", "${file:@/d/out:rack}", null)]
     [InlineData("file", "allowed.paths", "@/d", "${file:@/d/../f.properties:rack}", null)]
     [InlineData("file", "allowed.paths", "@/d", "${file:@/nope:rack}", null)]
     [InlineData("dir", "allowed.paths", "@/d/sub", "${dir:@/d:rack}", null)]
-    [InlineData("dir", "allowed.paths", "@/d/sub", "${dir:@/d/..data:key}", "k")]
     public void WhatIsNotAllowed_StaysAsItIsWritten(
         string provider, string parameter, string allowed, string value, string? expected) =>
-        Assert.Equal(Here(expected ?? value), Resolve(value, ($"{provider}.param.{parameter}", Here(allowed))));
+        Assert.Equal(
+            Here(expected ?? value), Resolve(value, ($"{provider}.param.{parameter}", allowed.Replace("@", _folder))));
+
+    [Fact]
+    public void Links_AreFollowed_AndAllowedByTheirTargets()
+    {
+        Require.Links();
+        File.CreateSymbolicLink(In("d/out"), In("f.properties"));
+        Directory.CreateSymbolicLink(In("d/..data"), In("d/sub"));
+        File.CreateSymbolicLink(In("d/key"), Path.Combine("..data", "key"));
+
+        Assert.Equal("k", Resolve("${dir:@/d:key}"));
+        Assert.Equal("k", Resolve("${dir:@/d/..data:key}", ("dir.param.allowed.paths", In("d/sub"))));
+        Assert.Equal(
+            Here("${file:@/d/out:rack}"), Resolve("${file:@/d/out:rack}", ("file.param.allowed.paths", In("d"))));
+    }
 
     [Theory]
     [InlineData("env.class", "com.example.Nope", "", "Invalid value com.example.Nope for configuration "
@@ -124,10 +131,10 @@ public sealed class ConfigVariablesTests : IDisposable
     {
         Dictionary<string, string> properties = new()
         {
-            ["bootstrap.servers"] = $"${{file:{In("f.properties")}:rack}}:9092",
+            ["bootstrap.servers"] = Here("${file:@/f.properties:rack}:9092"),
             ["config.providers"] = "file",
             ["config.providers.file.class"] = Package + "FileConfigProvider",
-            ["client.id"] = $"${{file:{In("f.properties")}:sp}}",
+            ["client.id"] = Here("${file:@/f.properties:sp}"),
         };
 
         Assert.Equal("east:9092", ProducerOptions.FromProperties(properties).BootstrapServers);
@@ -138,7 +145,7 @@ public sealed class ConfigVariablesTests : IDisposable
 
     private string In(string path) => Path.Combine(_folder, path);
 
-    private string Here(string text) => text.Replace("@", _folder, StringComparison.Ordinal);
+    private string Here(string text) => text.Replace("@", Portable.WithoutDrive(_folder), StringComparison.Ordinal);
 
     private string Resolve(string value, params (string Key, string Value)[] more) => Resolve(value, null, more);
 

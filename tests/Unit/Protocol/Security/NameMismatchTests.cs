@@ -13,6 +13,7 @@ public sealed class NameMismatchTests
     [InlineData("300787050102030405", "has a malformed list of names, and is not for kafka")]
     public void Mismatch_WithAnyNames_IsDescribed(string names, string text)
     {
+        Require.Keys();
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = new("CN=node", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509Extension("2.5.29.17", Convert.FromHexString(names), false));

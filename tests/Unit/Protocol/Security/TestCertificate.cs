@@ -35,6 +35,7 @@ internal sealed record TestCertificate(string Subject, X509Certificate2? Issuer 
 
     public X509Certificate2 Create()
     {
+        Require.Keys();
         RSA? rsa = HasRsaKey ? RSA.Create(2048) : null;
         var ecdsa = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         X509SignatureGenerator own = Signer(rsa, ecdsa);

@@ -101,7 +101,7 @@ public sealed class LogFormatTests
         Assert.Equal(["<4>", "<2>"], Lines(text.ToString()).Select(line => line[..3]).Distinct());
     }
 
-    private static string[] Lines(string output) => output.TrimEnd().Split('\n');
+    private static string[] Lines(string output) => Portable.Lines(output).TrimEnd().Split('\n');
 
     private static string Log(LogFormat format, Action<ILogger> write)
     {

@@ -10,13 +10,20 @@ public sealed class ServerCheckTests
 {
     private const string Authorizer = $"{AuthorizerOptions.ClassKey}={AuthorizerOptions.StandardClass}";
 
-    private static readonly LocalAuthority Authority = LocalAuthority.Create();
-    private static readonly (string Certificate, string Key) Own = Authority.Issue("n", ["127.0.0.1", "*.a.test"], 9);
+    private static readonly Lazy<LocalAuthority> Authority = new(() =>
+    {
+        Require.Keys();
+        return LocalAuthority.Create();
+    });
 
-    private static readonly string Tls = "listeners=PLAINTEXT://:1,OUT://n.a.test:2,CONTROLLER://:29793"
+    private static readonly Lazy<(string Certificate, string Key)> Own =
+        new(() => Authority.Value.Issue("n", ["127.0.0.1", "*.a.test"], 9));
+
+    private static string Tls => "listeners=PLAINTEXT://:1,OUT://n.a.test:2,CONTROLLER://:29793"
         + "~listener.security.protocol.map=PLAINTEXT:PLAINTEXT,OUT:SSL,CONTROLLER:SSL"
-        + $"~ssl.keystore.type=PEM~ssl.keystore.key={Own.Key}~ssl.keystore.certificate.chain={Own.Certificate}"
-        + $"~ssl.truststore.type=PEM~ssl.truststore.certificates={Authority.CertificatePem}";
+        + $"~ssl.keystore.type=PEM~ssl.keystore.key={Own.Value.Key}"
+        + $"~ssl.keystore.certificate.chain={Own.Value.Certificate}"
+        + $"~ssl.truststore.type=PEM~ssl.truststore.certificates={Authority.Value.CertificatePem}";
 
     [Theory]
     [InlineData("remote.log.storage.system.enable=true", "needs an object store")]
@@ -53,11 +60,12 @@ public sealed class ServerCheckTests
 
     [Fact]
     public void Run_KeyOfAnotherCertificate_Fails() =>
-        Assert.Contains("no certificate matches", ErrorOf($"{Tls}~ssl.keystore.key={Authority.KeyPem}"));
+        Assert.Contains("no certificate matches", ErrorOf($"{Tls}~ssl.keystore.key={Authority.Value.KeyPem}"));
 
     [Fact]
     public void Run_OtherAuthority_FailsOnlyBetweenNodes()
     {
+        Require.Keys();
         string other = $"ssl.truststore.certificates={LocalAuthority.Create().CertificatePem}";
 
         Assert.Contains("listener CONTROLLER would fail", ErrorOf($"{Tls}~{other}"));
@@ -67,8 +75,9 @@ public sealed class ServerCheckTests
     [Fact]
     public void Run_ExpiredCertificate_Fails()
     {
+        Require.Keys();
         using ECDsa key = ECDsa.Create();
-        key.ImportFromPem(Own.Key);
+        key.ImportFromPem(Own.Value.Key);
         using X509Certificate2 old = new CertificateRequest("CN=n.a.test", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(30));
 

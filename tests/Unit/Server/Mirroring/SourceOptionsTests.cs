@@ -15,7 +15,7 @@ public sealed class SourceOptionsTests : IDisposable
     private const string OAuth = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n";
     private const string Endpoint = OAuth + "sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:1/\n";
 
-    private readonly string _file = Path.GetTempFileName().Replace('\\', '/');
+    private readonly string _file = Portable.NewFile();
 
     public SourceOptionsTests() => File.WriteAllText(_file, "key=top-secret");
 

@@ -135,6 +135,7 @@ public sealed class StoreConfigTests
     [Fact]
     public void From_Encryption_ReadsTheKeyFiles()
     {
+        Require.Keys();
         using RSA rsa = RSA.Create(2048);
         string[] files = [Path.GetTempFileName(), Path.GetTempFileName()];
         File.WriteAllText(files[0], rsa.ExportSubjectPublicKeyInfoPem());

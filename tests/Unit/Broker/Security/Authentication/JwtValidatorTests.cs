@@ -18,7 +18,7 @@ public sealed class JwtValidatorTests : IDisposable
         "{'alg':'ES256','kid':'k'}.{'sub':'ann','iss':'idp','aud':['x','kafka'],'iat':900,'exp':2000}";
 
     private readonly string _file = Path.GetTempFileName();
-    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+    private readonly ECDsa _key;
     private readonly ManualTime _time = new(1_000_000);
     private readonly ConditionBoard _board;
     private readonly JwksCache _keys;
@@ -26,6 +26,8 @@ public sealed class JwtValidatorTests : IDisposable
 
     public JwtValidatorTests()
     {
+        Require.Keys();
+        _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         Publish();
         ListenerConfig config = new(
             TestConfigs.Parse($"sasl.oauthbearer.jwks.endpoint.url=file:{_file}"

@@ -73,6 +73,7 @@ public sealed class SigningKeysTests
     [Trait("Category", "Slow")]
     public async Task Verify_AlgorithmOfAKey_ChoosesOnlyAmongSeveral(string member, int count, bool isAccepted)
     {
+        Require.Keys();
         using var rsa = RSA.Create(2048);
         string key = $"{{'kty':'RSA','e':'AQAB','n':'{Base64Url.EncodeToString(rsa.ExportParameters(false).Modulus)}'";
         string content = $"{Encode("{'alg':'PS256'}")}.{Encode("{}")}";

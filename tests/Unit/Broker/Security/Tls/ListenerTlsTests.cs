@@ -34,8 +34,8 @@ public sealed class ListenerTlsTests : IDisposable
     private const string DynamicStore = "listener.name.s.ssl.keystore.location";
     private const string Required = "ssl.client.auth=required";
 
-    private readonly DirectoryInfo _files = Directory.CreateTempSubdirectory("kraftsharp-tls-");
     private readonly X509Certificate2 _root = Authority("CN=Root");
+    private readonly DirectoryInfo _files = Directory.CreateTempSubdirectory("kraftsharp-tls-");
 
     public void Dispose() => _files.Delete(recursive: true);
 
@@ -46,6 +46,12 @@ public sealed class ListenerTlsTests : IDisposable
     [InlineData("ssl.cipher.suites=TLS_AES_128_GCM_SHA256", "", SslProtocols.Tls13)]
     public async Task Handshake_SuitesOfOneProtocol_UsesThatProtocol(string node, string client, SslProtocols used)
     {
+        Require.CipherSuites();
+        if (used == SslProtocols.Tls13)
+        {
+            Require.Tls13();
+        }
+
         ListenerTls listener = NewListener($"{Keys(Leaf("CN=localhost", _root))}~{node}");
         Assert.Equal(used, (await ConnectAsync(listener, NewClient($"{Trust(_root)}~{client}"))).Protocol);
     }
@@ -57,6 +63,7 @@ public sealed class ListenerTlsTests : IDisposable
     [Trait("Category", "Slow")]
     public void Start_SuitesThatServeNoClient_IsRefused(string lines, string cause)
     {
+        Require.CipherSuites();
         string keys = Keys(new TestCertificate("CN=localhost") { HasRsaKey = true }.Create());
         Assert.Contains(cause, Assert.Throws<NodeConfigException>(() => NewListener($"{keys}~{lines}")).Message);
     }
@@ -82,6 +89,7 @@ public sealed class ListenerTlsTests : IDisposable
     [Fact]
     public void Prepare_KeyThatFitsNoSuite_IsRejected()
     {
+        Require.CipherSuites();
         ListenerTls listener = NewListener($"{Keys(Leaf("CN=localhost"))}~{Ecdsa12}");
         X509Certificate2 rsa = new TestCertificate("CN=localhost") { HasRsaKey = true }.Create();
         File.WriteAllText(listener.Config.GetString(KeyStores.KeyStoreLocation)!, KeyPem(rsa) + Pem(rsa));
@@ -112,6 +120,12 @@ public sealed class ListenerTlsTests : IDisposable
     [InlineData("TLSv1.3", true)]
     public async Task Client_TwoKeys_PresentsTheOneWhoseAuthorityTheBrokerNames(string protocol, bool hasMiddle)
     {
+        Require.NamedAuthorities();
+        if (protocol == "TLSv1.3")
+        {
+            Require.Tls13();
+        }
+
         X509Certificate2 clients = Authority("CN=Clients");
         X509Certificate2 issuer = hasMiddle ? Authority("CN=Middle", clients) : clients;
         (X509Certificate2 first, X509Certificate2 second) = (Leaf("CN=first", _root), Leaf("CN=second", issuer));
@@ -131,6 +145,7 @@ public sealed class ListenerTlsTests : IDisposable
     [Fact]
     public void Node_SeveralKeys_ChoosesByUsageDatesAndSuites_AndSaysSo()
     {
+        Require.CipherSuites();
         TestCertificate server = new("CN=server") { Usage = CertificateUsage.Server };
         string keys = Keys(
             new TestCertificate("CN=client") { Usage = CertificateUsage.Client }.Create(),
@@ -172,7 +187,6 @@ public sealed class ListenerTlsTests : IDisposable
     [InlineData("listener.name.s.")]
     public void ProviderFiles_Replaced_AreUsedOnceTheyAgree(string prefix)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "a variable cannot have the colon of a drive");
         (X509Certificate2 first, X509Certificate2 second) = (Leaf("CN=kafka"), Leaf("CN=kafka"));
         (string chain, string key) = (Write(Pem(first)), Write(KeyPem(first)));
         NodeInput input = new(ProcessSources.Instance);
@@ -196,7 +210,7 @@ public sealed class ListenerTlsTests : IDisposable
 
         TlsStores Prepare() => listener.Prepare(new Dictionary<string, string>());
 
-        string Variable(string file) => $"${{dir:{_files.FullName}:{Path.GetFileName(file)}}}";
+        string Variable(string file) => $"${{dir:{Portable.WithoutDrive(_files.FullName)}:{Path.GetFileName(file)}}}";
     }
 
     [Theory]

@@ -13,16 +13,8 @@ using Xunit.v3;
 
 namespace KRaftSharp.Tests;
 
-internal static class WineRunner
+internal static class Runner
 {
-    /// <summary>A skip is an exception. Wine can overflow the stack when one crosses the native frames of a reflection
-    /// call that is interpreted.</summary>
     [ModuleInitializer]
-    internal static void CompileReflectionUnderWine()
-    {
-        if (Portable.IsWine)
-        {
-            AppContext.SetSwitch("Switch.System.Reflection.ForceEmitInvoke", true);
-        }
-    }
+    internal static void Prepare() => Wine.RepairExceptions();
 }

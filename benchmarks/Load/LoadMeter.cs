@@ -29,7 +29,14 @@ internal sealed class LoadMeter(LoadOptions options)
     {
         while ((due - Now).TotalMicroseconds is >= 1 and var wait)
         {
-            _ = SleepMicroseconds((uint)Math.Min(wait, 500_000));
+            if (OperatingSystem.IsWindows())
+            {
+                Thread.Sleep(TimeSpan.FromMicroseconds(wait)); // less than a millisecond only yields
+            }
+            else
+            {
+                _ = SleepMicroseconds((uint)Math.Min(wait, 500_000));
+            }
         }
     }
 

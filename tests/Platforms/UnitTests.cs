@@ -16,11 +16,6 @@ internal static class UnitTests
     public static async Task<string> RunAsync()
     {
         AppContext.SetSwitch(Require.WithoutKeysSwitch, true);
-
-        // A skip is an exception. Wine can overflow the stack when one crosses the native frames of a reflection
-        // call that is interpreted.
-        AppContext.SetSwitch("Switch.System.Reflection.ForceInterpretedInvoke", false);
-        AppContext.SetSwitch("Switch.System.Reflection.ForceEmitInvoke", true);
         using ConsoleRunner runner = new(
             [
                 "-reporter", "lines", "-noColor",

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace KRaftSharp.Tests;
 
 /// <summary>Lets a test write its lines with <c>\n</c> and its paths with <c>/</c> on every system.</summary>
@@ -7,9 +5,6 @@ namespace KRaftSharp.Tests;
 /// </remarks>
 internal static class Portable
 {
-    public static bool IsWine { get; } = OperatingSystem.IsWindows()
-        && NativeLibrary.TryGetExport(NativeLibrary.Load("ntdll.dll"), "wine_get_version", out _);
-
     /// <summary>Returns what a writer or a process has written, with <c>\n</c> for the system's end of a line.
     /// </summary>
     public static string Lines(string text) => text.Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
@@ -24,16 +19,16 @@ internal static class Portable
     /// <summary>Creates a temporary folder, and returns its path with <c>/</c>.</summary>
     public static string NewFolder(string? prefix = null) => Slashes(Directory.CreateTempSubdirectory(prefix).FullName);
 
-    /// <summary>Creates an empty temporary file, and returns its path with <c>/</c>.</summary>
-    public static string NewFile() => Slashes(Path.GetTempFileName());
+    /// <summary>Lists the files that match a pattern. Wine 8 finds none for the form in which .NET otherwise passes a
+    /// dot before a star.</summary>
+    public static string[] Files(string folder, string pattern) =>
+        Directory.GetFiles(folder, pattern, new EnumerationOptions { MatchCasing = MatchCasing.CaseSensitive });
 
-    /// <summary>Returns a full path for a variable of a config provider, in which a colon ends the path.</summary>
-    public static string WithoutDrive(string path)
-    {
-        string rooted = $"/{Slashes(path[Path.GetPathRoot(path)!.Length..])}";
-        Assert.SkipUnless(
-            Path.GetFullPath(rooted).Equals(Path.GetFullPath(path), StringComparison.OrdinalIgnoreCase),
-            "a variable cannot have the colon of a drive, and temporary files are on another drive");
-        return rooted;
-    }
+    /// <summary>Returns an unused path on the current drive, which <see cref="WithoutDrive"/> takes.</summary>
+    public static string NewPathOnThisDrive() => Slashes(Path.Combine(
+        OperatingSystem.IsWindows() ? Environment.CurrentDirectory : Path.GetTempPath(),
+        $"kraftsharp-test-{Guid.NewGuid():N}"));
+
+    /// <summary>Returns a path for a variable of a config provider, in which a colon ends the path.</summary>
+    public static string WithoutDrive(string path) => $"/{Slashes(path[Path.GetPathRoot(path)!.Length..])}";
 }

@@ -18,7 +18,7 @@ internal static class Require
     private static readonly Lazy<bool> HasTls13 = new(() => Task.Run(SpeaksTls13Async).GetAwaiter().GetResult());
 
     /// <summary>The reason of <see cref="Keys"/> or null, for a fixture, which cannot skip.</summary>
-    public static string? MissingKeys => Portable.IsWine switch
+    public static string? MissingKeys => Wine.IsRunning switch
     {
         true => "Wine 8 lacks the calls that .NET makes for RSA and ECDSA keys",
         false => AppContext.TryGetSwitch(WithoutKeysSwitch, out bool isOn) && isOn ? "needs OpenSSL" : null,
@@ -37,7 +37,11 @@ internal static class Require
     public static void Linux(string? need = null) =>
         Assert.SkipUnless(OperatingSystem.IsLinux(), need is null ? "needs Linux" : $"only Linux has {need}");
 
-    public static void Links() => NotWindows("symbolic links need a privilege on Windows");
+    public static void Links()
+    {
+        NotWine("Wine 8 creates no symbolic links");
+        Assert.SkipUnless(!OperatingSystem.IsWindows() || MayLink(), "symbolic links need a privilege on Windows");
+    }
 
     public static void OpenFolders() => NotWindows("Windows cannot rename or delete a folder with open files");
 
@@ -62,10 +66,22 @@ internal static class Require
 
     public static void Scram() => NotWine("Wine 8 lacks the call that .NET makes for PBKDF2, which SCRAM needs");
 
-    /// <summary>Skips a test that Windows itself can run.</summary>
-    public static void NotWine(string reason) => Assert.SkipWhen(Portable.IsWine, reason);
+    private static void NotWine(string reason) => Assert.SkipWhen(Wine.IsRunning, reason);
 
     private static void NotWindows(string reason) => Assert.SkipWhen(OperatingSystem.IsWindows(), reason);
+
+    private static bool MayLink()
+    {
+        try
+        {
+            File.CreateSymbolicLink(Path.Combine(Path.GetTempPath(), $"link-{Guid.NewGuid():N}"), "target").Delete();
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private static bool IgnoresCase(string folder)
     {

@@ -79,6 +79,7 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
     [Fact]
     public async Task Changes_DryRunOfEach_ChangeNothing()
     {
+        Require.Scram();
         await admin.CreateTopicAsync("changed");
         await admin.PostAsync($"{admin.Cluster}/topics/changed/records", """{"value":{"type":"STRING","data":"v"}}""");
         await admin.PostAsync("/v1/groups/changed/offsets:reset", """{"to":"earliest","topics":["changed"]}""");

@@ -18,7 +18,7 @@ public sealed class DynamicVariablesTests : IDisposable
         ConfigChange.Set("config.providers.f.class", "org.apache.kafka.common.config.provider.FileConfigProvider"),
     ];
 
-    private readonly string _file = Path.GetTempFileName();
+    private readonly string _file = Portable.WithoutDrive(Portable.NewPathOnThisDrive());
 
     public DynamicVariablesTests() => File.WriteAllText(_file, "ms=12345678\nword=hunter2");
 

@@ -11,6 +11,7 @@ public sealed class HttpLoginTests
     [Fact]
     public async Task Login_AtAdminEndpointAndRegistry_NeedsWhatAClientListenerNeeds()
     {
+        Require.Keys();
         (LocalAuthority users, LocalAuthority devices) = (LocalAuthority.Create(), LocalAuthority.Create());
         string folder = Directory.CreateTempSubdirectory().FullName;
         await File.WriteAllTextAsync($"{folder}/users", users.CertificatePem);

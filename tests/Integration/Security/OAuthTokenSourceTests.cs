@@ -21,9 +21,7 @@ public sealed class OAuthTokenSourceTests : IDisposable
 {
     private const string Assertion = "sasl.oauthbearer.assertion.";
 
-    private readonly X509Certificate2 _certificate =
-        KeyStores.ReadKeys(File.ReadAllBytes($"{SecureNode.Stores}/server.jks"), "changeit", "keypw12")[0].Certificate;
-
+    private readonly X509Certificate2 _certificate;
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly ConcurrentQueue<NameValueCollection> _forms = [];
     private readonly ConcurrentQueue<int> _statuses = [];
@@ -38,6 +36,9 @@ public sealed class OAuthTokenSourceTests : IDisposable
 
     public OAuthTokenSourceTests()
     {
+        Require.Keys();
+        byte[] store = File.ReadAllBytes($"{SecureNode.Stores}/server.jks");
+        _certificate = KeyStores.ReadKeys(store, "changeit", "keypw12")[0].Certificate;
         _listener.Start();
         _config[OAuthTokenSource.UrlKey] = $"https://{_listener.LocalEndpoint}/token";
         _ = ServeAsync();

@@ -8,6 +8,7 @@ public sealed class SecurityTests(ToolCluster cluster)
     [Fact]
     public async Task Users_SetListDelete()
     {
+        Require.Scram();
         ToolRun set = await cluster.RunAsync(["users", "set", "alice", "-m", "SCRAM-SHA-256"], "secret\n");
         Assert.Contains("no listener of the brokers uses SASL", set.Error, StringComparison.Ordinal);
         Assert.Equal("user alice has a password for SCRAM-SHA-256\n", set.Output);

@@ -53,11 +53,11 @@ public sealed partial class ExposedApiTests
         string[] apiFiles =
         [
             .. Directory.GetDirectories(Path.Combine(SourceTree.Root, "src"))
-                .SelectMany(project => Directory.GetFiles(project, "PublicAPI.*.txt")),
+                .SelectMany(project => Portable.Files(project, "PublicAPI.*.txt")),
         ];
         HashSet<string> packages =
             [.. apiFiles.Select(file => $"KRaftSharp.{Path.GetFileName(Path.GetDirectoryName(file))}")];
-        Compilation compilation = Compile("", Directory.GetFiles(folder, "KRaftSharp.*.dll"));
+        Compilation compilation = Compile("", Portable.Files(folder, "KRaftSharp.*.dll"));
         IReadOnlyList<IAssemblySymbol> assemblies = compilation.SourceModule.ReferencedAssemblySymbols;
         IAssemblySymbol protocol = assemblies.Single(assembly => assembly.Name == "KRaftSharp.Protocol");
         HashSet<string> named =
@@ -78,7 +78,7 @@ public sealed partial class ExposedApiTests
 
     private static Compilation Compile(string source, string[] assemblies) => CSharpCompilation.Create(
         "Caller", [CSharpSyntaxTree.ParseText(source)],
-        Directory.GetFiles(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "System.*.dll")
+        Portable.Files(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "System.*.dll")
             .Where(file => RuntimeAssembly().IsMatch(Path.GetFileName(file)))
             .Concat(assemblies).Select(file => MetadataReference.CreateFromFile(file)));
 

@@ -65,7 +65,7 @@ internal static class HealthCodesPage
     }
 
     private static IEnumerable<IGrouping<string, ConditionKind>> Kinds() => Members.StaticFields<ConditionKind>(
-        from file in Directory.GetFiles(AppContext.BaseDirectory, "KRaftSharp.*.dll").Order(StringComparer.Ordinal)
+        from file in Portable.Files(AppContext.BaseDirectory, "KRaftSharp.*.dll").Order(StringComparer.Ordinal)
         let name = Path.GetFileNameWithoutExtension(file)
         where !name.Contains(".Tests.") && !name.EndsWith(".Generator", StringComparison.Ordinal)
         from type in Assembly.Load(name).GetTypes()

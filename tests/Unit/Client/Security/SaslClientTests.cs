@@ -19,6 +19,7 @@ public sealed class SaslClientTests
     [Fact]
     public async Task Scram256_IsAsTheRfcShows()
     {
+        Require.Scram();
         ScramClient client = Client();
 
         Assert.Equal("n,,n=user,r=rOprNGfwEbeRWgbNEkqO", Text(await client.BeginAsync(default)));
@@ -53,6 +54,7 @@ public sealed class SaslClientTests
     [InlineData("e=other-error")]
     public async Task Scram_BrokerThatDoesNotKnowThePassword_IsRefused(string message)
     {
+        Require.Scram();
         ScramClient client = Client();
         await client.BeginAsync(default);
         client.Continue(Bytes(ServerFirst));

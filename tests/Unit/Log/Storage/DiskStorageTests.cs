@@ -142,7 +142,7 @@ public sealed class DiskStorageTests : IDisposable
     {
         await WriteLargeIndexAsync();
         using PartitionLog log = _fixture.Open();
-        foreach (string path in Directory.GetFiles(_fixture.LogPath, $"{0:D20}.*index"))
+        foreach (string path in Portable.Files(_fixture.LogPath, $"{0:D20}.*index"))
         {
             using IStorageFile index = _fixture.Storage.Open(path, StorageOpenMode.Existing);
             index.Truncate(length);

@@ -10,7 +10,7 @@ public sealed class ConfigVariablesTests : IDisposable
 {
     private const string Package = "org.apache.kafka.common.config.provider.";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("kraftsharp-providers-").FullName;
+    private readonly string _folder = Portable.NewPathOnThisDrive();
 
     public ConfigVariablesTests()
     {

@@ -17,6 +17,7 @@ public sealed class KeyStoresTests
     [InlineData("pem")]
     public void Read_EachFormat_GivesTheKeyAndJavasName(string format)
     {
+        Require.Keys();
         X509Certificate2 own = KeyStores.ReadKeys(Store($"server.{format}"), "changeit", "keypw12")[0].Certificate;
         Assert.True(own.HasPrivateKey);
         Assert.Equal(own.RawData, Assert.Single(KeyStores.ReadTrust(Store($"trust.{format}"), "changeit")).RawData);
@@ -41,9 +42,12 @@ public sealed class KeyStoresTests
     [InlineData("ed25519.pem", null, null, "is Ed25519, which .NET cannot use")]
     [InlineData("ed25519.p12", "changeit", null, "is Ed25519, which .NET cannot use")]
     [InlineData("rsa-pss.pem", null, null, "is RSA-PSS, which .NET cannot use")]
-    public void ReadKeys_WrongInput_NamesTheCause(string file, string? password, string? key, string cause) =>
+    public void ReadKeys_WrongInput_NamesTheCause(string file, string? password, string? key, string cause)
+    {
+        Require.All(file.EndsWith(".p12", StringComparison.Ordinal) ? Require.MissingKeys : null);
         Assert.Contains(cause, Assert.Throws<SecurityConfigException>(
             () => KeyStores.ReadKeys(Store(file), password, key)).Message);
+    }
 
     [Theory]
     [InlineData("old-aes128.pem", 1)]
@@ -57,8 +61,11 @@ public sealed class KeyStoresTests
         count, KeyStores.ReadKeys(Store(file), "changeit", "keypw12").Count(key => key.Certificate.HasPrivateKey));
 
     [Fact]
-    public void ReadTrust_StoreWhoseKeysHaveAnotherPassword_GivesItsCertificates() =>
+    public void ReadTrust_StoreWhoseKeysHaveAnotherPassword_GivesItsCertificates()
+    {
+        Require.Keys();
         Assert.NotEmpty(KeyStores.ReadTrust(Store("two-keys.p12"), "changeit"));
+    }
 
     [Fact]
     public void ReadKeys_FuzzedOlderEncryption_FailsCleanly() => Assert.All(
@@ -77,6 +84,7 @@ public sealed class KeyStoresTests
     [InlineData("\\n")]
     public void ReadKeys_PemWithOtherLineEnds_IsRead(string end)
     {
+        Require.Keys();
         foreach (string file in (string[])["server.pem", "old-des3.pem"])
         {
             byte[] store = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(Store(file)).Replace("\n", end));

@@ -15,6 +15,7 @@ public sealed class ScramTests
     [Fact]
     public void Upsert_KeepsTheKeysOfRfc5802_NotThePassword()
     {
+        Require.Scram();
         byte[] salt = Convert.FromBase64String("W22ZaJ0SNY7soEsUEjb6gQ==");
         byte[] salted = Rfc2898DeriveBytes.Pbkdf2(
             "pencil"u8, salt, 4096, HashAlgorithmName.SHA256, SHA256.HashSizeInBytes);

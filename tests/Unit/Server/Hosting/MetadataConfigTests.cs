@@ -86,7 +86,7 @@ public sealed class MetadataConfigTests
     [Fact]
     public void Resolver_StaticProviderLosesItsFile_KeepsTheValueAndStoresOnlyTheVariable()
     {
-        string file = Path.GetTempFileName();
+        string file = Portable.WithoutDrive(Portable.NewPathOnThisDrive());
         File.WriteAllText(file, "limit=app:2");
         NodeConfig config = TestConfigs.Parse(
             "config.providers=f~config.providers.f.class=org.apache.kafka.common.config.provider.FileConfigProvider");

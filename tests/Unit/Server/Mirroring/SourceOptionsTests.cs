@@ -15,7 +15,7 @@ public sealed class SourceOptionsTests : IDisposable
     private const string OAuth = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n";
     private const string Endpoint = OAuth + "sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:1/\n";
 
-    private readonly string _file = Portable.NewFile();
+    private readonly string _file = Portable.NewPathOnThisDrive();
 
     public SourceOptionsTests() => File.WriteAllText(_file, "key=top-secret");
 
@@ -90,7 +90,8 @@ public sealed class SourceOptionsTests : IDisposable
         }
     }
 
-    private Dictionary<string, string> Parse(string text) => PropertyText.Parse(text.Replace("FILE", _file));
+    private Dictionary<string, string> Parse(string text) =>
+        PropertyText.Parse(text.Replace(":FILE:", $":{Portable.WithoutDrive(_file)}:").Replace("FILE", _file));
 
     private SourceOptions Open(string login, string providers = "") =>
         new("a:1", new SourceLogin(Parse(login), []), Parse(providers), ProcessSources.Instance);

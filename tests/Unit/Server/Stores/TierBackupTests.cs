@@ -45,6 +45,7 @@ public sealed class TierBackupTests
     [Fact]
     public void Key_IsMissing_IsAnErrorAndNoLoss()
     {
+        Require.Keys();
         BackupException error = Assert.Throws<BackupException>(() => TierPoint.Read(
             PluginVectors.StoreOf(PluginVectors.Encrypted), "flights", PluginVectors.Reading with { Keys = null }));
 

@@ -28,6 +28,7 @@ public sealed class SaslServerTests
 
     public SaslServerTests()
     {
+        Require.Scram();
         var user = (UserScramCredentialRecord)ScramArgument.Parse(User).Record;
         ScramCredential credential = new(user.Salt.ToArray(), user.StoredKey.ToArray(), user.ServerKey.ToArray(), 4096);
         DelegationToken token = new(TokenId, "User:owner", "User:other", [], 0, 9000, 2000);

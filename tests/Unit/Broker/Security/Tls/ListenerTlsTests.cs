@@ -35,7 +35,7 @@ public sealed class ListenerTlsTests : IDisposable
     private const string Required = "ssl.client.auth=required";
 
     private readonly X509Certificate2 _root = Authority("CN=Root");
-    private readonly DirectoryInfo _files = Directory.CreateTempSubdirectory("kraftsharp-tls-");
+    private readonly DirectoryInfo _files = Directory.CreateDirectory(Portable.NewPathOnThisDrive());
 
     public void Dispose() => _files.Delete(recursive: true);
 

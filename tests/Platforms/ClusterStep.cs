@@ -1,10 +1,12 @@
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Platforms;
 
-/// <summary>The test cluster on real files under the workload. Each of its three nodes is killed once.</summary>
+/// <summary>The test cluster on real files under the workload. Each of its three nodes is killed once, and
+/// must be fenced although its session does not expire.</summary>
 internal static class ClusterStep
 {
     public static async Task<string> RunAsync()
@@ -15,18 +17,26 @@ internal static class ClusterStep
         {
             Nodes = 3,
             Storage = TestStorage.Disk,
-            Properties = Workload.NodeProperties,
+            Properties = new Dictionary<string, string>(Workload.NodeProperties)
+            {
+                ["broker.session.timeout.ms"] = $"{int.MaxValue}",
+            },
             Loggers = loggers,
         });
         Workload workload = new(cluster.BootstrapServers);
-        await workload.RunAsync([.. cluster.Nodes.Select(node => (Func<Task>)(() => KillAndStartAsync(node)))]);
+        await using KafkaAdmin admin = workload.CreateAdmin();
+        await workload.RunAsync(
+            [.. cluster.Nodes.Select(node => (Func<Task>)(() => KillAndStartAsync(node, admin)))]);
         return $"{cluster.Nodes.Count} kills, {await workload.VerifyAsync()}";
     }
 
-    private static async Task KillAndStartAsync(TestNode node)
+    private static async Task KillAndStartAsync(TestNode node, KafkaAdmin admin)
     {
         Progress.Say($"killing node {node.Id}");
         await node.KillAsync();
+        await Progress.WaitAsync(
+            "its fencing",
+            async () => (await admin.Cluster.DescribeAsync(includeFenced: true)).Fenced.Contains(node.Id));
         await node.StartAsync();
     }
 }

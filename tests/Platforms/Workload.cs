@@ -9,7 +9,7 @@ using KRaftSharp.Protocol.Records;
 namespace KRaftSharp.Platforms;
 
 /// <summary>Writes to a kept, a compacted and an expiring topic with tiny segments, deletes a fourth topic again and
-/// again, and then looks for every acknowledged record.</summary>
+/// again, and then looks for every acknowledged record. Each topic has a reader meanwhile.</summary>
 internal sealed class Workload(string bootstrap)
 {
     public const string Kept = "kept";
@@ -20,6 +20,7 @@ internal sealed class Workload(string bootstrap)
     private const int Keys = 20;
     private const int BatchRecords = 15; // no multiple of the keys, so that compaction rewrites batches
 
+    private static readonly string[] Loaded = [Kept, Compacted, Expiring];
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromMinutes(10);
 
@@ -48,27 +49,33 @@ internal sealed class Workload(string bootstrap)
         await CreateAsync(Expiring, "delete", retentionBytes: 16_000);
         using CancellationTokenSource stop = new();
         Task load = LoadAsync(stop.Token);
+        Task<List<Entry>[]> readers = Task.WhenAll(Loaded.Select(topic => ReadAsync(
+            topic, position => load.IsCompleted && position > Acknowledged(topic).Last().Offset)));
         Task rounds = RunRoundsAsync(faults);
-        await await Task.WhenAny(load, rounds);
+        await await Task.WhenAny(load, readers, rounds);
         await stop.CancelAsync();
         await load;
+        Progress.Say("waiting for the readers");
+        Entry[] read = [.. (await readers).SelectMany(entries => entries)];
+        Assert.Equal(Acknowledged(Kept), read.Where(entry => entry.Topic == Kept));
+        Assert.Distinct(read);
+        Assert.Empty(read.Except(_acknowledged));
     }
 
     /// <summary>Returns a summary.</summary>
     public async Task<string> VerifyAsync()
     {
         Progress.Say("verifying the acknowledged records");
-        ILookup<string, Entry> written = _acknowledged.OrderBy(entry => entry.Offset).ToLookup(entry => entry.Topic);
-        Assert.Equal(written[Kept], await ReadAsync(Kept));
+        Assert.Equal(Acknowledged(Kept), await ReadAsync(Kept));
 
         List<Entry> compacted = await ReadAsync(Compacted);
-        Assert.Empty(compacted.Except(written[Compacted]));
-        Assert.Empty(written[Compacted].GroupBy(entry => entry.Key).Select(key => key.Last()).Except(compacted));
+        Assert.Empty(compacted.Except(Acknowledged(Compacted)));
+        Assert.Empty(Acknowledged(Compacted).GroupBy(entry => entry.Key).Select(key => key.Last()).Except(compacted));
 
         List<Entry> expiring = await ReadAsync(Expiring);
         long start = await StartOffsetAsync(Expiring);
         Assert.NotEmpty(expiring);
-        Assert.Equal(written[Expiring].Where(IsRetained), expiring.Where(IsRetained));
+        Assert.Equal(Acknowledged(Expiring).Where(IsRetained), expiring.Where(IsRetained));
         return $"{_acknowledged.Count} acknowledged records, none lost";
 
         bool IsRetained(Entry entry) => entry.Offset >= start;
@@ -86,6 +93,11 @@ internal sealed class Workload(string bootstrap)
         await admin.Topics.CreateAsync(new NewTopic(topic) { Partitions = 1, Configs = configs });
     }
 
+    public KafkaAdmin CreateAdmin() => KafkaAdmin.Create(Patient(new AdminOptions()));
+
+    private IEnumerable<Entry> Acknowledged(string topic) =>
+        _acknowledged.Where(entry => entry.Topic == topic).OrderBy(entry => entry.Offset);
+
     private async Task RunRoundsAsync(Func<Task>[] faults)
     {
         await CleanAsync();
@@ -96,7 +108,7 @@ internal sealed class Workload(string bootstrap)
         }
     }
 
-    private async Task CleanAsync()
+    private async Task DeleteWhileReadAsync()
     {
         await CreateAsync(Deleted, "compact", retentionBytes: -1);
         await using (KafkaProducer producer = CreateProducer())
@@ -107,11 +119,19 @@ internal sealed class Workload(string bootstrap)
             }
         }
 
-        await using (KafkaAdmin admin = CreateAdmin())
+        await using KafkaAdmin admin = CreateAdmin();
+        Task? deletion = null;
+        await ReadAsync(Deleted, position =>
         {
-            await admin.Topics.DeleteAsync(Deleted);
-        }
+            deletion ??= position > 0 ? admin.Topics.DeleteAsync(Deleted) : null;
+            return deletion is { IsCompleted: true };
+        });
+        await deletion!;
+    }
 
+    private async Task CleanAsync()
+    {
+        await DeleteWhileReadAsync();
         int next = _acknowledged.Count(entry => entry.Topic == Compacted);
         await Progress.WaitAsync("retention", async () => await StartOffsetAsync(Expiring) > next);
         await Progress.WaitAsync(
@@ -123,8 +143,7 @@ internal sealed class Workload(string bootstrap)
         await using KafkaProducer producer = CreateProducer();
         while (!stop.IsCancellationRequested)
         {
-            Entry[][] batches = await Task.WhenAll(
-                new[] { Kept, Compacted, Expiring }.Select(topic => SendBatchAsync(producer, topic)));
+            Entry[][] batches = await Task.WhenAll(Loaded.Select(topic => SendBatchAsync(producer, topic)));
             Array.ForEach([.. batches.SelectMany(batch => batch)], _acknowledged.Enqueue);
             await Task.Delay(Pace, CancellationToken.None);
         }
@@ -153,11 +172,17 @@ internal sealed class Workload(string bootstrap)
     private async Task<List<Entry>> ReadAsync(string topic)
     {
         await using KafkaConsumer consumer = CreateConsumer();
+        long end = (await consumer.EndOffsetsAsync([new TopicPartition(topic, 0)])).Single().Value.Offset;
+        return await ReadAsync(topic, position => position >= end);
+    }
+
+    private async Task<List<Entry>> ReadAsync(string topic, Func<long, bool> isDone)
+    {
+        await using KafkaConsumer consumer = CreateConsumer();
         TopicPartition partition = new(topic, 0);
-        long end = (await consumer.EndOffsetsAsync([partition]))[partition].Offset;
         consumer.Assign([partition]);
         List<Entry> entries = [];
-        while ((consumer.Position(partition) ?? -1) < end)
+        while (!isDone(consumer.Position(partition) ?? -1))
         {
             using FetchedRecords fetched = await consumer.PollAsync(Pace);
             foreach (PartitionRecords part in fetched.Partitions)
@@ -173,8 +198,6 @@ internal sealed class Workload(string bootstrap)
 
         return entries;
     }
-
-    private KafkaAdmin CreateAdmin() => KafkaAdmin.Create(Patient(new AdminOptions()));
 
     private KafkaConsumer CreateConsumer() =>
         KafkaConsumer.Create(Patient(new ConsumerOptions { OffsetReset = OffsetReset.Earliest }));

@@ -11,7 +11,7 @@
 #   migrate           mirrors and replaces Apache Kafka 2.1, 3.4 and 3.9, under load; transactions beside Kafka 4.4
 #   stack             Connect, Debezium, MirrorMaker 2, Streams and Flink under kills, and their move to a new cluster
 #   install           installs and uses the packages, the image, the manifests and the .deb; runs the guides
-#   platforms         a node, the test cluster and the log's tests on win-x64 (Wine) and linux-arm64 (qemu)
+#   platforms         a node, the test cluster and tests on win-x64 (Wine: the default tier) and linux-arm64 (qemu)
 #   kafka-tools       Apache Kafka's command-line tools against our cluster
 #   copies            a mirror and a backup of a running Apache Kafka, with Java clients
 #   pages             the console's pages in each theme and width; the guide on adding and removing brokers

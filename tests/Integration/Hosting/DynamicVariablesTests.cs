@@ -65,7 +65,11 @@ public sealed class DynamicVariablesTests : IDisposable
         await RejectsAsync("messages do not show them", Variable("max.connections.per.ip.overrides", "word"));
         await RejectsAsync("Not a number", Variable(Retention, "missing"));
         await RejectsAsync("Not a number", Variable("min.insync.replicas", "ms"));
-        await RejectsAsync("Not a number", ConfigChange.Set(Retention, "${f:/dev/zero:ms}"));
+        if (!OperatingSystem.IsWindows()) // which has no endless file
+        {
+            await RejectsAsync("Not a number", ConfigChange.Set(Retention, "${f:/dev/zero:ms}"));
+        }
+
         await RejectsAsync("cannot use a path", ConfigChange.Set(Retention, "${f:a\0b:ms}"));
         await File.WriteAllBytesAsync(_file, new byte[LimitedSources.MaxBytes + 1]);
         await RejectsAsync("at most", Variable(Retention, "ms"));

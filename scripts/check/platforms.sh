@@ -121,6 +121,7 @@ run_default_tier() {
   run_project "$1" Property &
   (run_project "$1" Integration) && (run_project "$1" Interop)
   wait
+  trap - EXIT
   for part in Unit Property Integration Interop; do
     new_failures "$results/$part.log" 0
     count_results "$results" "$part"

@@ -68,7 +68,7 @@ internal sealed class BrokerApis(
             .Add(CommonApis.AclChanges, new AclsHandler(new ForwardingHandler(forwarder)))
             .Add(CommonApis.TokenChanges, new DelegationTokensHandler(new ForwardingHandler(forwarder)))
             .Add(ApiKey.Metadata, new NewLeaderDelay(
-                new MetadataHandler(image, node.ClusterId, config.NodeId, creator, node.IsDeviceName), config.NodeId,
+                new MetadataHandler(image, node.ClusterId, config.NodeId, creator, node.Names), config.NodeId,
                 partition => replicas.Get(partition)?.View.IsLeader == true, imageApplied, replicas.Time))
             .Add(ApiKey.DescribeCluster, new DescribeClusterHandler(
                 ListenerKind.Broker, node.ClusterId, image, () => MetadataHandler.AnyBroker(image(), config.NodeId)))

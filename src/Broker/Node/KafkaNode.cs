@@ -15,6 +15,7 @@ using KRaftSharp.Broker.Quotas;
 using KRaftSharp.Broker.Replication;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Broker.Subscription;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Broker.Watching;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Conditions;
@@ -100,7 +101,7 @@ public sealed class KafkaNode
         {
             _controller = new ControllerRole(_core, _silence, new QuorumController(
                 NodeOptionsFactory.Controller(
-                    config, environment.Storage, properties.ClusterId,
+                    config, _core.Names, properties.ClusterId,
                     NodeStorage.ReadBootstrap(environment.Storage, _storage.MetadataDirectory)),
                 quorum, environment.Transport, NewStrand(), time, environment.Random.Fork(),
                 environment.Loggers.CreateLogger("kraftsharp.controller"), conditions)
@@ -139,6 +140,8 @@ public sealed class KafkaNode
     internal Authorizer Authorizer => _core.Authorizer;
 
     internal ConditionBoard Conditions => _core.Conditions;
+
+    internal StorableNames Names => _core.Names;
 
     internal NodeWatch Watching => _core.Watching;
 

@@ -8,6 +8,7 @@ using KRaftSharp.Broker.Handlers.Configs;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Security.Authorization;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Broker.Watching;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Quorum.Configs;
@@ -52,6 +53,8 @@ internal sealed record NodeCore(
         () => Loader.Current, new EffectiveConfigs(Config.Properties, Config.NodeId), Environment.Time, Conditions,
         sender => Authorizer.MayActAsNode(sender.Principal, sender.Connection.ClientAddress));
 
+    public StorableNames Names { get; } = new(Environment.Storage, Config.MetadataDirectory);
+
     public RebalanceCounts Rebalances { get; } = new();
 
     public NodeApiServices NewApiServices() => new(
@@ -60,7 +63,7 @@ internal sealed record NodeCore(
         new AccessServices(
             Authorizer, () => Loader.Current, Config.GetBool("auto.create.topics.enable"),
             Config.GetBool("delete.topic.enable")),
-        OwnHandlers, Environment.Storage.IsDeviceName);
+        OwnHandlers, Names);
 
     public ControllerChannel NewControllerChannel(string purpose) => new(
         () => ActiveController, Environment.ControllerTransport, Environment.Time, purpose, Environment.OnFatalError);

@@ -2,8 +2,8 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Peers;
 using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Broker.Replication.Partitions;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Log.Checkpoints;
-using KRaftSharp.Log.Storage;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
@@ -42,7 +42,7 @@ internal static class NodeOptionsFactory
     };
 
     public static ControllerOptions Controller(
-        NodeConfig config, IStorage storage, string clusterId, IReadOnlyList<VersionedRecord> bootstrap) => new()
+        NodeConfig config, StorableNames names, string clusterId, IReadOnlyList<VersionedRecord> bootstrap) => new()
         {
             NodeId = config.NodeId,
             ClusterId = clusterId,
@@ -55,7 +55,7 @@ internal static class NodeOptionsFactory
             UncleanElectionIntervalMs = config.GetLong("unclean.leader.election.interval.ms"),
             InterBrokerListenerName = config.InterBrokerListener,
             InternalTopics = TopicDefaults.OwnTopics,
-            IsDeviceName = storage.IsDeviceName,
+            RefusalOfName = names.RefusalOf,
             MutationWindows = QuotaWindows.OfSeconds(
                 config.GetInt("controller.quota.window.num"), config.GetInt("controller.quota.window.size.seconds")),
             Tokens = new DelegationTokenOptions

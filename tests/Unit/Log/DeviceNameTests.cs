@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
@@ -10,17 +11,23 @@ namespace KRaftSharp.Tests.Unit.Log;
 /// <summary>Before Windows 11, a name such as aux.orders-0 means a device, and no folder can have it.</summary>
 public sealed class DeviceNameTests
 {
-    [Fact]
-    public void CreateTopic_FolderWouldBeADevice_IsRefusedWithTheCause()
+    [Theory]
+    [InlineData("aux.orders", "Windows cannot store 'aux.orders'")]
+    [InlineData("AUX", "ignores case, so it cannot store 'AUX' beside the topic 'aux'")]
+    public void CreateTopic_DiskCannotHaveItsFolder_IsRefusedWithTheCause(string name, string cause)
     {
-        ControllerBench bench = ControllerBench.WithBrokers(
-            1, options => options with { IsDeviceName = new OlderWindows(new DiskStorage()).IsDeviceName });
+        using LogFixture files = new();
+        files.Storage.CreateDirectory(files.Root);
+        files.Storage.WriteAtomically($"{files.Root}/META.PROPERTIES", "version=1"u8);
+        StorableNames names = new(new OlderWindows(files.Storage), files.Root);
+        ControllerBench bench =
+            ControllerBench.WithBrokers(1, options => options with { RefusalOfName = names.RefusalOf });
+        Assert.Equal(ErrorCode.None, bench.CreateTopic("aux").ErrorCode);
 
-        var refused = bench.CreateTopic("aux.orders");
+        var refused = bench.CreateTopic(name);
 
         Assert.Equal(ErrorCode.InvalidTopic, refused.ErrorCode);
-        Assert.Contains("Windows cannot store 'aux.orders'", refused.ErrorMessage, StringComparison.Ordinal);
-        Assert.Equal(ErrorCode.None, bench.CreateTopic("aux").ErrorCode);
+        Assert.Contains(cause, refused.ErrorMessage, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -58,6 +65,13 @@ public sealed class DeviceNameTests
 
             Assert.Equal(0, (await cluster.ProduceAsync(name, null, "value")).Offset);
         }
+
+        // A producer creates this topic, unless the disk takes it for the one in lower case.
+        DirectoryInfo probe = Directory.CreateTempSubdirectory("case");
+        bool ignoresCase = Directory.Exists(Path.Combine(Path.GetTempPath(), probe.Name.ToUpperInvariant()));
+        probe.Delete();
+        Exception? error = await Record.ExceptionAsync(() => cluster.ProduceAsync("AUX", null, "value"));
+        Assert.Equal(ignoresCase ? ErrorCode.InvalidTopic : null, (error as KafkaException)?.Code);
     }
 
     private sealed class OlderWindows(IStorage inner) : StorageWrapper(inner)

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Network.Requests;
+using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Metadata;
@@ -10,7 +11,7 @@ namespace KRaftSharp.Broker.Handlers.Discovery;
 /// v5: offline replicas; v6: LISTENER_NOT_FOUND; v7: leader epochs; v8: authorized operations; v10: topic ids in the
 /// response, v12 in the request; v13: top-level error.</summary>
 internal sealed class MetadataHandler(
-    Func<MetadataImage> image, string clusterId, int nodeId, TopicAutoCreator creator, Func<string, bool> isDeviceName)
+    Func<MetadataImage> image, string clusterId, int nodeId, TopicAutoCreator creator, StorableNames names)
     : IRequestHandler
 {
     private const short WithNullForAll = 1;
@@ -141,7 +142,7 @@ internal sealed class MetadataHandler(
     }
 
     // The controller would refuse such a topic too, but a producer would not learn that, and would wait for it.
-    private bool CanExist(string name) => TopicNames.IsValid(name) && !isDeviceName($"{name}-0");
+    private bool CanExist(string name) => TopicNames.IsValid(name) && names.RefusalOf(name, image().Topics) is null;
 
     /// <summary>Picks the broker to report as the controller. Any unfenced broker can forward to the real
     /// one.</summary>

@@ -1,3 +1,4 @@
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
 using KRaftSharp.Quorum.Raft;
 
@@ -47,8 +48,8 @@ public sealed record ControllerOptions
     /// <summary>The topics that brokers create for themselves, also above a <see cref="PartitionLimit"/>.</summary>
     public IReadOnlyList<string> InternalTopics { get; init; } = [];
 
-    /// <summary>Tells the names that no folder can have on this node's disk.</summary>
-    public Func<string, bool> IsDeviceName { get; init; } = static _ => false;
+    /// <summary>Returns the reason why this node's disk cannot store a new topic of a name, or null.</summary>
+    public Func<string, TopicsImage, string?> RefusalOfName { get; init; } = static (_, _) => null;
 
     /// <summary>controller.quota.window.num and controller.quota.window.size.seconds.</summary>
     public QuotaWindows MutationWindows { get; init; } = QuotaWindows.Default;

@@ -83,12 +83,9 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
             return new(ErrorCode.TopicAlreadyExists, $"Topic '{name}' already exists.");
         }
 
-        if (state.Options.IsDeviceName($"{name}-0"))
+        if (state.Options.RefusalOfName(name, state.Image.Topics) is { } reason)
         {
-            return new(
-                ErrorCode.InvalidTopic,
-                $"Topic name is invalid: this version of Windows cannot store '{name}', because the part before its "
-                + "first dot names a device. Choose another name.");
+            return new(ErrorCode.InvalidTopic, $"Topic name is invalid: {reason}. Choose another name.");
         }
 
         return state.Image.Topics.CollidesWith(name) is not { } other

@@ -45,7 +45,7 @@ internal sealed class AdminServices : IDisposable
         Kafka = new KafkaGateway(
             node.Peers, time, node.Config.NodeId, node.UserRequests, Watch,
             new ControllerDryRun(
-                NodeOptionsFactory.Controller(node.Config, node.Environment.Storage, node.ClusterId, []),
+                NodeOptionsFactory.Controller(node.Config, node.Names, node.ClusterId, []),
                 time.WallClockMs),
             node.Watching.Changes);
         Effective = new EffectiveConfigs(node.Config.Properties, node.Config.NodeId);

@@ -34,8 +34,11 @@ internal static class Require
     }
 
     /// <param name="need">What only Linux has.</param>
-    public static void Linux(string? need = null) =>
-        Assert.SkipUnless(OperatingSystem.IsLinux(), need is null ? "needs Linux" : $"only Linux has {need}");
+    public static void Linux(string need) => Assert.SkipUnless(OperatingSystem.IsLinux(), $"only Linux has {need}");
+
+    public static void Shell() => NotWindows("Windows has no sh");
+
+    public static void DriveInVariable() => NotWindows("the path in a config provider's variable cannot have a drive");
 
     public static void Links()
     {

@@ -34,7 +34,7 @@ public sealed class HangingWriteTests : IDisposable
     [Fact]
     public async Task Server_SocketThreadBlocked_ServesOldAndNewConnectionsAndHttp()
     {
-        Require.Linux();
+        Require.Linux("the socket threads that this test blocks");
         _server = Start();
         await ReadUntilAsync("Kafka Server started");
         await using KafkaAdmin admin = KafkaAdmin.Create(new AdminOptions { BootstrapServers = Address });

@@ -290,7 +290,7 @@ public sealed class NextStartTests
     [Fact]
     public async Task ConfigAndSecret_DeletedAfterTheStart_AreNamedOnlyBeforeARestart()
     {
-        Require.Linux();
+        Require.DriveInVariable();
         await using FileCluster cluster = new(1);
         (FileNode node, string secret) = (cluster.Nodes[0], $"{cluster.Folder}/secret");
         await File.WriteAllTextAsync(secret, "2");

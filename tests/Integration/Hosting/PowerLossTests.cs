@@ -61,7 +61,7 @@ public sealed class PowerLossTests : IAsyncDisposable
     [InlineData("GSSAPI")]
     public async Task GreenCluster_WithEveryDynamicSetting_ServesItsRecordsAgain(string login)
     {
-        Require.Linux();
+        Require.KeyTabs();
         Require.All(login == "GSSAPI" ? TestKdc.Missing : null);
         await ConfigureAsync(login);
         await _cluster.FoundAsync();

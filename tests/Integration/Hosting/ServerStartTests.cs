@@ -104,7 +104,7 @@ public sealed class ServerStartTests : IDisposable
     [Fact]
     public async Task Process_ConfiguredByVariables_SurvivesQuitAndShutsDownOnHangUp()
     {
-        Require.Linux();
+        Require.Linux("an env that resets signals");
         // env resets the signals, which the tests may have inherited as ignored (nohup).
         string tool = typeof(Cli.Tool).Assembly.Location;
         using Process process = Process.Start(

@@ -21,7 +21,7 @@ public sealed class ServiceTests : IDisposable
 
     public ServiceTests()
     {
-        Require.Linux();
+        Require.Linux("systemd");
         _systemd = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
     }
 

@@ -37,7 +37,7 @@ public sealed class CommandLineTests : IDisposable
     [Fact]
     public async Task ServerStart_ThroughALink_ServesTheFormattedUserUntilServerStop()
     {
-        Require.Linux();
+        Require.Linux("the list of processes in /proc");
         // No other node on this machine has this id.
         int id = 1_000_000_000 + Environment.ProcessId;
         (int port, int controller) = (TestServer.FreePort(), TestServer.FreePort());

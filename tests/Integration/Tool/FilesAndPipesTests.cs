@@ -110,7 +110,7 @@ public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
     [Fact]
     public async Task Produce_WithoutStandardInput_Ends()
     {
-        Require.Linux();
+        Require.Shell();
         string[] arguments =
         [
             "-c", "exec dotnet \"$@\" <&-", "sh", typeof(Cli.Tool).Assembly.Location, "produce", "nothing", "-b",

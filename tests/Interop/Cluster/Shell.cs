@@ -13,7 +13,7 @@ internal static class Shell
     {
         if (program == "bash" || program.EndsWith(".sh", StringComparison.Ordinal))
         {
-            Require.Linux(); // the tests' own scripts use GNU's tools
+            Require.Linux("GNU's tools, which the scripts of the tests use");
         }
 
         ProcessStartInfo start = new(program, arguments)

@@ -75,8 +75,8 @@ public sealed class ConsoleTopicTests(ThreeNodes cluster, ConsoleFixture console
 
         await page.GoAsync("topics/console-numbers?order=oldest&record=0-0");
         await page.BeginAsync("Produce again", "Key", "43");
-        await page.SubmitAsync("at offset 2");
-        await page.GoAsync("topics/console-numbers?key=000000000000002b&key_format=hex");
+        await page.SubmitAsync("Produced");
+        await page.GoAsync("topics/console-numbers?by=key&q=000000000000002b&key_format=hex");
         await page.Expect(Keys).ToHaveTextAsync(["000000000000002b"]);
     }
 

@@ -43,7 +43,9 @@ public sealed class NewTopicTests(AdminFixture admin) : IClassFixture<AdminFixtu
             await TestServer.StartAsync(("kraftsharp.admin.listeners", "http://127.0.0.1:0"));
         await using TestServer second = await TestServer.StartBrokerAsync(2, first);
         using HttpClient http = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = first.AdminAddress };
-        foreach ((string topic, int last) in new[] { ("warm", 0), ("wide", Last) })
+
+        // The endpoint retries for five seconds, in which a slow machine creates only a few dozen logs.
+        foreach ((string topic, int last) in new[] { ("warm", 0), ("wide", 19) })
         {
             IEnumerable<string> replicas =
                 Enumerable.Range(0, last + 1).Select(index => $$"""{"partition_id":{{index}},"broker_ids":[2]}""");

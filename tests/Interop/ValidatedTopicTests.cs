@@ -90,9 +90,9 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
                 {
                     refusals.Add(SendAsync((byte[])await serializer.SerializeAsync(instance, to)));
                 }
-                catch (InvalidDataException)
+                catch (Exception error) when (error is InvalidDataException or InvalidCastException or OverflowException)
                 {
-                    // The serializer's own validation has refused the record.
+                    // The serializer's own validation has refused the record, or has failed to convert a number.
                 }
             }
         }

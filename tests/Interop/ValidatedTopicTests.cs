@@ -90,7 +90,8 @@ public sealed class ValidatedTopicTests(SchemaRegistryTests.Nodes cluster) : ICl
                 {
                     refusals.Add(SendAsync((byte[])await serializer.SerializeAsync(instance, to)));
                 }
-                catch (Exception error) when (error is InvalidDataException or InvalidCastException or OverflowException)
+                catch (Exception error)
+                    when (error is InvalidDataException or InvalidCastException or OverflowException)
                 {
                     // The serializer's own validation has refused the record, or has failed to convert a number.
                 }

@@ -19,6 +19,10 @@ internal sealed class RecordPump(
 
     // The partitions that hold records or are paused. A step looks only at these, so a quiet one costs it nothing.
     private readonly Dictionary<TopicPartition, PendingRecords> _active = [];
+
+    // The partitions that were assigned or fetched from since their last commit, or that had unfinished records then.
+    // A batch worker commits after each step, and looks only at these between the commits of the interval.
+    private readonly HashSet<TopicPartition> _moved = [];
     private readonly Stopwatch _sinceCommit = Stopwatch.StartNew();
     private readonly Dispatcher _dispatcher = new(runner, topics.Options.MaxConcurrency, TimeProvider.System);
     private readonly HandoverReader _handovers = new(source, starts, state.Logger);
@@ -38,6 +42,7 @@ internal sealed class RecordPump(
         {
             using FetchedRecords fetched = await source.PollAsync(StepTime, stopping);
             _heldBytes = CountBytes();
+            _moved.UnionWith(fetched.Partitions.Select(static part => part.Partition));
             fetched.CopyWhile(TryStart);
         }
         catch (KafkaException error) when (state.Outlasts(error))
@@ -55,10 +60,13 @@ internal sealed class RecordPump(
             pending.Dispatch();
         }
 
-        if (_sinceCommit.Elapsed >= topics.Options.Consumer.AutoCommitInterval
-            || (runner.Batching is not null && !_hasCommitFailed))
+        if (_sinceCommit.Elapsed >= topics.Options.Consumer.AutoCommitInterval)
         {
-            await CommitAsync(drained: [], stopping);
+            await CommitAllAsync(drained: [], stopping);
+        }
+        else if (runner.Batching is not null && !_hasCommitFailed)
+        {
+            await CommitAsync(source.PositionsOf(_moved), drained: [], stopping);
         }
     }
 
@@ -68,6 +76,7 @@ internal sealed class RecordPump(
         {
             _partitions[partition] = new PendingRecords(_dispatcher, topics.Stages[partition.Topic], topics.Options);
             _active.Remove(partition);
+            _moved.Add(partition);
             source.Resume(partition);
         }
 
@@ -75,7 +84,7 @@ internal sealed class RecordPump(
             "find its first offsets", () => starts.SeekAsync(partitions, runner.Halted), runner.Halted);
         if (starts.Uncommitted().Count > 0)
         {
-            await CommitAsync(drained: [], runner.Halted);
+            await CommitAllAsync(drained: [], runner.Halted);
         }
 
         await _handovers.ReadAsync(partitions.ToDictionary(it => it, it => _partitions[it].Handover), runner.Halted);
@@ -92,13 +101,14 @@ internal sealed class RecordPump(
         await Task.WhenAll(partitions.Where(_partitions.ContainsKey).Select(it => _partitions[it].DrainAsync(isLost)));
         if (!isLost)
         {
-            await CommitAsync(drained: [.. partitions], CancellationToken.None);
+            await CommitAllAsync(drained: [.. partitions], CancellationToken.None);
         }
 
         foreach (TopicPartition partition in partitions)
         {
             _partitions.Remove(partition, out PendingRecords? pending);
             _active.Remove(partition);
+            _moved.Remove(partition);
             pending?.Dispose();
         }
     }
@@ -168,13 +178,20 @@ internal sealed class RecordPump(
         }
     }
 
-    private Dictionary<TopicPartition, OffsetAndMetadata> OffsetsToCommit(HashSet<TopicPartition> drained)
+    private Dictionary<TopicPartition, OffsetAndMetadata> OffsetsToCommit(
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> positions, HashSet<TopicPartition> drained)
     {
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = starts.Uncommitted();
-        foreach ((TopicPartition partition, OffsetAndMetadata position) in source.Positions())
+        foreach ((TopicPartition partition, OffsetAndMetadata position) in positions)
         {
             PendingRecords pending = _partitions[partition];
-            OffsetAndMetadata next = pending.FirstUnfinished ?? position;
+            OffsetAndMetadata? unfinished = pending.FirstUnfinished;
+            if (unfinished is null)
+            {
+                _moved.Remove(partition);
+            }
+
+            OffsetAndMetadata next = unfinished ?? position;
             FinishedOffsets? finished = drained.Contains(partition) ? pending.FinishedAbove(next.Offset) : null;
             if (next != pending.Committed || finished is not null)
             {
@@ -186,9 +203,17 @@ internal sealed class RecordPump(
         return offsets;
     }
 
-    private async Task CommitAsync(HashSet<TopicPartition> drained, CancellationToken cancellation)
+    private async Task CommitAllAsync(HashSet<TopicPartition> drained, CancellationToken cancellation)
     {
-        Dictionary<TopicPartition, OffsetAndMetadata> offsets = OffsetsToCommit(drained);
+        await CommitAsync(source.Positions(), drained, cancellation);
+        _sinceCommit.Restart();
+    }
+
+    private async Task CommitAsync(
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> positions, HashSet<TopicPartition> drained,
+        CancellationToken cancellation)
+    {
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = OffsetsToCommit(positions, drained);
         try
         {
             await source.CommitAsync(offsets, cancellation);
@@ -206,7 +231,7 @@ internal sealed class RecordPump(
             && offsets.Values.Max(offset => offset.Metadata.Length) is > 0 and int longest)
         {
             _maxMetadataLength = longest / 2;
-            await CommitAsync(drained, cancellation);
+            await CommitAsync(positions, drained, cancellation);
         }
         catch (KafkaException error)
         {
@@ -214,7 +239,5 @@ internal sealed class RecordPump(
             state.BeginWait(this, $"cannot commit: {error.Message}");
             ServiceLogMessages.CommitFailed(state.Logger, error.Message);
         }
-
-        _sinceCommit.Restart();
     }
 }

@@ -7,12 +7,18 @@ namespace KRaftSharp.Client.Consumer;
 /// <remarks>The consumer fetches ahead, so it has two offsets. If it has fetched up to offset 900 and the application
 /// has received the records up to 299, the <see cref="Position"/> is 300 and the <see cref="FetchOffset"/> is 900.
 /// Commits use the position.</remarks>
-internal sealed class AssignedPartitionState(TopicPartition partition)
+internal sealed class AssignedPartitionState(TopicPartition partition, ActivePartitions active)
 {
     /// <summary>Marks a position that must be looked up.</summary>
     public const long NoPosition = -1;
 
+    private ConsumerFetchSession? _session;
+
     public TopicPartition Partition => partition;
+
+    /// <summary>True if polls skip this partition until its state changes; see <see cref="ActivePartitions"/>.
+    /// </summary>
+    public bool IsQuiet { get; set; }
 
     /// <summary>The offset of the next record to return.</summary>
     public long Position { get; private set; } = NoPosition;
@@ -21,7 +27,7 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
     public int PositionEpoch { get; private set; } = -1;
 
     /// <summary>The next offset to fetch. It is ahead of the position by the prefetched records.</summary>
-    public long FetchOffset { get; private set; } = NoPosition;
+    public long FetchOffset { get; private set => Change(ref field, value); } = NoPosition;
 
     /// <summary>The leader epoch of the last fetched record, used to detect truncation; -1 if unknown.</summary>
     public int FetchEpoch { get; private set; } = -1;
@@ -30,7 +36,7 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
 
     /// <summary>The offset up to which the broker could have returned records in its last response: the high watermark,
     /// or the last stable offset with <c>read_committed</c>. It is long.MaxValue before the first response.</summary>
-    public long ReadableEnd { get; set; } = long.MaxValue;
+    public long ReadableEnd { get; set => Change(ref field, value); } = long.MaxValue;
 
     /// <summary>True if a fetch would probably bring records at once.</summary>
     public bool HasBacklog => FetchOffset < ReadableEnd;
@@ -55,7 +61,7 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
     public (int Version, int Epoch) LookingUp { get; set; }
 
     /// <summary>The preferred read replica (KIP-392); -1 for the leader.</summary>
-    public int PreferredReplica { get; private set; } = -1;
+    public int PreferredReplica { get; private set => Change(ref field, value); } = -1;
 
     /// <summary>The expiry time of <see cref="PreferredReplica"/>.</summary>
     public long PreferredUntilMs { get; private set; }
@@ -73,7 +79,7 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
     public bool IsLookupInFlight { get; set; }
 
     /// <summary>The end of the partition's backoff.</summary>
-    public long RetryAtMs { get; set; }
+    public long RetryAtMs { get; set => Change(ref field, value); }
 
     public int Failures { get; set; }
 
@@ -131,6 +137,24 @@ internal sealed class AssignedPartitionState(TopicPartition partition)
     }
 
     public void Prefer(int replica, long untilMs) => (PreferredReplica, PreferredUntilMs) = (replica, untilMs);
+
+    /// <summary>Puts the partition into the next request of a broker's session, or with null into none.</summary>
+    public void FetchThrough(ConsumerFetchSession? session)
+    {
+        if (_session != session)
+        {
+            _session?.Remove(this);
+            _session = session;
+        }
+
+        session?.Put(this);
+    }
+
+    private void Change<T>(ref T property, T value)
+    {
+        property = value;
+        active.Add(this);
+    }
 
     private void SetPosition(long position, int epoch)
     {

@@ -7,12 +7,29 @@ namespace KRaftSharp.Client.Consumer;
 internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
 {
     private readonly MetadataRefresher _metadata = new(cluster);
+    private readonly ActivePartitions _active = new();
     private Dictionary<TopicPartition, AssignedPartitionState> _states = [];
+    private volatile ClusterView? _activeFor;
     private KafkaException? _failure;
 
     public IReadOnlyCollection<TopicPartition> Partitions => _states.Keys;
 
     public AssignedPartitionState[] States { get; private set; } = [];
+
+    public ActivePartitions Active
+    {
+        get
+        {
+            ClusterView metadata = cluster.View;
+            if (!ReferenceEquals(_activeFor, metadata))
+            {
+                _activeFor = metadata;
+                ActivateAll();
+            }
+
+            return _active;
+        }
+    }
 
     public AssignedPartitionState this[TopicPartition partition] =>
         _states.TryGetValue(partition, out AssignedPartitionState? state)
@@ -27,7 +44,7 @@ internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
         foreach (TopicPartition partition in partitions)
         {
             states[partition] = _states.GetValueOrDefault(partition)
-                ?? new AssignedPartitionState(partition) { AwaitsCommitted = options.GroupId is not null };
+                ?? new AssignedPartitionState(partition, _active) { AwaitsCommitted = options.GroupId is not null };
             cluster.TrackTopic(partition.Topic);
             if (!cluster.View.Topics.ContainsKey(partition.Topic))
             {
@@ -38,14 +55,30 @@ internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
         foreach (AssignedPartitionState gone in States.Where(state => !states.ContainsKey(state.Partition)))
         {
             gone.Rewind();
+            gone.FetchThrough(null);
         }
 
         (_states, States) = (states, [.. states.Values]);
+        ActivateAll();
         cluster.Waits.EndWhere(partition => !states.ContainsKey(partition));
     }
 
+    /// <remarks>Applications pause from other threads while a poll waits, so this leaves the list of the active
+    /// partitions to the poll.</remarks>
+    public void SetPaused(TopicPartition partition, bool isPaused)
+    {
+        AssignedPartitionState state = this[partition];
+        state.IsPaused = isPaused;
+        if (isPaused && state.IsQuiet)
+        {
+            _activeFor = null;
+        }
+    }
+
+    public void ActivateAll() => _active.ReplaceWith(States);
+
     /// <summary>Returns the view of a partition with a leader. Otherwise requests metadata and returns null.</summary>
-    /// <remarks>Each poll asks this for all partitions, so the answer is kept until the metadata changes.</remarks>
+    /// <remarks>Each poll asks this, so the answer is kept until the metadata changes.</remarks>
     public PartitionView? LeaderOf(AssignedPartitionState state)
     {
         ClusterView metadata = cluster.View;

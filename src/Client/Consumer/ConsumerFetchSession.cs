@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
@@ -8,42 +7,73 @@ namespace KRaftSharp.Client.Consumer;
 /// <summary>The incremental fetch session with one broker (KIP-227). Later requests carry only changes.</summary>
 internal sealed class ConsumerFetchSession : FetchSessionState
 {
+    private readonly Dictionary<TopicPartition, AssignedPartitionState> _wanted = [];
     private readonly Dictionary<TopicPartition, FetchTarget> _known = [];
-    private readonly Dictionary<Uuid, string> _names = [];
+    private readonly Dictionary<Uuid, (string Name, int Partitions)> _topics = [];
 
-    // The same partitions in the order of the plan. A plan mostly repeats the last one, so comparing the two lists
-    // finds the changes without a look-up for each quiet partition.
-    private readonly List<(AssignedPartitionState State, FetchTarget Target)> _planned = [];
+    // The partitions that were put or removed since the last request. The broker's view of all others is current.
+    private readonly HashSet<AssignedPartitionState> _touched = [];
+    private int _partitionBytes;
+
+    /// <summary>True if no partition is to be fetched.</summary>
+    public bool IsEmpty => _wanted.Count == 0;
 
     /// <summary>The partitions of the last request, including those that it did not have to name.</summary>
     public IReadOnlyDictionary<TopicPartition, FetchTarget> Targets => _known;
 
     /// <summary>True if all of those partitions have a topic id.</summary>
-    public bool HasTopicIds => !_names.ContainsKey(Uuid.Zero);
+    public bool HasTopicIds => !_topics.ContainsKey(Uuid.Zero);
 
-    public string? NameOf(Uuid topicId) => _names.GetValueOrDefault(topicId);
+    public string? NameOf(Uuid topicId) => _topics.GetValueOrDefault(topicId).Name;
+
+    /// <summary>Adds a partition, or notes that its offset or leader epoch may have changed.</summary>
+    public void Put(AssignedPartitionState state)
+    {
+        _wanted[state.Partition] = state;
+        _touched.Add(state);
+    }
+
+    public void Remove(AssignedPartitionState state)
+    {
+        _wanted.Remove(state.Partition);
+        _touched.Add(state);
+    }
 
     /// <summary>Adds the session fields and the changed partitions to a request.</summary>
-    public void Fill(FetchRequest request, List<AssignedPartitionState> wanted, int partitionBytes)
+    public void Fill(FetchRequest request, int partitionBytes)
     {
         Stamp(request);
-        if (IsFull || !IsPlanned(wanted))
+        if (IsFull)
         {
-            Plan(request, wanted);
+            _known.Clear();
+            _topics.Clear();
         }
 
-        List<(TopicPartition Partition, FetchTarget Target, long LastFill)> changed = [];
-        foreach (ref var planned in CollectionsMarshal.AsSpan(_planned))
+        if (IsFull || partitionBytes != _partitionBytes)
         {
-            AssignedPartitionState state = planned.State;
-            FetchTarget now =
-                new(state.Route.TopicId, state.FetchOffset, state.Route.Leader!.LeaderEpoch, partitionBytes);
-            if (planned.Target != now)
+            _partitionBytes = partitionBytes;
+            _touched.UnionWith(_wanted.Values);
+        }
+
+        List<(string Topic, Uuid Id, int Index)> forgotten = [];
+        List<(TopicPartition Partition, FetchTarget Target, long LastFill)> changed = [];
+        foreach (TopicPartition partition in _touched.Select(static state => state.Partition))
+        {
+            AssignedPartitionState? state = _wanted.GetValueOrDefault(partition);
+            if (_known.TryGetValue(partition, out FetchTarget last) && last.TopicId != state?.Route.TopicId)
             {
-                _known[state.Partition] = planned.Target = now;
-                changed.Add((state.Partition, now, state.Buffer.LastFill));
+                Forget(partition, last.TopicId);
+                forgotten.Add((partition.Topic, last.TopicId, partition.Partition));
+            }
+
+            if (state is not null && Renew(state) is { } target)
+            {
+                changed.Add((partition, target, state.Buffer.LastFill));
             }
         }
+
+        _touched.Clear();
+        AddForgotten(request, forgotten);
 
         // The response may have no room for all partitions, so the one that has waited longest for records comes first.
         foreach ((TopicPartition partition, FetchTarget target, _) in changed.OrderBy(static one => one.LastFill))
@@ -80,33 +110,29 @@ internal sealed class ConsumerFetchSession : FetchSessionState
         return response.ErrorCode == ErrorCode.None;
     }
 
-    private bool IsPlanned(List<AssignedPartitionState> wanted)
+    /// <returns>The partition's target if the broker does not have it yet; otherwise null.</returns>
+    private FetchTarget? Renew(AssignedPartitionState state)
     {
-        bool isSame = wanted.Count == _planned.Count;
-        for (int i = 0; isSame && i < wanted.Count; i++)
+        FetchTarget now = new(state.Route.TopicId, state.FetchOffset, state.Route.Leader!.LeaderEpoch, _partitionBytes);
+        if (!_known.TryGetValue(state.Partition, out FetchTarget last))
         {
-            isSame = _planned[i].State == wanted[i] && _planned[i].Target.TopicId == wanted[i].Route.TopicId;
+            _topics[now.TopicId] = (state.Partition.Topic, _topics.GetValueOrDefault(now.TopicId).Partitions + 1);
+        }
+        else if (last == now)
+        {
+            return null;
         }
 
-        return isSame;
+        return _known[state.Partition] = now;
     }
 
-    /// <summary>Takes another list of partitions, and lets the broker forget those that have left it.</summary>
-    private void Plan(FetchRequest request, List<AssignedPartitionState> wanted)
+    private void Forget(TopicPartition partition, Uuid topicId)
     {
-        Dictionary<TopicPartition, FetchTarget> left = IsFull ? [] : new(_known);
-        _known.Clear();
-        _names.Clear();
-        _planned.Clear();
-        foreach (AssignedPartitionState state in wanted)
+        _known.Remove(partition);
+        _topics.Remove(topicId, out (string Name, int Partitions) topic);
+        if (topic.Partitions > 1)
         {
-            // A new partition gets a target that no fetch has, so that the request names it.
-            bool stays = left.TryGetValue(state.Partition, out FetchTarget last) && last.TopicId == state.Route.TopicId
-                && left.Remove(state.Partition);
-            _planned.Add((state, _known[state.Partition] = stays ? last : last with { Offset = long.MinValue }));
-            _names[state.Route.TopicId] = state.Partition.Topic;
+            _topics[topicId] = (topic.Name, topic.Partitions - 1);
         }
-
-        AddForgotten(request, left.Select(one => (one.Key.Topic, one.Value.TopicId, one.Key.Partition)));
     }
 }

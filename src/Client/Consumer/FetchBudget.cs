@@ -22,6 +22,8 @@ internal sealed class FetchBudget(ConsumerOptions options)
 
     public bool IsAmple => HeldBytes <= _limit / 2;
 
+    public bool IsExceeded => HeldBytes > _limit;
+
     /// <summary>The limit for paused partitions. It leaves room to read the backlogs of the others.</summary>
     public long MaxPausedBytes => _limit * 5 / 8;
 

@@ -5,6 +5,8 @@ namespace KRaftSharp.Client.Consumer;
 /// <summary>The fetch state of one broker: its session, and the plan for its next request.</summary>
 internal sealed class FetchNode
 {
+    private bool _wantsBacklog;
+
     public ConsumerFetchSession Session { get; } = new();
 
     public FetchWindow Window { get; } = new();
@@ -15,9 +17,6 @@ internal sealed class FetchNode
     /// <summary>The time at which partitions without a backlog are asked again, even if no other needs a fetch.
     /// </summary>
     public long CheckAtMs { get; set; } = long.MinValue;
-
-    /// <summary>The partitions of the next request.</summary>
-    public List<AssignedPartitionState> Wanted { get; } = [];
 
     public bool HasBacklog { get; private set; }
 
@@ -30,18 +29,11 @@ internal sealed class FetchNode
     {
         HasBacklog |= state.HasBacklog;
         HasFullPartition |= !mayRefill;
-        if (mayRefill)
-        {
-            Wanted.Add(state);
-        }
+        _wantsBacklog |= mayRefill && state.HasBacklog;
     }
 
-    public bool IsDue(long nowMs) => !IsBusy && Wanted.Count > 0
-        && (!HasFullPartition || nowMs >= CheckAtMs || Wanted.Exists(static one => one.HasBacklog));
+    public bool IsDue(long nowMs) =>
+        !IsBusy && !Session.IsEmpty && (!HasFullPartition || nowMs >= CheckAtMs || _wantsBacklog);
 
-    public void ClearPlan()
-    {
-        Wanted.Clear();
-        (HasBacklog, HasFullPartition) = (false, false);
-    }
+    public void ClearPlan() => (HasBacklog, HasFullPartition, _wantsBacklog) = (false, false, false);
 }

@@ -17,6 +17,9 @@ internal sealed class Fetches(
     private readonly PartitionTurns _ready = new(budget);
     private readonly ILogger _logger = options.Loggers.CreateLogger(ClientLogMessages.ConsumerCategory);
 
+    // The time at which the first quiet partition must go back from its preferred replica to its leader.
+    private long _preferenceEndsMs = long.MaxValue;
+
     /// <summary>Sends a Fetch to each broker that has buffers to refill and no Fetch in flight.</summary>
     public void Start(long nowMs, ref long nextMs)
     {
@@ -25,30 +28,22 @@ internal sealed class Fetches(
             node.ClearPlan();
         }
 
-        int backlogs = 0;
-        cluster.Waits.EndWhere(partition => assignment.Find(partition)?.IsPaused != false);
-        foreach (AssignedPartitionState state in assignment.States)
+        if (budget.IsExceeded || nowMs >= _preferenceEndsMs)
         {
-            backlogs += state.HasBacklog ? 1 : 0;
-            if (state.Position < 0 || state.IsPaused || state.IsLookupInFlight)
-            {
-                continue;
-            }
-
-            if (state.RetryAtMs > nowMs)
-            {
-                nextMs = Math.Min(nextMs, state.RetryAtMs);
-                continue;
-            }
-
-            if (assignment.LeaderOf(state) is not { } view || OffsetLookups.NeedsValidation(state, view))
-            {
-                continue;
-            }
-
-            NodeOf(assignment.NodeToRead(state, view, nowMs)).Plan(state, budget.MayRefill(state));
+            _preferenceEndsMs = long.MaxValue;
+            assignment.ActivateAll();
         }
 
+        int backlogs = 0;
+        cluster.Waits.EndWhere(partition => assignment.Find(partition)?.IsPaused != false);
+        ActivePartitions active = assignment.Active;
+        foreach (AssignedPartitionState state in active.States)
+        {
+            backlogs += state.HasBacklog ? 1 : 0;
+            Plan(state, nowMs, ref nextMs);
+        }
+
+        active.RemoveQuiet();
         foreach ((int nodeId, FetchNode node) in _nodes)
         {
             if (node.IsDue(nowMs))
@@ -64,6 +59,38 @@ internal sealed class Fetches(
 
     /// <summary>Releases all prefetched data.</summary>
     public void Clear() => _ready.Clear();
+
+    private void Plan(AssignedPartitionState state, long nowMs, ref long nextMs)
+    {
+        FetchNode? node = SourceOf(state, nowMs, ref nextMs);
+        bool isWanted = node is not null && budget.MayRefill(state);
+        node?.Plan(state, isWanted);
+        state.FetchThrough(isWanted ? node!.Session : null);
+        state.IsQuiet = isWanted && !state.HasBacklog && state.Buffer.First is null;
+        if (state.IsQuiet && state.PreferredUntilMs > nowMs)
+        {
+            _preferenceEndsMs = Math.Min(_preferenceEndsMs, state.PreferredUntilMs);
+        }
+    }
+
+    /// <returns>The broker to fetch from; null if the partition cannot be fetched now.</returns>
+    private FetchNode? SourceOf(AssignedPartitionState state, long nowMs, ref long nextMs)
+    {
+        if (state.Position < 0 || state.IsPaused || state.IsLookupInFlight)
+        {
+            return null;
+        }
+
+        if (state.RetryAtMs > nowMs)
+        {
+            nextMs = Math.Min(nextMs, state.RetryAtMs);
+            return null;
+        }
+
+        return assignment.LeaderOf(state) is { } view && !OffsetLookups.NeedsValidation(state, view)
+            ? NodeOf(assignment.NodeToRead(state, view, nowMs))
+            : null;
+    }
 
     private FetchNode NodeOf(int nodeId)
     {
@@ -90,7 +117,7 @@ internal sealed class Fetches(
             IsolationLevel = (sbyte)options.IsolationLevel,
             RackId = options.Rack,
         };
-        node.Session.Fill(request, node.Wanted, partitionBytes);
+        node.Session.Fill(request, partitionBytes);
         node.IsBusy = true;
         long sentMs = cluster.Runtime.NowMs;
         node.Window.OnSent(sentMs);

@@ -42,7 +42,10 @@ internal sealed class GroupCommits
     public long DueMs => _options.EnableAutoCommit && !_isCommitting ? _dueMs : long.MaxValue;
 
     /// <summary>Returns the known positions of the assigned partitions.</summary>
-    public Dictionary<TopicPartition, OffsetAndMetadata> Positions() => _assignment.States
+    public Dictionary<TopicPartition, OffsetAndMetadata> Positions() => PositionsOf(_assignment.States);
+
+    public static Dictionary<TopicPartition, OffsetAndMetadata> PositionsOf(
+        IEnumerable<AssignedPartitionState> states) => states
         .Where(state => state.Position >= 0)
         .ToDictionary(
             state => state.Partition,

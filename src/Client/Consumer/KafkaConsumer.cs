@@ -180,11 +180,11 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
 
     /// <summary>Stops fetching and returning the records of an assigned partition.</summary>
     /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
-    public void Pause(TopicPartition partition) => _assignment[partition].IsPaused = true;
+    public void Pause(TopicPartition partition) => _assignment.SetPaused(partition, true);
 
     /// <summary>Resumes fetching a paused partition.</summary>
     /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
-    public void Resume(TopicPartition partition) => _assignment[partition].IsPaused = false;
+    public void Resume(TopicPartition partition) => _assignment.SetPaused(partition, false);
 
     /// <summary>Returns the offset of the next record to read; null until it is known.</summary>
     public long? Position(TopicPartition partition) =>
@@ -318,6 +318,11 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
 
     /// <summary>Returns the positions of the assigned partitions, for committing them in a transaction.</summary>
     public IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> Positions() => Group.Commits.Positions();
+
+    /// <summary>Returns the positions of some partitions. Those that are not assigned, or whose position is not known
+    /// yet, are omitted.</summary>
+    public IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> PositionsOf(IEnumerable<TopicPartition> partitions) =>
+        GroupCommits.PositionsOf(partitions.Distinct().Select(_assignment.Find).OfType<AssignedPartitionState>());
 
     /// <summary>Returns the log start offset of each partition.</summary>
     public ValueTask<IReadOnlyDictionary<TopicPartition, OffsetAndTimestamp>> BeginningOffsetsAsync(

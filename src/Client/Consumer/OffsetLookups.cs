@@ -27,7 +27,7 @@ internal sealed class OffsetLookups(
         Dictionary<(int NodeId, long Timestamp), List<AssignedPartitionState>> unknown = [];
         Dictionary<int, List<AssignedPartitionState>> unvalidated = [];
         List<AssignedPartitionState> uncommitted = [];
-        foreach (AssignedPartitionState state in assignment.States)
+        foreach (AssignedPartitionState state in assignment.Active.States)
         {
             if (state.IsLookupInFlight)
             {

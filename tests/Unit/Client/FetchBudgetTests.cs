@@ -20,7 +20,7 @@ public sealed class FetchBudgetTests
     public void Backlog_WithTheResponsesInFlight_StaysWithinTheLimit(int brokers)
     {
         FetchBudget budget = new(new ConsumerOptions());
-        AssignedPartitionState backlog = new(new("t", 0));
+        AssignedPartitionState backlog = new(new("t", 0), new ActivePartitions());
 
         while (budget.MayRefill(backlog))
         {

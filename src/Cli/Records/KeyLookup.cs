@@ -42,6 +42,10 @@ internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, Read
 
     private bool _hasRegistryFailed;
 
+    /// <summary>The binary formats of integers and UUIDs that can hold the key.</summary>
+    public IEnumerable<string> PossibleFormats =>
+        _plainForms.Select(form => form.Name).Where(name => name is "int" or "long" or "uuid-bytes" or "guid-bytes");
+
     /// <summary>The formats, such as int, in which the topic has the key too. The bytes cannot tell whether the user
     /// means such a key, because the float 42 is also the int 1109917696. So it is only named.</summary>
     public SortedSet<string> OtherFormats { get; } = [];

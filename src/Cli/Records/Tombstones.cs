@@ -60,6 +60,13 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
         TopicSubject subject = await schemas.SubjectAsync(template.Topic, isKey: true);
         if (!subject.Exists)
         {
+            if (_lookup.PossibleFormats.Any())
+            {
+                context.Warn(
+                    "warning: the key is sent as text; if the topic's producers write it in binary, add --key-format "
+                    + string.Join(" or ", _lookup.PossibleFormats));
+            }
+
             return AsGiven(subject.IsKnown ? null : "the subject of the topic's keys could not be looked up");
         }
 

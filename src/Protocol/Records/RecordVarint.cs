@@ -4,7 +4,7 @@ namespace KRaftSharp.Protocol.Records;
 
 /// <summary>The zigzag varints inside records: up to five bytes for 32 bits, ten for 64.</summary>
 /// <remarks>As in Kafka, padding is accepted, excess bits are dropped, and an excess byte is an error.</remarks>
-internal static class RecordVarint
+public static class RecordVarint
 {
     internal const int MaxBytes32 = 5;
     internal const int MaxBytes64 = 10;

@@ -107,6 +107,8 @@ public sealed class SameBytesTests(RecordsNode node)
         Assert.Equal(
             [(8, false), (10, false), (10, true), (8, true)],
             (await node.StoredAsync(topic)).Select(one => (one.Key!.Length, one.Value is null)));
+        Assert.Contains("sent as text", (await node.DoAsync($"{delete} --partition 0")).Error);
+        Assert.DoesNotContain("as text", (await node.DoAsync($"{delete} --partition 0 --key-format string")).Error);
     }
 
     private async Task<string> CreateAsync()

@@ -159,6 +159,9 @@ public sealed class ShownRecordTests(RecordsNode node)
         }
 
         Assert.True((await FindAsync(topic, "text", "987654")).Warns);
+        string condition = $"$.{(kind == "any" ? "a.value" : "body")} ~ {JsonSerializer.Serialize(texts[1])}";
+        (int[] offsets, bool warns) = await FindAsync(topic, "where", condition);
+        Assert.True(offsets.Length > 0 || warns, condition);
         Assert.False((await FindAsync(topic, "text", "customer-1")).Warns);
     }
 

@@ -7,7 +7,7 @@ using KRaftSharp.Operations;
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
 /// <summary>The bytes that a searched text stands for, beside its own: those that the plain serializers write for it,
-/// and those that the console or a terminal shows as this text. Thread-safe.</summary>
+/// its Latin-1, and those that the console or a terminal shows as this text. Thread-safe.</summary>
 /// <remarks>A search for the key 42 must find <c>00 00 00 2a</c>. But the short 12594 has the bytes of the text 12, and
 /// a search of a topic with text keys must not return that record. Such a form is no hit. It only causes a warning if
 /// the search finds nothing else.</remarks>
@@ -17,6 +17,10 @@ internal sealed partial class BinaryForms
 
     private readonly byte[] _text;
     private readonly bool _isWhole;
+    private readonly long? _integer;
+
+    // Set if the text can match the shown forms of many numbers or UUIDs, so that their bytes cannot be listed.
+    private readonly TextPattern? _part;
     private readonly List<byte[]> _certain = [];
     private readonly List<byte[]> _doubtful = [];
 
@@ -24,6 +28,8 @@ internal sealed partial class BinaryForms
     public BinaryForms(string text, bool isWhole)
     {
         (_text, _isWhole) = (Encoding.UTF8.GetBytes(text), isWhole);
+        _integer = long.TryParse(text, CultureInfo.InvariantCulture, out long integer) ? integer : null;
+        _part = UuidPart().IsMatch(text) ? new(text, isRegex: false, ignoresCase: true) : null;
         foreach (PlainFormat format in PlainFormat.All.Where(one => one != PlainFormat.Hex))
         {
             if (format.ToBytes(text) is not { } bytes)
@@ -32,7 +38,7 @@ internal sealed partial class BinaryForms
             }
 
             IsNumber = bytes.Length < UuidBytes;
-            (IsNumber && PlainFormat.IsText(bytes) ? _doubtful : _certain).Add(bytes);
+            (IsNumber && (IsRounded(format.ToText(bytes)) || PlainFormat.IsText(bytes)) ? _doubtful : _certain).Add(bytes);
 
             // Some applications write little-endian numbers, as BitConverter does.
             _doubtful.AddRange(IsNumber ? [[.. Enumerable.Reverse(bytes)]] : []);
@@ -55,17 +61,21 @@ internal sealed partial class BinaryForms
         ];
         (IsNumber ? _doubtful : _certain).AddRange(spelt.OfType<byte[]>().Where(bytes => !PlainFormat.IsText(bytes)));
         _certain.Add(FromEscapes(text));
+        _certain.AddRange(text.All(letter => letter <= 0xff) ? [Encoding.Latin1.GetBytes(text)] : []);
         _certain.RemoveAll(bytes => bytes.AsSpan().SequenceEqual(_text));
     }
 
+    public BinaryForms(TextPattern regex)
+        : this("", isWhole: false) => _part = Digit().IsMatch(regex.Text) ? regex : null;
+
     public bool IsNumber { get; }
 
-    /// <summary>True for a regular expression with a digit, whose binary forms cannot be listed.</summary>
-    public bool MayBeAnyNumber { get; init; }
+    /// <summary>True for a regular expression with a digit.</summary>
+    public bool MayBeAnyNumber => _part is { IsRegex: true };
 
     /// <summary>Returns false if a batch has no record for which <see cref="Names"/>, <see cref="AreIn"/> or
     /// <see cref="MayBeIn"/> is true, unless it also has the text itself.</summary>
-    public bool MayOccurIn(ReadOnlySpan<byte> payload) => IsNumber || MayBeAnyNumber || Contains(payload, size: null);
+    public bool MayOccurIn(ReadOnlySpan<byte> payload) => IsNumber || _part is not null || Contains(payload, size: null);
 
     /// <summary>True if the bytes are the text in one of its forms.</summary>
     public bool Names(ReadOnlySpan<byte> bytes) => IsAmong(_certain, bytes);
@@ -79,10 +89,12 @@ internal sealed partial class BinaryForms
     /// </param>
     public bool MayBeIn(ReadOnlySpan<byte> bytes, bool mayBePlain = true)
     {
-        bool mayHide = IsNumber
-            ? !mayBePlain || bytes.Length is not (2 or 4 or 8 or UuidBytes) || HasHalf(bytes)
+        bool isPlain = mayBePlain && bytes.Length is 2 or 4 or 8 or UuidBytes;
+        bool mayHide = IsNumber || MayBeAnyNumber
+            ? !isPlain || HasHalf(bytes) || (_integer is { } number && VarintKeys.Has(bytes, number, _text))
             : (_isWhole && _text.Length > 0 && bytes.IndexOf(_text) >= 0) || Contains(bytes, size: null);
-        return IsAmong(_doubtful, bytes) || ((mayHide || MayBeAnyNumber) && !PlainFormat.IsColouredText(bytes));
+        return IsAmong(_doubtful, bytes)
+            || ((mayHide || IsPartOfShown(bytes)) && !PlainFormat.IsColouredText(bytes));
     }
 
     private static bool IsAmong(List<byte[]> forms, ReadOnlySpan<byte> bytes)
@@ -105,6 +117,29 @@ internal sealed partial class BinaryForms
             index % 2 == 1 ? Convert.FromHexString(part) : Encoding.UTF8.GetBytes(JsonEscapes.Unescape(part))),
     ];
 
+    // A float cannot hold 16777217, and has the bytes of 16777216 for it.
+    private bool IsRounded(string? shown) => _integer is { } integer
+        && decimal.TryParse(shown, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal stored)
+        && stored != integer;
+
+    private bool IsPartOfShown(ReadOnlySpan<byte> bytes)
+    {
+        if (_part is null || !(_part.IsRegex || bytes.Length == UuidBytes) || bytes.Length > UuidBytes)
+        {
+            return false;
+        }
+
+        foreach (PlainFormat format in PlainFormat.IsText(bytes) ? [] : PlainFormat.All)
+        {
+            if (format.Size == bytes.Length && _part.IsIn(Encoding.UTF8.GetBytes(format.ToText(bytes)!)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     // A key can be made of two numbers, as that of a window in Kafka Streams is.
     private bool HasHalf(ReadOnlySpan<byte> bytes) => bytes.Length >= sizeof(long)
         && (IsPart(bytes[..(bytes.Length / 2)]) || IsPart(bytes[(bytes.Length / 2)..]));
@@ -126,4 +161,11 @@ internal sealed partial class BinaryForms
 
     [GeneratedRegex(@"\\x([0-9A-Fa-f]{2})")]
     private static partial Regex ByteEscape();
+
+    // Fewer digits are in some UUID of any large topic.
+    [GeneratedRegex("^[0-9A-Fa-f-]{7,35}$")]
+    private static partial Regex UuidPart();
+
+    [GeneratedRegex(@"[0-9]|\\d")]
+    private static partial Regex Digit();
 }

@@ -133,6 +133,11 @@ internal sealed partial class JsonCondition
             ? Visit(json, null, ref seen)
             : Visit(dated, null, ref seen) || (_operator is "~" && Visit(json, null, ref seen));
 
+    /// <summary>True if the condition looks for a text that these bytes have. JSON shows bytes in base64, so the
+    /// condition cannot find it there.</summary>
+    public bool MissesTextIn(ReadOnlySpan<byte> bytes) =>
+        (_operator is "~" || (_operator is "=" or "==" && _type == JsonTokenType.String)) && _literalText!.IsIn(bytes);
+
     /// <summary>Collects missing evidence from a document whose result other conditions have decided.</summary>
     public void Observe(ReadOnlySpan<byte> json, ref long seen)
     {

@@ -133,6 +133,11 @@ internal sealed record RecordFilter(string Topic)
             isMatch = condition.IsMatch(json, ref seen, isNeeded: isMatch, dated);
         }
 
+        if (!isMatch && value?.Schema is { Bytes.Count: > 0 } decoded && !Evidence.Has(seen, Evidence.Binary))
+        {
+            seen |= HidesComparedText(decoded) ? Evidence.Binary : 0;
+        }
+
         return isMatch;
     }
 
@@ -145,6 +150,9 @@ internal sealed record RecordFilter(string Topic)
 
     private static bool IsInBytes(ShownText pattern, DecodedRecord decoded) =>
         decoded.Bytes.Any(field => pattern.IsIn(field, mayHoldJson: true));
+
+    private bool HidesComparedText(DecodedRecord decoded) => Fields.SelectMany(filter => filter.Conditions)
+        .Any(condition => decoded.Bytes.Any(field => condition.MissesTextIn(field)));
 
     private bool HasKey(ShownKey wanted, in RecordView record, ShownJson? shown, ref long seen, Action? check)
     {

@@ -63,6 +63,18 @@ public sealed class SearchWarningsTests
     [InlineData("42", null, "7b226964223a34327d", 0, true)]
     [InlineData("4", null, "7b226964223a34327d", 0, false)]
     [InlineData("7", "long", "0000000001000000", 0, false)]
+    [InlineData("550e8400-e29b", null, "00840e559be2d441a716446655440000", 0, true)]
+    [InlineData("550e840", null, "00840e559be2d441a716446655440000", 0, true)]
+    [InlineData("550e8401", null, "00840e559be2d441a716446655440000", 0, false)]
+    [InlineData("42", null, "082a", 0, true)]
+    [InlineData("43", null, "082a", 0, false)]
+    [InlineData("123456", null, "08c0c407", 0, true)]
+    [InlineData("42", null, "0801102a", 0, true)]
+    [InlineData("42", null, "0a023432", 0, true)]
+    [InlineData("1000", null, "d00f", 0, true)]
+    [InlineData("16777217", null, "4b800000", 0, true)]
+    [InlineData("Müller", null, "4dfc6c6c6572", 1, false)]
+    [InlineData("Müller", null, "4dfc6c6c657221", 0, true)]
     public void Key_InABinaryForm_IsAHitOrNamedOrAbsent(string given, string? name, string key, int hits, bool warns)
     {
         using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
@@ -79,6 +91,15 @@ public sealed class SearchWarningsTests
 
         Assert.Equal((hits, warns), (scan.Result.Hits.Count, warnings.Describe(isComplete: true).Any()));
     }
+
+    [Theory]
+    [InlineData("^(41|42)$", "000000000000002a", true)]
+    [InlineData(@"^\d+$", "0000002a", true)]
+    [InlineData("^550e84", "00840e559be2d441a716446655440000", true)]
+    [InlineData("^(41|43)$", "000000000000002a", false)]
+    [InlineData("invoice-[0-9]+", "000000000000002a", false)]
+    public void Regex_OnABinaryKey_WarnsIfItMatchesAShownForm(string regex, string key, bool mayBeIn) =>
+        Assert.Equal(mayBeIn, new ShownText(regex, isRegex: true, false).Forms.MayBeIn(Convert.FromHexString(key)));
 
     [Theory]
     [InlineData("2027-01-02T10:00:00.000Z", "< '2027-01-02 12:00'", true, true)]

@@ -40,9 +40,11 @@ internal sealed class PlainJsonVersions(RegistryState state, RegistryOptions opt
         SubjectConfig config = new RegistryChange(state, options, 0, limit).ConfigOf(newer.Subject);
         try
         {
-            // A version that reads the older records counts under each level, so a new level does not refuse them.
+            // A version that reads the older records counts under each level, and one that FORWARD has let in still
+            // counts under FULL. So raising the level refuses no record.
             return Reads(newer, older, isForward: false)
-                || (config.Direction == CompatibilityLevel.Forward && Reads(older, newer, isForward: true));
+                || (config.Direction is CompatibilityLevel.Forward or CompatibilityLevel.Full
+                    && Reads(older, newer, isForward: true));
         }
         catch (FormatException)
         {

@@ -184,21 +184,40 @@ internal ref struct JsonValidator
             return Check(first.Kind == JsonKind.Null ? second : first, value);
         }
 
+        return shape.Kind == JsonKind.AnyOf ? CheckAny(shape, value) : CheckOne(shape, value);
+    }
+
+    /// <summary>A branch that passes only because its pattern is unsupported does not end the check, because the
+    /// value is certain to be valid if another branch takes it.</summary>
+    private bool CheckAny(CombinationShape shape, int value)
+    {
+        (Doubt outer, Doubt undecided) = (_doubt, Doubt.None);
+        foreach (JsonShape branch in shape.Branches)
+        {
+            _doubt = Doubt.None;
+            if (Judge(branch, value) != false && (_doubt & Doubt.Unsupported) == 0)
+            {
+                return Pass(outer);
+            }
+
+            undecided |= _doubt;
+        }
+
+        _doubt = outer | undecided;
+        return undecided != Doubt.None || Fail(value, "anyOf", shape);
+    }
+
+    private bool CheckOne(CombinationShape shape, int value)
+    {
         (int accepted, int certain) = (0, 0);
         foreach (JsonShape branch in shape.Branches)
         {
             bool? verdict = Judge(branch, value);
             accepted += verdict != false ? 1 : 0;
             certain += verdict == true ? 1 : 0;
-            if (accepted > 0 && shape.Kind == JsonKind.AnyOf)
-            {
-                return true;
-            }
         }
 
-        return accepted > 0
-            ? Require(certain <= 1, "oneOf", value)
-            : Fail(value, shape.Kind == JsonKind.OneOf ? "oneOf" : "anyOf", shape);
+        return accepted > 0 ? Require(certain <= 1, "oneOf", value) : Fail(value, "oneOf", shape);
     }
 
     private bool CheckTypes(CombinationShape list, int value)

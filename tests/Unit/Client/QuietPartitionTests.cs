@@ -124,7 +124,7 @@ public sealed class QuietPartitionTests : IDisposable
 
     private void Poll()
     {
-        _cluster.Time.Advance(TimeSpan.FromMilliseconds(100));
+        _cluster.Time.Advance(100);
         using FetchedRecords fetched = InlineCluster.Now(_consumer.PollAsync(TimeSpan.Zero));
         foreach (ConsumerRecord record in fetched.ToRecords())
         {

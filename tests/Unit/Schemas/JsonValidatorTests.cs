@@ -92,7 +92,8 @@ public sealed class JsonValidatorTests
     [Theory]
     [InlineData("{'a':'x','b':1}")]
     [InlineData("{'b':1,'a':'x'}")]
-    public void UnsupportedPattern_InABranchThatFailsAnyway_RefusesInNoOrder(string json) =>
+    [InlineData("{'a':'x'}")]
+    public void UnsupportedPattern_BesideABranchThatTakesTheValue_RefusesInNoOrder(string json) =>
         Assert.Null(Check("{'anyOf':[{'properties':{'a':{'pattern':'(?x)a'},'b':false}},true]}", json));
 
     [Theory]

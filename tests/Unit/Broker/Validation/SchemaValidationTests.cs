@@ -175,9 +175,13 @@ public sealed class SchemaValidationTests
 
         Assert.Equal(isCompatible ? 0 : 2, Send(mixed).RecordErrors.Count);
         Assert.True(Traffic.SchemaMismatches == 2 || !isCompatible, "the records of version 1 are reported");
-        Call($"PUT /config/{Subject}", $"{{'compatibility':'{(isCompatible ? "FORWARD" : "BACKWARD")}'}}");
-        _cluster.Advance(1100);
-        Assert.Equal(isCompatible ? 0 : 2, Send(mixed).RecordErrors.Count);
+        foreach (string next in isCompatible ? ["FORWARD", "FULL"] : new[] { "BACKWARD" })
+        {
+            Call($"PUT /config/{Subject}", $"{{'compatibility':'{next}'}}");
+            _cluster.Advance(1100);
+            Assert.Equal(isCompatible ? 0 : 2, Send(mixed).RecordErrors.Count);
+        }
+
         Assert.Contains("version 3", Why(Batch([Text("{'currency':1}")])));
         Call($"DELETE /subjects/{Subject}/versions/1");
         _cluster.Advance(1100);

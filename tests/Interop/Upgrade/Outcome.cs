@@ -17,7 +17,9 @@ internal sealed partial record Outcome(string Output, string ExitCode)
     /// <param name="step">The command, and the output that the release's manual shows.</param>
     public IEnumerable<string> BreaksOf(Outcome released, string[] step)
     {
-        (string[] now, string[] before) = (Rows, released.Rows);
+        // A loop that waits for a state prints the states before it too, and those depend on the machine's speed.
+        bool waits = step[0].StartsWith("until ", StringComparison.Ordinal);
+        (string[] now, string[] before) = waits ? ([], []) : (Rows, released.Rows);
         return
         [
             .. ExitCode == released.ExitCode ? [] : new[] { $"exits with {ExitCode}, not {released.ExitCode}" },

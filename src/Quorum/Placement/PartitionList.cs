@@ -1,17 +1,73 @@
 namespace KRaftSharp.Quorum.Placement;
 
 /// <summary>Some partitions of a <see cref="Draft"/>, the smallest first.</summary>
-/// <remarks>It holds their ranks, which a long list searches and shifts much faster than references.</remarks>
+/// <remarks>A plan for 100,000 partitions makes about as many moves, and a broker's list then has up to 20,000 entries.
+/// If each move shifted half of them, the time of a plan would grow with the square of the partitions. So this is a
+/// tiered vector of the partitions' ranks: each block is a ring, which shifts all its entries by turning one place.
+/// </remarks>
 internal sealed class PartitionList(DraftPartition[] all)
 {
-    private readonly List<int> _ranks = [];
+    private const int BlockBits = 7;
+    private const int BlockSize = 1 << BlockBits;
+    private const int LastInBlock = BlockSize - 1;
 
-    public int Count => _ranks.Count;
+    // The first block never turns, so a short list needs only a part of it.
+    private int[] _ranks = new int[4];
+    private int[] _turns = new int[1];
 
-    public DraftPartition this[int at] => all[_ranks[at]];
+    public int Count { get; private set; }
 
-    public void Add(DraftPartition partition) => _ranks.Insert(
-        Count == 0 || _ranks[^1] < partition.Rank ? Count : ~_ranks.BinarySearch(partition.Rank), partition.Rank);
+    public DraftPartition this[int at] => all[RankAt(at)];
 
-    public void Remove(DraftPartition partition) => _ranks.RemoveAt(_ranks.BinarySearch(partition.Rank));
+    public void Add(DraftPartition partition)
+    {
+        if (Count == _ranks.Length)
+        {
+            Array.Resize(ref _ranks, 2 * Count);
+            Array.Resize(ref _turns, (_ranks.Length >> BlockBits) + 1);
+        }
+
+        int at = Count == 0 || RankAt(Count - 1) < partition.Rank ? Count : PlaceOf(partition), free = Count++;
+        for (int first = free & ~LastInBlock; first > at; first -= BlockSize)
+        {
+            _turns[first >> BlockBits]--;
+            RankAt(first) = RankAt(free = first - 1);
+        }
+
+        for (; free > at; free--)
+        {
+            RankAt(free) = RankAt(free - 1);
+        }
+
+        RankAt(at) = partition.Rank;
+    }
+
+    public void Remove(DraftPartition partition)
+    {
+        int free = PlaceOf(partition);
+        for (Count--; free < Count && (free & LastInBlock) != LastInBlock; free++)
+        {
+            RankAt(free) = RankAt(free + 1);
+        }
+
+        for (; free < Count; free += BlockSize)
+        {
+            RankAt(free) = RankAt(free + 1);
+            _turns[(free + 1) >> BlockBits]++;
+        }
+    }
+
+    private ref int RankAt(int at) => ref _ranks[(at & ~LastInBlock) | ((at + _turns[at >> BlockBits]) & LastInBlock)];
+
+    private int PlaceOf(DraftPartition partition)
+    {
+        int low = 0;
+        for (int high = Count; low < high;)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = RankAt(middle) < partition.Rank ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
 }

@@ -12,9 +12,13 @@ internal sealed class FetchSessionCache(int slots, long evictionMs, ulong seed)
     private const short FirstVersionWithSessions = 7;
     private const short FirstVersionWithTopicIds = 13;
     private const int FinalEpoch = -1;
+    private const long MaxRefusalMs = 1000;
 
     private readonly ConcurrentDictionary<int, FetchSession> _sessions = new();
     private long _createdCount;
+
+    // A consumer that gets no slot asks again with each fetch. So the result of a search for one is kept for a moment.
+    private volatile Refusal? _refusal;
 
     public int Count => _sessions.Count;
 
@@ -82,7 +86,8 @@ internal sealed class FetchSessionCache(int slots, long evictionMs, ulong seed)
     /// <summary>Gives the session of a full fetch an id, unless the cache is full.</summary>
     public void TryAdd(FetchSession session, long nowMs)
     {
-        if (!TryMakeRoom(session.SizeBytes, session.IsFollower, nowMs)
+        if ((!session.IsFollower && _refusal is { } last && nowMs <= last.UntilMs && session.Count <= last.MaxSize)
+            || !TryMakeRoom(session.SizeBytes, session.IsFollower, nowMs)
             || (_sessions.Count >= slots && !TryEvict(session.Count, session.IsFollower, nowMs)))
         {
             return;
@@ -110,6 +115,7 @@ internal sealed class FetchSessionCache(int slots, long evictionMs, ulong seed)
             return false;
         }
 
+        _refusal = null;
         session.Dispose();
         return true;
     }
@@ -148,13 +154,26 @@ internal sealed class FetchSessionCache(int slots, long evictionMs, ulong seed)
             weakest = isWeaker ? session : weakest;
         }
 
-        if (oldest is not null && nowMs - oldest.LastUsedMs > evictionMs)
+        if (oldest is null || weakest is null)
+        {
+            return false;
+        }
+
+        long unusedAfterMs = oldest.LastUsedMs + evictionMs;
+        if (nowMs > unusedAfterMs)
         {
             return Remove(oldest.Id);
         }
 
-        return weakest is not null && ((isFollower && !weakest.IsFollower)
-                || (isFollower == weakest.IsFollower && weakest.Count < size))
-            && Remove(weakest.Id);
+        if (isFollower == weakest.IsFollower ? weakest.Count < size : isFollower)
+        {
+            return Remove(weakest.Id);
+        }
+
+        _refusal = new(Math.Max(size, weakest.Count), Math.Min(unusedAfterMs, nowMs + MaxRefusalMs));
+        return false;
     }
+
+    /// <summary>Until this time, a consumer's session with at most so many partitions can evict no other.</summary>
+    private sealed record Refusal(int MaxSize, long UntilMs);
 }

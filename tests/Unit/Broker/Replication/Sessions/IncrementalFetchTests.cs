@@ -143,9 +143,26 @@ public sealed class IncrementalFetchTests
         Assert.Equal(0, cache.Count);
     }
 
-    private static FetchSession? TryCreate(FetchSessionCache cache, bool isFollower, long nowMs)
+    [Fact]
+    public void Cache_AfterARefusal_StillAdmitsEachSessionThatCanEvictAnother()
     {
-        FetchSession session = cache.Plan(Orders.From(new long[6]), 12, nowMs).Session;
+        FetchSessionCache cache = new(slots: 1, evictionMs: 500, seed: 1);
+        Assert.NotNull(TryCreate(cache, isFollower: false, nowMs: 0));
+
+        Assert.Null(TryCreate(cache, isFollower: false, nowMs: 0));
+        Assert.NotNull(TryCreate(cache, isFollower: false, nowMs: 0, partitions: 7));
+        Assert.Null(TryCreate(cache, isFollower: false, nowMs: 500));
+        FetchSession last = TryCreate(cache, isFollower: false, nowMs: 501)!;
+        Assert.Null(TryCreate(cache, isFollower: false, nowMs: 501));
+        cache.Plan(InSession(last.Id, epoch: -1), 12, 501).Session.Leave();
+        Assert.NotNull(TryCreate(cache, isFollower: false, nowMs: 501));
+        Assert.Null(TryCreate(cache, isFollower: false, nowMs: 501));
+        Assert.NotNull(TryCreate(cache, isFollower: true, nowMs: 501));
+    }
+
+    private static FetchSession? TryCreate(FetchSessionCache cache, bool isFollower, long nowMs, int partitions = 6)
+    {
+        FetchSession session = cache.Plan(Orders.From(new long[partitions]), 12, nowMs).Session;
         session.Apply(new FetchTerms { ReplicaId = isFollower ? 2 : -1 });
         cache.TryAdd(session, nowMs);
         session.Leave();

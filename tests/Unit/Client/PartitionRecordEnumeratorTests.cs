@@ -76,13 +76,15 @@ public sealed class PartitionRecordEnumeratorTests
         Assert.Throws<KafkaException>(() => Read(PartOf(batch).Slice(300, budget).GetEnumerator()));
     }
 
-    private static FetchedPart PartOf(byte[] bytes) => new(new(new("t", 0)), bytes, 0, checkCrcs: true);
+    private static FetchedPart PartOf(byte[] bytes) => new(new(new("t", 0), new()), bytes, 0, checkCrcs: true);
 
     private static List<long> OffsetsOf(FetchedPart part, long first, long next) =>
         Read(new PartitionRecords(part, first, next, 0, 0).GetEnumerator());
 
     private static List<long> OffsetsOf(FetchResponse.AbortedTransaction[]? aborted) =>
-        OffsetsOf(new FetchedPart(new(new("t", 0)), Log, 0, checkCrcs: true) { Aborted = aborted }, 0, long.MaxValue);
+        OffsetsOf(
+            new FetchedPart(new(new("t", 0), new()), Log, 0, checkCrcs: true) { Aborted = aborted },
+            0, long.MaxValue);
 
     private static List<long> Read(PartitionRecordEnumerator source)
     {

@@ -179,7 +179,25 @@ public sealed class RecordValidator
         }
 
         ReadOnlySpan<byte> payload = header.IsEmpty ? data[accepted.Prefix.Length..] : data;
-        return CheckPayload(accepted, type, payload, VerdictKind.Invalid, budget);
+        Verdict verdict = CheckPayload(accepted, type, payload, VerdictKind.Invalid, budget);
+
+        // A record with an id comes from a serializer, so its producer and its readers take that one's verdict.
+        return verdict.Kind == VerdictKind.Invalid && !_checks.IsStrict && PassesSerializers(type!, payload, budget)
+            ? verdict with { Kind = VerdictKind.Reported }
+            : verdict;
+    }
+
+    private static bool PassesSerializers(PayloadType type, ReadOnlySpan<byte> payload, ValidationBudget budget)
+    {
+        try
+        {
+            return type.PassesSerializers(payload, budget.Limit);
+        }
+        catch (FormatException error) when (error is not LimitException)
+        {
+            budget.Limit.ReleaseTo(0);
+            return false;
+        }
     }
 
     /// <summary>Returns null, with the reason, unless the id belongs to a subject that the topic accepts. Deleted

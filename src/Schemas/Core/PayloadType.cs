@@ -19,4 +19,9 @@ internal abstract class PayloadType(string? name)
     /// records of its running producers.</param>
     /// <exception cref="FormatException">The limit is exceeded, or the schema has an unsupported pattern.</exception>
     public abstract string? Check(ReadOnlySpan<byte> payload, WorkLimit limit, bool isStrict = false);
+
+    /// <summary>True if a payload that <see cref="Check"/> refuses is valid as Confluent's serializers read the schema.
+    /// </summary>
+    /// <exception cref="FormatException">As for <see cref="Check"/>.</exception>
+    public virtual bool PassesSerializers(ReadOnlySpan<byte> payload, WorkLimit limit) => false;
 }

@@ -20,6 +20,9 @@ internal sealed class JsonPayload(JsonShape lenient, string? title) : PayloadTyp
             ? StrictError ?? CheckStrictly(payload, limit, isUserInput: false)
             : CheckLeniently(payload, limit, isUserInput: false);
 
+    public override bool PassesSerializers(ReadOnlySpan<byte> payload, WorkLimit limit) =>
+        JsonValidator.Validate(lenient, payload, limit, isUserInput: false, asSerializers: true) is null;
+
     /// <summary>Refuses a document only if both readings do.</summary>
     public string? CheckLeniently(ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput)
     {

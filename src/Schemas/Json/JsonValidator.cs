@@ -18,6 +18,7 @@ internal ref struct JsonValidator
     private readonly JsonValues _values;
     private readonly JsonTokens _tokens;
     private readonly WorkLimit _limit;
+    private readonly bool _asSerializers;
     private JsonViolation _violation;
     private Doubt _doubt;
     private string? _patternError;
@@ -28,10 +29,10 @@ internal ref struct JsonValidator
     private int _judged = -1;
     private InlineArray4<int> _tagNames;
 
-    private JsonValidator(ReadOnlySpan<byte> utf8, JsonTokens tokens, WorkLimit limit)
+    private JsonValidator(ReadOnlySpan<byte> utf8, JsonTokens tokens, WorkLimit limit, bool asSerializers)
     {
         _values = new(utf8, tokens, limit);
-        (_tokens, _limit) = (tokens, limit);
+        (_tokens, _limit, _asSerializers) = (tokens, limit, asSerializers);
     }
 
     private JsonMemo Memo => _memo ??= JsonMemo.Rent();
@@ -39,13 +40,16 @@ internal ref struct JsonValidator
     /// <summary>Returns the first violation with its place, or null for a valid document.</summary>
     /// <param name="isUserInput">True for text that a person has written: it may have comments, and the result quotes
     /// the wrong value. False for the bytes of a record.</param>
+    /// <param name="asSerializers">True to tolerate two readings of the serializers for Java and .NET: <c>$</c> also
+    /// matches before a last line end, and 20.0 need not be an integer.</param>
     /// <exception cref="FormatException">The limit is exceeded, or the verdict depends on an unsupported pattern.
     /// </exception>
-    public static string? Validate(JsonShape root, ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput)
+    public static string? Validate(
+        JsonShape root, ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput, bool asSerializers = false)
     {
         long held = limit.HeldBytes;
         using JsonTokens tokens = JsonTokens.Rent();
-        JsonValidator validator = new(utf8, tokens, limit);
+        JsonValidator validator = new(utf8, tokens, limit, asSerializers);
         JsonReaderOptions options = isUserInput ? JsonInput.Options : new() { MaxDepth = JsonText.MaxDepth };
         string? error = tokens.Read(utf8, options, limit)
             ?? (validator.Check(root, 0) ? null : validator.Explain(isUserInput));
@@ -265,16 +269,22 @@ internal ref struct JsonValidator
 
     private bool CheckString(StringShape shape, int value) =>
         (shape.Range.Length == 0 || CheckRange(shape.Range, new(_values.CodePointsOf(value)), value))
-        && (shape.Pattern is null || Require(Matches(shape.Pattern, _values.TextOf(value)) != false, "pattern", value));
+        && (shape.Pattern is null || Require(Passes(shape.Pattern, _values.TextOf(value)), "pattern", value));
+
+    private bool Passes(EcmaPattern pattern, ReadOnlySpan<char> text) => Matches(pattern, text) != false
+        || (_asSerializers && text is [.., '\n' or '\r' or '\u0085' or '\u2028' or '\u2029']
+            && pattern.Matches(text[..^(text.EndsWith("\r\n") ? 2 : 1)], _limit) && Pass(Doubt.Unchecked));
 
     private bool CheckNumber(NumberShape shape, int value)
     {
         _limit.Move(_tokens[value].Length / 64);
-        if (shape is { Range: [], Units: [] } && !(shape.IsInteger && _values.Raw(value).ContainsAny(".eE"u8)))
+        bool mayBeFraction = shape.IsInteger && _values.Raw(value).ContainsAny(".eE"u8);
+        if (shape is { Range: [], Units: [] } && !mayBeFraction)
         {
             return true;
         }
 
+        _doubt |= mayBeFraction && _asSerializers ? Doubt.Unchecked : Doubt.None;
         ComparableNumber number = _values.NumberOf(value);
         return Require(!shape.IsInteger || number.IsInteger, "type", value)
             && CheckRange(shape.Range, number, value)

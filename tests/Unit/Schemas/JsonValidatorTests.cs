@@ -62,6 +62,7 @@ public sealed class JsonValidatorTests
     [InlineData("{'oneOf':[" + MetaSchema + ",{'type':'array'}],'maxItems':0}", "[]", "[1]")]
     [InlineData("{'oneOf':[{},{'type':'null','title':'Not included'}],'maximum':1}", "null", "2")]
     [InlineData("{'type':'string','nullable':true}", "null", "1")]
+    [InlineData(@"{'pattern':'^\\p{IsAlphabetic}+\\h$'}", @"'\u0915\u093f\u00a0'", "'1 '")]
     [InlineData("{'anyOf':[{'properties':{'a':{'enum':[1],'x-nullable':true}}}]}", "{'a':null}", "{'a':2}")]
     [InlineData("{'not':{'type':'string','nullable':true}}", "null", "'a'")]
     [InlineData(Modern + "'anyOf':[{'properties':{'a':{'format':'date'}}}]" + Closed, "{'a':'x'}", "{'a':1,'a':2}")]
@@ -84,6 +85,11 @@ public sealed class JsonValidatorTests
     [Theory]
     [InlineData(@"^[\\w ]+$", @"\w in the pattern")]
     [InlineData("(?x)a", "cannot be applied")]
+    [InlineData("[a-z&&[^x]]", "ends at its first ]")]
+    [InlineData("[^]]+", "ends at its first ]")]
+    [InlineData(@"^\\S+$", "no-break space")]
+    [InlineData(@"^[^@\\s]+$", "no-break space")]
+    [InlineData(@"^[\\s\\S]+[a\\]]\\]$", null)]
     [InlineData(@"^\\\\w$", null)]
     public void Pattern_ThatSerializersReadDifferently_IsACaveat(string pattern, string? caveat) => Assert.Equal(
         caveat is null ? [] : [true],

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
 
@@ -6,13 +7,14 @@ namespace KRaftSharp.Schemas.Json.Patterns;
 /// <summary>A regular expression of ECMA-262 with the flag u, as JSON Schema defines it. Thread-safe.</summary>
 /// <remarks>.NET's Regex is not used, because it reads some patterns differently, cannot count its work, and cannot be
 /// cancelled.</remarks>
-internal sealed class EcmaPattern
+internal sealed partial class EcmaPattern
 {
     private const int StepsPerCharacter = 5;
     private const int BytesPerCharacter = 200;
 
     private readonly string _text;
     private readonly PatternProgram? _program;
+    private readonly bool _hasStrayBracket;
 
     /// <exception cref="FormatException">The pattern is invalid in every dialect.</exception>
     public EcmaPattern(string text, WorkLimit limit)
@@ -20,7 +22,9 @@ internal sealed class EcmaPattern
         _text = text;
         try
         {
-            _program = Compile(limit, isForScanning: false);
+            PatternReader reader = new(text);
+            _program = Compile(reader, limit, isForScanning: false);
+            _hasStrayBracket = reader.HasStrayBracket;
         }
         catch (NotSupportedException error)
         {
@@ -35,10 +39,19 @@ internal sealed class EcmaPattern
 
     /// <summary>The reason why this pattern can refuse a text that a producer's serializer lets pass, or null.
     /// </summary>
-    public string? Caveat => Error ?? (_text.Replace(@"\\", "").Contains(@"\w", StringComparison.Ordinal)
-        ? $@"\w in the pattern {JsonInput.Brief(_text)} matches only ASCII, but Confluent's serializer for .NET lets "
-            + @"any letter pass. Write \p{L} for letters"
-        : null);
+    public string? Caveat => Error ?? _text.Replace(@"\\", "") switch
+    {
+        _ when _hasStrayBracket =>
+            $"a class in the pattern {JsonInput.Brief(_text)} ends at its first ], but Java lets classes nest or begin "
+            + @"with ]. Write \] for the character, and no class inside another",
+        var text when text.Contains(@"\w", StringComparison.Ordinal) =>
+            $@"\w in the pattern {JsonInput.Brief(_text)} matches only ASCII, but Confluent's serializer for .NET lets "
+            + @"any letter pass. Write \p{L} for letters",
+        var text when NoSpace().IsMatch(text) =>
+            $"the pattern {JsonInput.Brief(_text)} excludes all of Unicode's spaces, but Confluent's serializer for "
+            + @"Java lets a no-break space pass. Write [^\p{Space}] for \S to exclude only those of ASCII",
+        _ => null,
+    };
 
     /// <summary>True if the pattern matches anywhere in the text.</summary>
     /// <remarks>Backtracking is tried first, because it is fast and allocates nothing for an ordinary text.</remarks>
@@ -56,16 +69,20 @@ internal sealed class EcmaPattern
     /// <summary>Gives the result of <see cref="Matches"/> without backtracking.</summary>
     public bool Scan(ReadOnlySpan<char> text, WorkLimit limit)
     {
-        PatternProgram program = Compile(limit, isForScanning: true);
+        PatternProgram program = Compile(new(_text), limit, isForScanning: true);
         return new PatternScanner(program.Instructions, limit).Matches(text, program.IsAnchored);
     }
 
-    private PatternProgram Compile(WorkLimit limit, bool isForScanning)
+    private PatternProgram Compile(PatternReader reader, WorkLimit limit, bool isForScanning)
     {
         limit.Step(StepsPerCharacter * (_text.Length + 1L));
         limit.Hold(BytesPerCharacter * (_text.Length + 1L));
-        return new PatternCompiler(new PatternReader(_text), limit, isForScanning).Compile();
+        return new PatternCompiler(reader, limit, isForScanning).Compile();
     }
+
+    // [\s\S] stands for any character in each dialect.
+    [GeneratedRegex(@"(?<!\\s)\\S(?!\\s)|\[\^[^\]]{0,100}\\s")]
+    private static partial Regex NoSpace();
 }
 
 /// <param name="UsesGroups">False if there is no back reference, so that groups need not be recorded.</param>

@@ -11,6 +11,11 @@ internal sealed class PatternReader(string text)
 {
     private int _position;
     private bool _isQuoting;
+    private bool _hasReadClass;
+
+    /// <summary>True if a <c>]</c> that closes nothing follows a class, as in Java's <c>[a-z&amp;&amp;[^x]]</c>.
+    /// </summary>
+    public bool HasStrayBracket { get; private set; }
 
     public bool IsAtEnd => _position == text.Length;
 
@@ -99,6 +104,7 @@ internal sealed class PatternReader(string text)
             }
         }
 
+        _hasReadClass = true;
         return CodePointSet.Union(members);
     }
 
@@ -106,6 +112,7 @@ internal sealed class PatternReader(string text)
     public CodePointSet ReadSet()
     {
         _isQuoting |= Skip("\\Q");
+        HasStrayBracket |= _hasReadClass && IsAt("]");
         if (!Skip("\\"))
         {
             return CodePointSet.Of(_isQuoting ? ReadQuoted() : ReadCodePoint());
@@ -117,7 +124,7 @@ internal sealed class PatternReader(string text)
             'd' or 'D' => CodePointSet.Digits,
             'w' or 'W' => CodePointSet.WordCharacters,
             's' or 'S' => CodePointSet.Spaces,
-            'h' or 'H' => CodePointSet.OfProperty("Blank"),
+            'h' or 'H' => CodePointSet.HorizontalSpaces,
             'p' or 'P' => CodePointSet.OfProperty(Skip("{") ? ReadTo('}') : char.ConvertFromUtf32(ReadCodePoint()))
                 ?? throw Unsupported(),
             _ => null,

@@ -188,6 +188,22 @@ public sealed class SchemaValidationTests
         Assert.Contains("currency is missing", Why(mixed));
     }
 
+    [Theory]
+    [InlineData("{'pattern':'^[A-Z]{3}$'}", @"'EUR\r\n'", @"'EUR\n\n'")]
+    [InlineData("{'oneOf':[{'type':'integer'},{'type':'number'}]}", "20.0", "20")]
+    public void Json_ThatOnlyASerializerFindsValid_IsReportedIfItHasAnIdAndTheTopicIsLenient(
+        string schema, string tolerated, string wrong)
+    {
+        _cluster.WithOrders(ByPayload);
+        byte[] frame = Framed(Register(Subject, schema, "JSON"));
+        byte[] batch = Batch([[.. frame, .. Text(tolerated)]]);
+
+        Assert.Equal((ErrorCode.None, 1L), (Send(batch).ErrorCode, Traffic.SchemaMismatches));
+        Assert.Equal(2, Send(Batch([[.. frame, .. Text(wrong)], Text(tolerated)])).RecordErrors.Count);
+        Alter(Strict, "true");
+        Assert.Single(Send(batch).RecordErrors);
+    }
+
     [Fact]
     public void LogicalType_Invalid_IsReportedUntilTheTopicIsStrict()
     {

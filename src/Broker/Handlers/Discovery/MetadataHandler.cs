@@ -128,21 +128,25 @@ internal sealed class MetadataHandler(
             }
         }
 
+        List<string> creatable = [];
         foreach (string name in missing)
         {
-            response.Topics.Add(Rejected(name, Uuid.Zero, CanExist(name)
-                ? ErrorCode.UnknownTopicOrPartition
-                : ErrorCode.InvalidTopic));
+            // The controller would refuse such a topic too, but a producer would not learn that, and would wait for it.
+            if (!TopicNames.IsValid(name) || names.RefusalOf(name, view.Image.Topics) is not null)
+            {
+                response.Topics.Add(Rejected(name, Uuid.Zero, ErrorCode.InvalidTopic));
+                continue;
+            }
+
+            response.Topics.Add(Rejected(name, Uuid.Zero, ErrorCode.UnknownTopicOrPartition));
+            creatable.Add(name);
         }
 
         if (request.AllowAutoTopicCreation)
         {
-            creator.Create(missing.Where(CanExist), context);
+            creator.Create(creatable, context);
         }
     }
-
-    // The controller would refuse such a topic too, but a producer would not learn that, and would wait for it.
-    private bool CanExist(string name) => TopicNames.IsValid(name) && names.RefusalOf(name, image().Topics) is null;
 
     /// <summary>Picks the broker to report as the controller. Any unfenced broker can forward to the real
     /// one.</summary>

@@ -23,13 +23,14 @@ internal sealed class AvroEncoder(WorkLimit limit)
     // True while a field's default value is written. Avro's specification spells a default differently from the input:
     // a union names no branch, and a decimal is a string of its bytes.
     private bool _isDefault;
+    private bool _hasMetDateText;
     private bool _takesDateText;
 
     public ReadOnlySpan<byte> Encode(AvroType root, JsonElement value)
     {
         // A text is taken for a date only if the value fits in no other way, as in a union of a date and a string.
         string? error = Write(root, value);
-        if (error is not null)
+        if (error is not null && _hasMetDateText)
         {
             _output.ResetWrittenCount();
             _takesDateText = true;
@@ -76,8 +77,9 @@ internal sealed class AvroEncoder(WorkLimit limit)
                 WriteZigZag(_output, integer);
                 return null;
             case (AvroKind.Int or AvroKind.Long, JsonValueKind.String)
-                when _takesDateText && !_isDefault && AvroTime.Of(type) is { } time:
-                return WriteTime(time, value);
+                when !_isDefault && AvroTime.Of(type) is { } time:
+                _hasMetDateText = true;
+                return _takesDateText ? WriteTime(time, value) : Mismatch(type, value);
             case (AvroKind.Float or AvroKind.Double, JsonValueKind.Number or JsonValueKind.String):
                 return WriteReal(type, value);
             case (AvroKind.String, JsonValueKind.String):

@@ -86,14 +86,12 @@ internal sealed partial class EcmaPattern
 }
 
 /// <param name="UsesGroups">False if there is no back reference, so that groups need not be recorded.</param>
-internal sealed record PatternProgram(Instruction[] Instructions, int Registers, bool UsesGroups)
+/// <param name="CountedThreads">See <see cref="PatternScanner.CountedThreadsOf"/>.</param>
+internal sealed record PatternProgram(Instruction[] Instructions, int Registers, bool UsesGroups, double CountedThreads)
 {
     /// <summary>True if a match can begin only at the start of the text.</summary>
     public bool IsAnchored { get; } =
         Instructions[0] is { Operation: Operation.Edge, Direction: < 0 } first && first.Set == CodePointSet.None;
 
-    public bool CanBeScanned { get; } = PatternScanner.CanRun(Instructions);
-
-    /// <inheritdoc cref="PatternScanner.CountedThreadsOf"/>
-    public double CountedThreads { get; } = PatternScanner.CountedThreadsOf(Instructions);
+    public bool CanBeScanned { get; } = PatternScanner.CanRun(Instructions, CountedThreads);
 }

@@ -27,8 +27,8 @@ internal sealed class PatternCompiler(PatternReader reader, WorkLimit limit, boo
             throw reader.Invalid("( is missing");
         }
 
-        return new PatternProgram(
-            [.. code.Select(Resolved), Accept], _registers, code.Exists(one => one.Group is not null));
+        Instruction[] all = [.. code.Select(Resolved), Accept];
+        return new(all, _registers, code.Exists(one => one.Group is not null), PatternScanner.CountedThreadsOf(all));
     }
 
     private static List<Instruction> Enclosed(Instruction head, List<Instruction> body) =>

@@ -27,7 +27,7 @@ internal sealed class PatternScanner(Instruction[] code, WorkLimit limit)
 
     /// <summary>False if the result depends on the order of the alternatives or on a group's text, or if the counts of
     /// the loops allow too many threads.</summary>
-    public static bool CanRun(Instruction[] code) => CountedThreadsOf(code) <= MaxThreads
+    public static bool CanRun(Instruction[] code, double countedThreads) => countedThreads <= MaxThreads
         && code.Count(one => one.Operation == Operation.Look) <= MaxLookarounds
         && !code.Any(one => one.Operation is Operation.BackReference or Operation.Atomic);
 

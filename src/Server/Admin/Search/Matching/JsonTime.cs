@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -13,29 +14,22 @@ internal readonly partial record struct JsonTime(bool HasDate, bool HasTime, dec
     private const int MaxLength = 48;
 
     /// <summary>Returns null for any other text.</summary>
-    public static JsonTime? Parse(ReadOnlySpan<byte> text)
+    public static JsonTime? Parse(ReadOnlySpan<byte> utf8)
     {
-        Match match = text.Length is 0 or > MaxLength ? Match.Empty : Iso().Match(Encoding.UTF8.GetString(text));
-        if (!match.Success)
+        Span<char> buffer = stackalloc char[MaxLength];
+        ReadOnlySpan<char> text = buffer[..(Ascii.ToUtf16(utf8, buffer, out int n) == OperationStatus.Done ? n : 0)];
+        (bool hasDate, DateOnly date) = (text is [_, _, _, _, '-', ..], default);
+        if (text.IsEmpty || !Iso().IsMatch(text)
+            || (hasDate && !DateOnly.TryParseExact(text[..10], "O", CultureInfo.InvariantCulture, default, out date)))
         {
             return null;
         }
 
-        (GroupCollection parts, DateOnly date) = (match.Groups, default);
-        if (parts["date"].Success
-            && !DateOnly.TryParseExact(parts["date"].Value, "O", CultureInfo.InvariantCulture, default, out date))
-        {
-            return null;
-        }
-
-        int zone = (int)(60 * ((60 * Part("zoneHours")) + Part("zoneMinutes")));
-        return new(
-            parts["date"].Success, parts["hours"].Success,
-            (60 * ((60 * ((24m * date.DayNumber) + Part("hours"))) + Part("minutes"))) + Part("seconds"),
-            parts["zone"].Value switch { "" => null, ['-', ..] => -zone, _ => zone });
-
-        decimal Part(string name) =>
-            parts[name].Success ? decimal.Parse(parts[name].ValueSpan, CultureInfo.InvariantCulture) : 0;
+        text = hasDate ? text[10..].TrimStart("T ") : text;
+        int end = text.IndexOfAny("Z+-") is >= 0 and int sign ? sign : text.Length;
+        int direction = text[end..] is ['-', ..] ? -1 : 1;
+        int? zone = end == text.Length ? null : direction * (int)SecondsOf(text[(end + 1)..]);
+        return new(hasDate, end > 0, (date.DayNumber * TimeSpan.SecondsPerDay) + SecondsOf(text[..end]), zone);
     }
 
     /// <summary>Returns the order of two times, or null if only one has a date or a time of day. Unless both have a
@@ -44,8 +38,21 @@ internal readonly partial record struct JsonTime(bool HasDate, bool HasTime, dec
         ? Math.Sign(Seconds - other.Seconds - ((Zone - other.Zone) ?? 0))
         : null;
 
-    [GeneratedRegex(@"\A(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})?(?:(?:\A|(?!\A)[T ])(?<hours>[01][0-9]|2[0-3]):"
-        + @"(?<minutes>[0-5][0-9])(?::(?<seconds>[0-5][0-9](?:\.[0-9]{1,15})?))?"
-        + @"(?<zone>Z|[+-](?<zoneHours>[01][0-9])(?::?(?<zoneMinutes>[0-5][0-9]))?)?)?\z")]
+    /// <summary>Adds up the hours, minutes and seconds that a text has, as in 01, 0130 or 01:30:00.5.</summary>
+    private static decimal SecondsOf(ReadOnlySpan<char> clock)
+    {
+        decimal seconds = 0;
+        for (int unit = 3600; !clock.IsEmpty; unit /= 60)
+        {
+            int length = unit == 1 ? clock.Length : 2;
+            seconds += unit * decimal.Parse(clock[..length], CultureInfo.InvariantCulture);
+            clock = clock[length..].TrimStart(':');
+        }
+
+        return seconds;
+    }
+
+    [GeneratedRegex(@"\A(?:[0-9]{4}-[0-9]{2}-[0-9]{2})?(?:(?:\A|(?!\A)[T ])(?:[01][0-9]|2[0-3]):[0-5][0-9]"
+        + @"(?::[0-5][0-9](?:\.[0-9]{1,15})?)?(?:Z|[+-][01][0-9](?::?[0-5][0-9])?)?)?\z")]
     private static partial Regex Iso();
 }

@@ -9,7 +9,12 @@ import { field, lines, pair } from '../ui/forms.js';
 import { REGISTRY } from './schemas.js';
 
 const MAX_REFERENCES = 20;
-const PLAIN_KEYS = ['short', 'int', 'long', 'float', 'double', 'uuid', 'uuid-bytes', 'guid-bytes', 'hex'];
+/** The forms of a key without a schema, and their labels. */
+export const KEY_LABELS = {
+  int: 'int', long: 'long', short: 'short', float: 'float', double: 'double', uuid: 'UUID',
+  'uuid-bytes': 'UUID bytes', 'guid-bytes': '.NET Guid bytes', hex: 'hex',
+};
+const PLAIN_KEYS = Object.keys(KEY_LABELS);
 
 const stored = data => data && toBase64(storedBytes(data));
 const headerLine = ({ name, value }) => `${name}=${

@@ -10,6 +10,7 @@ import { showSaved } from '../ui/saved.js';
 import { button, empty, hint, meter, note, options, pill, soft, table, toolbar } from '../ui/widgets.js';
 import { VALUE, chooseColumns, dataIn, envelopeColumns, isPath, titleOf, withSearched } from '../actions/columns.js';
 import { exportRecords } from '../actions/export.js';
+import { KEY_LABELS } from '../actions/produce.js';
 import { deadLetterReason, openReplay } from '../actions/topics.js';
 import { openPanel } from './record.js';
 
@@ -27,10 +28,9 @@ const FILTERS = [
   field('uncommitted', 'Open and aborted transactions', { type: 'checkbox' }),
   field('raw', 'Do not decode schemas and MessagePack', { type: 'checkbox' }),
 ];
-const KEY_FORMATS = [['', 'Keys as stored'], ...[
-  ['int', 'int'], ['long', 'long'], ['short', 'short'], ['float', 'float'], ['double', 'double'],
-  ['uuid-bytes', 'UUID bytes'], ['guid-bytes', '.NET Guid bytes'], ['hex', 'hex'],
-].map(([name, label]) => [name, `Keys as ${label}`])];
+// The form uuid is text, which the list shows as it is stored.
+const KEY_FORMATS = [['', 'Keys as stored'], ...Object.entries(KEY_LABELS).filter(([name]) => name !== 'uuid')
+  .map(([name, label]) => [name, `Keys as ${label}`])];
 const SHORT_TEXT = 20;
 const FIRST_PAGE = { before: null, after: null };
 

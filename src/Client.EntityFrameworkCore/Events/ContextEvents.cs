@@ -210,8 +210,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
     /// <summary>Returns the transaction in which the context works now, and leaves the previous one.</summary>
     private AppTransaction? CurrentTransaction()
     {
-        object? identity = db.Database.CurrentTransaction?.TransactionId
-            ?? (object?)(db.Database.GetEnlistedTransaction() ?? Transaction.Current);
+        object? identity = SqlTable.TransactionOf(db);
         if (_transaction?.Is(identity) == true)
         {
             return _transaction;

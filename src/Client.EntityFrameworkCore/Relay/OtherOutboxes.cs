@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
@@ -87,9 +86,7 @@ internal sealed class OtherOutboxes(ContextSource contexts, TimeSpan leaseDurati
     // read the lease. A savepoint prevents that.
     private static async Task<long?> ReadVersionAsync(DbContext db, bool isAsync, CancellationToken cancellation)
     {
-        bool isGuarded = SqlTable.DialectOf(db) == SqlDialect.PostgreSql
-            && (db.Database.CurrentTransaction is not null
-                || (db.Database.GetEnlistedTransaction() ?? Transaction.Current) is not null);
+        bool isGuarded = SqlTable.DialectOf(db) == SqlDialect.PostgreSql && SqlTable.TransactionOf(db) is not null;
         IQueryable<long?> version = RelayLease.RowOf(db).Select(row => (long?)row.Version);
         await GuardAsync($"SAVEPOINT {Savepoint}").NoContext();
         try

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -38,6 +39,10 @@ internal sealed class SqlTable(DbContext db, Type entity)
             SqlDialect.MySql,
         _ => SqlDialect.Other,
     };
+
+    /// <summary>Returns EF Core's id of the open transaction, or the transaction of a scope, or null.</summary>
+    public static object? TransactionOf(DbContext db) => db.Database.CurrentTransaction?.TransactionId
+        ?? (object?)(db.Database.GetEnlistedTransaction() ?? Transaction.Current);
 
     public string Column(string property) => _sql.DelimitIdentifier(_type.GetProperty(property).GetColumnName());
 

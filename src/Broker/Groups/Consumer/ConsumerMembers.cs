@@ -30,10 +30,7 @@ internal static class ConsumerMembers
         }
 
         member = group.Members.GetValueOrDefault(memberId);
-        return member is null
-            ? new GroupError(
-                ErrorCode.UnknownMemberId, $"Member {memberId} is not a member of group {group.Id}.")
-            : null;
+        return member is null ? GroupError.UnknownMember(memberId, group.Id) : null;
     }
 
     /// <summary>Finds an existing member and validates its epoch.</summary>
@@ -88,9 +85,7 @@ internal static class ConsumerMembers
         group.StaticMemberId(instanceId) is not null || group.Members.ContainsKey(memberId)
             || group.Members.Count < limit
             ? null
-            : new GroupError(
-                ErrorCode.GroupMaxSizeReached,
-                $"The consumer group has reached its maximum capacity of {limit} members.");
+            : GroupError.Full("consumer", limit);
 
     /// <summary>Returns the partitions that the member reports as owned, or null if the request omits them.</summary>
     public static ImmutableSortedSet<TopicIdPartition>? Owned(ConsumerGroupHeartbeatRequest request) =>
@@ -106,10 +101,6 @@ internal static class ConsumerMembers
             return null;
         }
 
-        string relation = reported > member.Epoch ? "greater" : "smaller";
-        return new GroupError(
-            ErrorCode.FencedMemberEpoch,
-            $"The consumer group member has a {relation} member epoch ({reported}) than the one known by the group "
-            + $"coordinator ({member.Epoch}). The member must abandon all its partitions and rejoin.");
+        return GroupError.Fenced("consumer", reported, member.Epoch);
     }
 }

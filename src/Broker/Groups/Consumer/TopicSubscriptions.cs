@@ -41,10 +41,13 @@ internal static class TopicSubscriptions
     }
 
     /// <summary>Returns the sorted ids of the existing topics that a member subscribes to.</summary>
-    public static IReadOnlyList<Uuid> Of(ConsumerMember member, ConsumerGroup group, TopicsImage topics)
+    public static IReadOnlyList<Uuid> Of(ConsumerMember member, ConsumerGroup group, TopicsImage topics) =>
+        IdsOf(member.Topics.Union(group.Regexes.GetValueOrDefault(member.Regex) ?? []), topics);
+
+    public static IReadOnlyList<Uuid> IdsOf(IEnumerable<string> names, TopicsImage topics)
     {
         SortedSet<Uuid> ids = [];
-        foreach (string name in member.Topics.Union(group.Regexes.GetValueOrDefault(member.Regex) ?? []))
+        foreach (string name in names)
         {
             if (topics.TryGet(name, out TopicImage? topic))
             {

@@ -71,17 +71,12 @@ internal sealed class ShareHeartbeats(GroupServices services, ShardTimers timers
         if (before is null && request.MemberEpoch == 0)
         {
             int max = services.Options.ShareMaxSize;
-            return group.Members.Count < max
-                ? null
-                : new GroupError(
-                    ErrorCode.GroupMaxSizeReached,
-                    $"The share group has reached its maximum capacity of {max} members.");
+            return group.Members.Count < max ? null : GroupError.Full("share", max);
         }
 
         if (before is null)
         {
-            return new GroupError(
-                ErrorCode.UnknownMemberId, $"Member {request.MemberId} is not a member of group {group.Id}.");
+            return GroupError.UnknownMember(request.MemberId, group.Id);
         }
 
         int reported = request.MemberEpoch;
@@ -91,11 +86,7 @@ internal sealed class ShareHeartbeats(GroupServices services, ShardTimers timers
             return null;
         }
 
-        string relation = reported > before.Epoch ? "greater" : "smaller";
-        return new GroupError(
-            ErrorCode.FencedMemberEpoch,
-            $"The share group member has a {relation} member epoch ({reported}) than the one known by the group "
-            + $"coordinator ({before.Epoch}). The member must abandon all its partitions and rejoin.");
+        return GroupError.Fenced("share", reported, before.Epoch);
     }
 
     private CoordinatorDecision Update(
@@ -222,7 +213,7 @@ internal sealed class ShareHeartbeats(GroupServices services, ShardTimers timers
 
         TopicsImage topics = services.Image().Topics;
         AssignmentInput.Member[] members = [.. draft.Members.Values.Select(member => new AssignmentInput.Member(
-            member.Id, null, TopicsOf(member, topics), draft.TargetOf(member.Id)))];
+            member.Id, null, TopicSubscriptions.IdsOf(member.Topics, topics), draft.TargetOf(member.Id)))];
         Dictionary<Uuid, IReadOnlyList<int>> assignable = draft.States.Initialized.ToDictionary(
             topic => topic.Key, topic => (IReadOnlyList<int>)[.. topic.Value.Partitions]);
         Dictionary<string, ImmutableSortedSet<TopicIdPartition>> targets = SimpleAssignor.Assign(members, assignable);
@@ -236,20 +227,6 @@ internal sealed class ShareHeartbeats(GroupServices services, ShardTimers timers
         }
 
         Add(draft, records, ShareRecords.TargetEpoch(draft.Id, draft.Epoch, services.WallClockMs));
-    }
-
-    private static IReadOnlyList<Uuid> TopicsOf(ShareMember member, TopicsImage topics)
-    {
-        SortedSet<Uuid> ids = [];
-        foreach (string name in member.Topics)
-        {
-            if (topics.TryGet(name, out TopicImage? topic))
-            {
-                ids.Add(topic.Id);
-            }
-        }
-
-        return [.. ids];
     }
 
     /// <summary>Returns the subscribed partitions that have no state and no recent initialization attempt.</summary>

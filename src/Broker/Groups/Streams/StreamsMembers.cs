@@ -27,8 +27,7 @@ internal static class StreamsMembers
 
         return group.Members.TryGetValue(request.MemberId, out member)
             ? null
-            : new GroupError(
-                ErrorCode.UnknownMemberId, $"Member {request.MemberId} is not a member of group {group.Id}.");
+            : GroupError.UnknownMember(request.MemberId, group.Id);
     }
 
     /// <summary>Finds or creates a joining member. A static member may take over from
@@ -45,11 +44,7 @@ internal static class StreamsMembers
         // The owner of an instance id joins again after a lost response, or after it was fenced.
         if (away is null || (away.Id == request.MemberId && away.Epoch != StreamsMember.LeftEpoch))
         {
-            return known is null && group.Members.Count >= maxSize
-                ? new GroupError(
-                    ErrorCode.GroupMaxSizeReached,
-                    $"The streams group has reached its maximum capacity of {maxSize} members.")
-                : null;
+            return known is null && group.Members.Count >= maxSize ? GroupError.Full("streams", maxSize) : null;
         }
 
         if (away.Epoch != StreamsMember.LeftEpoch)
@@ -75,11 +70,7 @@ internal static class StreamsMembers
             return null;
         }
 
-        string relation = reported > member.Epoch ? "greater" : "smaller";
-        return new GroupError(
-            ErrorCode.FencedMemberEpoch,
-            $"The streams group member has a {relation} member epoch ({reported}) than the one known by the group "
-            + $"coordinator ({member.Epoch}). The member must abandon all its partitions and rejoin.");
+        return GroupError.Fenced("streams", reported, member.Epoch);
     }
 
     public static StreamsMember Update(

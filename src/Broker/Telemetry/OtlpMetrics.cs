@@ -15,44 +15,30 @@ internal static class OtlpMetrics
     /// <summary>Appends the data points. Returns false if the message is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, List<ClientPoint> points)
     {
-        ProtoReader data = new(bytes);
-        while (data.Next())
-        {
-            if (data is { Field: 1, IsBytes: true } && !TryReadResource(data.Bytes, points))
-            {
-                return false;
-            }
-        }
-
-        return !data.Failed;
+        const int Resource = 1;
+        const int Scope = 2;
+        const int Metric = 2;
+        return TryReadAt([Resource, Scope, Metric], bytes, points);
     }
 
-    private static bool TryReadResource(ReadOnlySpan<byte> bytes, List<ClientPoint> points)
+    /// <param name="path">The numbers of the nested fields that lead from this message to the metrics.</param>
+    private static bool TryReadAt(ReadOnlySpan<int> path, ReadOnlySpan<byte> bytes, List<ClientPoint> points)
     {
-        ProtoReader resource = new(bytes);
-        while (resource.Next())
+        if (path.IsEmpty)
         {
-            if (resource is { Field: 2, IsBytes: true } && !TryReadScope(resource.Bytes, points))
+            return TryReadMetric(bytes, points);
+        }
+
+        ProtoReader message = new(bytes);
+        while (message.Next())
+        {
+            if (message.IsBytes && message.Field == path[0] && !TryReadAt(path[1..], message.Bytes, points))
             {
                 return false;
             }
         }
 
-        return !resource.Failed;
-    }
-
-    private static bool TryReadScope(ReadOnlySpan<byte> bytes, List<ClientPoint> points)
-    {
-        ProtoReader scope = new(bytes);
-        while (scope.Next())
-        {
-            if (scope is { Field: 2, IsBytes: true } && !TryReadMetric(scope.Bytes, points))
-            {
-                return false;
-            }
-        }
-
-        return !scope.Failed;
+        return !message.Failed;
     }
 
     private static bool TryReadMetric(ReadOnlySpan<byte> bytes, List<ClientPoint> points)

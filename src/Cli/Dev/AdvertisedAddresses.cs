@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Protocol.Connections;
 
 namespace KRaftSharp.Cli.Dev;
 
@@ -55,7 +56,7 @@ internal static class AdvertisedAddresses
 
         IPAddress[] addresses = await ResolveAsync(host, cancellation);
         return own.IsWildcard
-            ? Array.Exists(addresses, IsOfThisMachine)
+            ? Array.Exists(addresses, LocalPorts.IsOfThisMachine)
             : addresses.Intersect(await ResolveAsync(own.Host, cancellation)).Any();
     }
 
@@ -69,20 +70,6 @@ internal static class AdvertisedAddresses
         catch (Exception error) when (error is SocketException or TimeoutException or ArgumentException)
         {
             return [];
-        }
-    }
-
-    private static bool IsOfThisMachine(IPAddress address)
-    {
-        try
-        {
-            using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(address, 0));
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
         }
     }
 }

@@ -54,7 +54,7 @@ public static class LocalPorts
             _ when isDual => [IPAddress.Loopback, IPAddress.IPv6Loopback],
             var any when any.Equals(IPAddress.Any) => [IPAddress.Loopback],
             var any when any.Equals(IPAddress.IPv6Any) => [IPAddress.IPv6Loopback],
-            var own => CanBind(own) ? [own] : [], // an address of another machine is never contacted
+            var own => IsOfThisMachine(own) ? [own] : [], // an address of another machine is never contacted
         };
         return Array.Exists(addresses, address => Accepts(new IPEndPoint(address, endpoint.Port)));
     }
@@ -76,7 +76,7 @@ public static class LocalPorts
         }
     }
 
-    private static bool CanBind(IPAddress address)
+    public static bool IsOfThisMachine(IPAddress address)
     {
         try
         {

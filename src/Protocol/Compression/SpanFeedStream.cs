@@ -1,8 +1,10 @@
+using KRaftSharp.Protocol.Primitives;
+
 namespace KRaftSharp.Protocol.Compression;
 
 /// <summary>Lets a decompressor that reads only from a stream, such as that of gzip, read from a span without a copy. A
 /// span cannot be stored, so <see cref="Lend"/> pins it for the duration of one read.</summary>
-internal sealed unsafe class SpanFeedStream : Stream
+internal sealed unsafe class SpanFeedStream : ForwardStream
 {
     // More than any header inside a compressed block can consume.
     private const int MaxPaddingBytes = 1024;
@@ -13,18 +15,6 @@ internal sealed unsafe class SpanFeedStream : Stream
     private int _onesFed;
 
     public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>True to return 0xFF bytes after the source is exhausted.</summary>
     public bool IsFeedingOnes { get; set; }
@@ -71,14 +61,4 @@ internal sealed unsafe class SpanFeedStream : Stream
     }
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

@@ -2,12 +2,13 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using KRaftSharp.Broker.Network.Scheduling;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Broker.Network.Streams;
 
 /// <summary>The encrypted bytes below an SslStream. Moves many TLS records in one system call, where SslStream would
 /// make one or two calls for each record.</summary>
-internal sealed class TlsTransport(IConnectionStream socket, bool isServer) : Stream
+internal sealed class TlsTransport(IConnectionStream socket, bool isServer) : ForwardStream
 {
     public const int BulkBytes = 128 * 1024;
 
@@ -40,12 +41,6 @@ internal sealed class TlsTransport(IConnectionStream socket, bool isServer) : St
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => Seek(value, SeekOrigin.Begin); }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _unread.IsEmpty ? ReceiveAsync(buffer) : new ValueTask<int>(Take(buffer));
@@ -91,18 +86,6 @@ internal sealed class TlsTransport(IConnectionStream socket, bool isServer) : St
     }
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     private ValueTask SendAsync(ReadOnlyMemory<byte> bytes)
     {

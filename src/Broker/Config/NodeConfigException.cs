@@ -3,10 +3,6 @@ namespace KRaftSharp.Broker.Config;
 /// <summary>An invalid configuration. The message names the key, its value and the allowed values.</summary>
 public sealed class NodeConfigException : Exception
 {
-    public NodeConfigException()
-    {
-    }
-
     public NodeConfigException(string message)
         : base(message)
     {

@@ -43,8 +43,6 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
     /// <summary>The principal that requested the delegation token of the login, or null.</summary>
     internal string? TokenRequester { get; set; }
 
-    public ListenerProtocol Protocol { get; init; }
-
     /// <summary>The name part of <see cref="Principal"/>, used for quotas.</summary>
     public string User { get; private set; } = Anonymous;
 

@@ -10,12 +10,4 @@ internal readonly record struct TopicIdPartition(Uuid TopicId, int Partition) : 
         int byTopic = TopicId.CompareTo(other.TopicId);
         return byTopic != 0 ? byTopic : Partition.CompareTo(other.Partition);
     }
-
-    public static bool operator <(TopicIdPartition left, TopicIdPartition right) => left.CompareTo(right) < 0;
-
-    public static bool operator >(TopicIdPartition left, TopicIdPartition right) => left.CompareTo(right) > 0;
-
-    public static bool operator <=(TopicIdPartition left, TopicIdPartition right) => left.CompareTo(right) <= 0;
-
-    public static bool operator >=(TopicIdPartition left, TopicIdPartition right) => left.CompareTo(right) >= 0;
 }

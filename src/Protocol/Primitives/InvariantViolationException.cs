@@ -3,17 +3,8 @@ namespace KRaftSharp.Protocol.Primitives;
 /// <summary>A violated invariant. Caught only by the handler that stops the process.</summary>
 public sealed class InvariantViolationException : Exception
 {
-    public InvariantViolationException()
-    {
-    }
-
     public InvariantViolationException(string message)
         : base("Invariant broken: " + message)
-    {
-    }
-
-    public InvariantViolationException(string message, Exception innerException)
-        : base("Invariant broken: " + message, innerException)
     {
     }
 }

@@ -3,10 +3,6 @@ namespace KRaftSharp.Protocol.Properties;
 /// <summary>Thrown when a config provider is misconfigured or cannot read a value.</summary>
 public sealed class ConfigProviderException : Exception
 {
-    public ConfigProviderException()
-    {
-    }
-
     public ConfigProviderException(string message)
         : base(message)
     {

@@ -54,19 +54,15 @@ public static class RecordVarint
         return true;
     }
 
-    public static int SizeOf(int value) => SizeOfUnsigned((uint)((value << 1) ^ (value >> 31)));
+    public static int SizeOf(int value) => WireVarint.SizeOf(WireVarint.ZigZag(value));
 
-    public static int SizeOfLong(long value) => SizeOfUnsigned((ulong)((value << 1) ^ (value >> 63)));
+    public static int SizeOfLong(long value) => WireVarint.SizeOf(WireVarint.ZigZag(value));
 
     /// <summary>Returns the number of bytes written.</summary>
-    public static int Write(Span<byte> destination, int value) =>
-        WriteUnsigned(destination, (uint)((value << 1) ^ (value >> 31)));
+    public static int Write(Span<byte> destination, int value) => WriteUnsigned(destination, WireVarint.ZigZag(value));
 
     public static int WriteLong(Span<byte> destination, long value) =>
-        WriteUnsigned(destination, (ulong)((value << 1) ^ (value >> 63)));
-
-    private static int SizeOfUnsigned(ulong value) =>
-        (70 - System.Numerics.BitOperations.LeadingZeroCount(value | 1)) / 7;
+        WriteUnsigned(destination, WireVarint.ZigZag(value));
 
     private static int WriteUnsigned(Span<byte> destination, ulong value)
     {

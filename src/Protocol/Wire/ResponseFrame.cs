@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using KRaftSharp.Protocol.Messages;
 
 namespace KRaftSharp.Protocol;
@@ -6,10 +5,6 @@ namespace KRaftSharp.Protocol;
 /// <summary>Encodes and decodes response frames: length, header and body.</summary>
 public static class ResponseFrame
 {
-    /// <summary>Returns the correlation id, or 0 if the frame is too short.</summary>
-    public static int CorrelationIdOf(ReadOnlySpan<byte> frame) =>
-        frame.Length < sizeof(int) ? 0 : BinaryPrimitives.ReadInt32BigEndian(frame);
-
     /// <summary>Decodes a frame without its length prefix. Ignores trailing bytes, as Kafka does.</summary>
     /// <param name="frame">Must outlive the body: its byte fields are slices.</param>
     /// <param name="key">The API of the request.</param>

@@ -5,17 +5,8 @@ namespace KRaftSharp.Protocol;
 /// <summary>Thrown when a message cannot be written at the requested version. Indicates a bug in the caller.</summary>
 public sealed class UnsupportedFieldException : Exception
 {
-    public UnsupportedFieldException()
-    {
-    }
-
     public UnsupportedFieldException(string message)
         : base(message)
-    {
-    }
-
-    public UnsupportedFieldException(string message, Exception innerException)
-        : base(message, innerException)
     {
     }
 

@@ -30,8 +30,6 @@ internal readonly record struct ExactNumber(int Sign, string Digits, long Expone
         return new ExactNumber(text[0] == '-' ? -1 : 1, digits, shift - decimals + all.Length - digits.Length);
     }
 
-    public static ExactNumber Of(long value) => Parse(value.ToString(CultureInfo.InvariantCulture));
-
     public int CompareTo(ExactNumber other)
     {
         if (Sign != other.Sign)

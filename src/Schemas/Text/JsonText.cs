@@ -11,9 +11,6 @@ internal static class JsonText
 {
     public const int MaxDepth = 256;
 
-    public static object? Parse(string text, Func<JsonNumber, object>? fraction = null) =>
-        Parse(Encoding.UTF8.GetBytes(text), fraction);
-
     /// <param name="fraction">Converts each number that is not an integer.</param>
     /// <param name="charge">Runs before each value and each name is built.</param>
     /// <exception cref="FormatException">The text is not JSON, or is nested too deeply.</exception>

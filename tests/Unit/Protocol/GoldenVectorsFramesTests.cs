@@ -83,7 +83,6 @@ public sealed class GoldenVectorsFramesTests
         Assert.True(ResponseFrame.TryDecode(
             frame.AsMemory(sizeof(int)), body.Key, version, out ResponseHeader read, out IApiMessage? decoded, out _));
         Assert.Equal(header.CorrelationId, read.CorrelationId);
-        Assert.Equal(header.CorrelationId, ResponseFrame.CorrelationIdOf(frame.AsSpan(sizeof(int))));
         Assert.Null(MessageJson.Difference(line.GetProperty("json"), MessageJson.Write(decoded!, version)));
         AssertBytes(frame, ResponseFrame.Encode(read, decoded!, version));
     }

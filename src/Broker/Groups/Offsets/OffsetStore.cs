@@ -21,9 +21,6 @@ internal sealed class OffsetStore
     private readonly Dictionary<(string Group, TopicPartition Partition), SortedSet<long>> _writers = [];
     private readonly Dictionary<string, int> _pendingCounts = new(StringComparer.Ordinal);
 
-    /// <summary>The sorted ids of the groups with committed offsets.</summary>
-    public IReadOnlyCollection<string> Groups => _groups.Keys;
-
     /// <summary>The number of committed offsets.</summary>
     public int Count { get; private set; }
 

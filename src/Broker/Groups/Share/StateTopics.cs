@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Groups.Share;
@@ -51,10 +50,6 @@ internal sealed record StateTopics
         Initialized = Initialized.RemoveRange(topics),
         Deleting = Deleting.RemoveRange(topics),
     };
-
-    public bool IsAssignable(TopicIdPartition partition) =>
-        Initialized.TryGetValue(partition.TopicId, out StateTopic? topic)
-        && topic.Partitions.Contains(partition.Partition);
 
     private static ImmutableSortedDictionary<Uuid, StateTopic> Union(
         ImmutableSortedDictionary<Uuid, StateTopic> topics, IReadOnlyDictionary<Uuid, StateTopic> added)

@@ -10,14 +10,6 @@ internal readonly record struct TaskId(string Subtopology, int Partition) : ICom
         return bySubtopology != 0 ? bySubtopology : Partition.CompareTo(other.Partition);
     }
 
-    public static bool operator <(TaskId left, TaskId right) => left.CompareTo(right) < 0;
-
-    public static bool operator >(TaskId left, TaskId right) => left.CompareTo(right) > 0;
-
-    public static bool operator <=(TaskId left, TaskId right) => left.CompareTo(right) <= 0;
-
-    public static bool operator >=(TaskId left, TaskId right) => left.CompareTo(right) >= 0;
-
     /// <summary>Uses Kafka's task id format.</summary>
     public override string ToString() => $"{Subtopology}_{Partition}";
 }

@@ -11,8 +11,6 @@ internal sealed class DigestClient(int brokerId, DigestServer own, BrokerRequest
     // The ids start at the current time, so that they differ from those of this broker's earlier processes.
     private long _lastRunId = time.GetUtcNow().UtcTicks;
 
-    public int BrokerId => brokerId;
-
     public TimeProvider Time => time;
 
     public long NewRunId() => Interlocked.Increment(ref _lastRunId);

@@ -237,7 +237,6 @@ internal sealed class SocketListener : IAsyncDisposable
             _services.NextConnectionId(), _listener.Name, _listener.Kind, address.ToString())
         {
             ClientPort = port,
-            Protocol = _logins?.Security.Protocol ?? ListenerProtocol.Plaintext,
         };
         IConnectionStream stream = _services.WrapStream(new SocketStream(socket));
         SocketConnection connection = new(stream, _listener.Processor, context, _services, _logins);

@@ -57,7 +57,7 @@ internal sealed class ConfigCalls(KafkaGateway kafka)
             return [];
         }
 
-        DescribeConfigsRequest request = new() { IncludeSynonyms = true, IncludeDocumentation = true };
+        DescribeConfigsRequest request = new() { IncludeSynonyms = true };
         foreach (string name in names)
         {
             request.Resources.Add(new DescribeConfigsRequest.DescribeConfigsResource
@@ -105,14 +105,13 @@ internal readonly record struct ConfigValueUpdate(string Name, string? Value);
 
 /// <summary>One config as a broker describes it.</summary>
 internal sealed record DescribedConfig(
-    string Name, string? Value, ConfigSource Source, bool IsReadOnly, bool IsSensitive, ConfigType Type, string? Doc,
+    string Name, string? Value, ConfigSource Source, bool IsReadOnly, bool IsSensitive,
     IReadOnlyList<SourcedValue> Synonyms)
 {
     public bool IsDefault => Source == ConfigSource.Default;
 
     public static DescribedConfig From(DescribeConfigsResponse.DescribeConfigsResourceResult config) => new(
         config.Name, config.Value, (ConfigSource)config.ConfigSource, config.ReadOnly, config.IsSensitive,
-        (ConfigType)config.ConfigType, config.Documentation,
         config.Synonyms.ConvertAll(synonym =>
             new SourcedValue(synonym.Name, synonym.Value, (ConfigSource)synonym.Source)));
 }

@@ -153,7 +153,7 @@ internal sealed class ConfigRoutes(AdminServices services)
                 let resource = TopicResource(topic.Name)
                 from config in topic.Configs
                 where page.IsAhead(KeyOf(resource, config.Name))
-                select (resource, config with { Doc = null }));
+                select (resource, config));
         }
 
         return ListAll(scope, "KafkaTopicConfigList", entries);

@@ -1,5 +1,4 @@
 using KRaftSharp.Broker.Groups.Share;
-using KRaftSharp.Broker.Topics;
 using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tests.Unit.Broker.Groups;
@@ -13,12 +12,11 @@ public sealed class StateTopicsTests
     public void Complete_OnlyWhatIsThere_IsAssigned()
     {
         StateTopics topics = StateTopics.None.Begin(Of(0, 1));
-        Assert.False(topics.IsAssignable(new TopicIdPartition(Topic, 0)));
+        Assert.Empty(topics.Initialized);
 
         topics = topics.Complete(Of(0));
 
-        Assert.True(topics.IsAssignable(new TopicIdPartition(Topic, 0)));
-        Assert.False(topics.IsAssignable(new TopicIdPartition(Topic, 1)));
+        Assert.Equal([0], topics.Initialized[Topic].Partitions);
         Assert.Equal([1], topics.Initializing[Topic].Partitions);
     }
 

@@ -5,17 +5,8 @@ namespace KRaftSharp.Log.Cleaning;
 /// <summary>Thrown when a log has records that the cleaner cannot process. The cleaner tries it again later.</summary>
 internal sealed class UncleanableLogException : Exception
 {
-    public UncleanableLogException()
-    {
-    }
-
     public UncleanableLogException(string message)
         : base(message)
-    {
-    }
-
-    public UncleanableLogException(string message, Exception innerException)
-        : base(message, innerException)
     {
     }
 

@@ -4,17 +4,8 @@ namespace KRaftSharp.Log.Directories;
 /// few free inodes. The disk has not failed.</summary>
 public sealed class FolderTakenException : InvalidOperationException
 {
-    public FolderTakenException()
-    {
-    }
-
     public FolderTakenException(string message)
         : base(message)
-    {
-    }
-
-    public FolderTakenException(string message, Exception innerException)
-        : base(message, innerException)
     {
     }
 }

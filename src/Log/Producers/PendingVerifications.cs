@@ -11,8 +11,6 @@ internal sealed class PendingVerifications
     private readonly Dictionary<long, Verification> _pending = [];
     private long _lastToken;
 
-    public int Count => _pending.Count;
-
     /// <summary>Starts or joins a verification and returns the token for the append.</summary>
     /// <param name="bumpsEpoch">The producer gets a new epoch with each transaction.</param>
     public long Start(long producerId, short epoch, int firstSequence, bool bumpsEpoch, long nowMs)

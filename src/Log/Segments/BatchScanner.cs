@@ -68,8 +68,6 @@ internal sealed class BatchScanner : IDisposable
 
     public bool IsControl => (Attributes & ControlFlag) != 0;
 
-    public long ProducerId => BinaryPrimitives.ReadInt64BigEndian(Header[ProducerIdAt..]);
-
     /// <summary>The hash of its offset and checksum. It is 0 without records, because no reader sees such a batch.
     /// </summary>
     public long Digest => !IsLegacy && BinaryPrimitives.ReadInt32BigEndian(Header[RecordCountAt..]) == 0

@@ -4,17 +4,8 @@ namespace KRaftSharp.Log.Storage;
 /// <see cref="Kind"/> that is no failure of the disk, such as a missing file or a lack of space.</summary>
 public sealed class StorageException : IOException
 {
-    public StorageException()
-    {
-    }
-
     public StorageException(string message)
         : base(message)
-    {
-    }
-
-    public StorageException(string message, Exception innerException)
-        : base(message, innerException)
     {
     }
 

@@ -28,8 +28,6 @@ public sealed class TopicsDelta
     /// <summary>The deleted topics, in their state before the delta.</summary>
     public IReadOnlyDictionary<Uuid, TopicImage> Deleted => _deleted;
 
-    public bool IsEmpty => _changed.Count == 0 && _deleted.Count == 0;
-
     internal void Create(Uuid id, string name)
     {
         TopicImage topic = new(id, name);

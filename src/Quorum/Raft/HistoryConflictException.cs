@@ -7,17 +7,8 @@ public sealed class HistoryConflictException : Exception
     internal const string Command = "'kraftsharp storage leave-history'";
     internal const string Guide = "See \"Split brain\" in docs/troubleshoot/emergencies.md.";
 
-    public HistoryConflictException()
-    {
-    }
-
     public HistoryConflictException(string message)
         : base(message)
-    {
-    }
-
-    public HistoryConflictException(string message, Exception innerException)
-        : base(message, innerException)
     {
     }
 

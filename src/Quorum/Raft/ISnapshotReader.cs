@@ -12,8 +12,6 @@ public interface ISnapshotReader : IDisposable
     /// <summary>Append time of the last contained batch, from the snapshot's header.</summary>
     long LastContainedTimestampMs { get; }
 
-    long SizeBytes { get; }
-
     /// <summary>The next batch's records, or null at the end; control batches are skipped.</summary>
     IReadOnlyList<IMetadataRecord>? ReadBatch();
 }

@@ -12,8 +12,6 @@ internal sealed class AckQueue
     private readonly List<PartitionAppend> _waiting = [];
     private int _head;
 
-    public int Count => _waiting.Count - _head;
-
     public void Add(PartitionAppend append)
     {
         int at = _waiting.Count;

@@ -34,8 +34,6 @@ internal sealed class SnapshotFileReader : ISnapshotReader
 
     public long LastContainedTimestampMs { get; } = -1;
 
-    public long SizeBytes => _length;
-
     /// <summary>Chooses the records to return by their bytes. Null for all.</summary>
     public Func<ReadOnlySpan<byte>, bool>? IsWanted { get; init; }
 

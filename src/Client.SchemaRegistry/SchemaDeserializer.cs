@@ -35,7 +35,7 @@ public sealed class SchemaDeserializer<T> : IRecordDeserializer<T?>
         ReadOnlyMemory<byte> header = default;
         for (int i = 0; i < headers.Count; i++)
         {
-            if (headers[i].Key.Span.SequenceEqual(SchemaFrame.HeaderName(isKey)))
+            if (headers[i].Key.Span.SequenceEqual(SchemaIdHeader.Name(isKey)))
             {
                 header = headers[i].Value.GetValueOrDefault();
             }

@@ -23,7 +23,7 @@ public sealed class SchemaSerializer<T> : ISerializer<T>
         (Schema, _write) = (schema, write);
         _prefix = guid is null ? frame : [];
         Headers = guid is null ? []
-            : new[] { new RecordHeader(SchemaFrame.HeaderName(options.IsKey).ToArray(), frame) };
+            : new[] { new RecordHeader(SchemaIdHeader.Name(options.IsKey).ToArray(), frame) };
     }
 
     public RegisteredSchema Schema { get; }

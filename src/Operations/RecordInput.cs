@@ -21,7 +21,7 @@ internal static class RecordInput
         ReadOnlyMemory<byte>? id = null;
         foreach (RecordHeader header in headers ?? [])
         {
-            id = header.Key.Span.SequenceEqual(RecordDecoder.HeaderName(isKey)) ? header.Value : id;
+            id = header.Key.Span.SequenceEqual(SchemaIdHeader.Name(isKey)) ? header.Value : id;
         }
 
         return id.GetValueOrDefault().Span;

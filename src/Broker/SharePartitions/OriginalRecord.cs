@@ -13,22 +13,13 @@ internal readonly record struct OriginalRecord(
 
     public int Size => (Key?.Length ?? 0) + (Value?.Length ?? 0);
 
-    public static OriginalRecord Of(in RecordView record)
-    {
-        (RecordHeader? ofKey, RecordHeader? ofValue) = (null, null);
-        foreach (RecordHeaderView header in record.Headers)
-        {
-            // The last header of a name counts, as in Confluent's deserializers.
-            ofKey = header.Key.SequenceEqual("__key_schema_id"u8) ? Copy(header) : ofKey;
-            ofValue = header.Key.SequenceEqual("__value_schema_id"u8) ? Copy(header) : ofValue;
-        }
+    public static OriginalRecord Of(in RecordView record) => new(
+        record.HasKey ? (ReadOnlyMemory<byte>?)record.Key.ToArray() : null,
+        record.HasValue ? (ReadOnlyMemory<byte>?)record.Value.ToArray() : null,
+        [.. CopyId(record, isKey: true), .. CopyId(record, isKey: false)]);
 
-        return new(
-            record.HasKey ? (ReadOnlyMemory<byte>?)record.Key.ToArray() : null,
-            record.HasValue ? (ReadOnlyMemory<byte>?)record.Value.ToArray() : null,
-            [.. new[] { ofKey, ofValue }.OfType<RecordHeader>()]);
-    }
-
-    private static RecordHeader? Copy(in RecordHeaderView header) =>
-        header.Value.Length is > 0 and <= MaxIdBytes ? new(header.Key.ToArray(), header.Value.ToArray()) : null;
+    private static RecordHeader[] CopyId(in RecordView record, bool isKey) =>
+        SchemaIdHeader.Of(record, isKey) is { Length: > 0 and <= MaxIdBytes } id
+            ? [new(SchemaIdHeader.Name(isKey).ToArray(), id.ToArray())]
+            : [];
 }

@@ -100,7 +100,7 @@ internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, Read
     {
         foreach (RecordView record in records)
         {
-            ReadOnlySpan<byte> header = ShownDecoder.IdHeaderOf(record, isKey: true);
+            ReadOnlySpan<byte> header = SchemaIdHeader.Of(record, isKey: true);
             string? type = null;
             if (record.HasKey && record.HasValue
                 && ((shown is not null && IsShownAs(shown, records.Partition, record, header, out type))

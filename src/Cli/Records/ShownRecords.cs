@@ -5,6 +5,7 @@ using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Server.Admin.Search.Decoding;
@@ -82,7 +83,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
     /// <summary>Drops the header with the schema id of a part, for a record that has this part as plain JSON.</summary>
     public static ProducerRecord WithoutId(ProducerRecord record, bool isKey) => record with
     {
-        Headers = record.Headers?.Where(one => !one.Key.Span.SequenceEqual(SchemaFrame.HeaderName(isKey))).ToArray(),
+        Headers = record.Headers?.Where(one => !one.Key.Span.SequenceEqual(SchemaIdHeader.Name(isKey))).ToArray(),
     };
 
     private static bool IsOriginal(LoadedSchema schema, StoredForm stored) =>

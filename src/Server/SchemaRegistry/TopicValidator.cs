@@ -136,7 +136,7 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
         {
             if (result.Kind is VerdictKind.Valid or VerdictKind.Reported
                 && record.HasValue && (!side.IsKey || record.HasKey)
-                && side.Check(side.IsKey ? record.Key : record.Value, IdHeaderOf(record, side.IsKey), budget) is
+                && side.Check(side.IsKey ? record.Key : record.Value, SchemaIdHeader.Of(record, side.IsKey), budget) is
                 { Kind: not VerdictKind.Valid } verdict)
             {
                 result = verdict;
@@ -147,16 +147,4 @@ internal sealed class TopicValidator(RecordValidator[] sides, bool onlyReports)
     }
 
     private static string Sentence(int index, string reason) => $"Record {index} of the batch: {reason}.";
-
-    // The last header of a name counts, as in Confluent's deserializers.
-    private static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey)
-    {
-        ReadOnlySpan<byte> found = default;
-        foreach (RecordHeaderView header in record.Headers)
-        {
-            found = header.Key.SequenceEqual(RecordDecoder.HeaderName(isKey)) ? header.Value : found;
-        }
-
-        return found;
-    }
 }

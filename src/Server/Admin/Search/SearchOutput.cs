@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using KRaftSharp.Operations;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Json;
@@ -119,7 +120,7 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
             return default;
         }
 
-        byte[]? id = hit.Headers.FindLast(header => Ascii.Equals(RecordDecoder.HeaderName(isKey), header.Name))?.Value;
+        byte[]? id = hit.Headers.FindLast(header => Ascii.Equals(SchemaIdHeader.Name(isKey), header.Name))?.Value;
         ShownDecoder decoder = query.Scan.Filter.Decoder;
         Part part = new(bytes, decoder.Decode(bytes, isKey, id, TurnMeter.SpendCheck));
         if (isKey && decoder.KeyFormat?.ToText(bytes) is { } text)

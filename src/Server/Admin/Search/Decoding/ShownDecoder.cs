@@ -25,16 +25,8 @@ internal sealed record ShownDecoder(string Topic)
     public PlainFormat? KeyFormat { get; init; }
 
     /// <summary>Returns the value of the header that holds the schema id, or nothing.</summary>
-    public static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey)
-    {
-        ReadOnlySpan<byte> id = default;
-        foreach (RecordHeaderView header in record.Headers)
-        {
-            id = header.Key.SequenceEqual(RecordDecoder.HeaderName(isKey)) ? header.Value : id;
-        }
-
-        return id;
-    }
+    public static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey) =>
+        SchemaIdHeader.Of(record, isKey);
 
     /// <summary>Returns null if the bytes are shown as they are.</summary>
     /// <param name="check">Runs from time to time. It may pause the work, or throw to end it.</param>

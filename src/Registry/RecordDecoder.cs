@@ -41,9 +41,6 @@ public sealed class RecordDecoder
     /// <summary>False if the registry's topic could not be read, so that some or all schemas may be missing.</summary>
     public bool IsCurrent { get; init; }
 
-    /// <summary>Returns the name of the record header that can hold the schema's guid.</summary>
-    public static ReadOnlySpan<byte> HeaderName(bool isKey) => SchemaFrame.HeaderName(isKey);
-
     /// <summary>True if a key or value begins with a schema id, or its header has one.</summary>
     public static bool HasSchemaId(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader) =>
         SchemaFrame.IsLikely(bytes, idHeader);

@@ -156,7 +156,7 @@ internal sealed class Tombstones(ToolContext context, RemoteSchemas schemas, Pro
             Key = one.Bytes,
             Headers = one.IdHeader.Length == 0
                 ? template.Headers
-                : [.. template.Headers ?? [], new RecordHeader(SchemaFrame.HeaderName(true).ToArray(), one.IdHeader)],
+                : [.. template.Headers ?? [], new RecordHeader(SchemaIdHeader.Name(true).ToArray(), one.IdHeader)],
         });
     }
 }

@@ -13,8 +13,6 @@ internal readonly record struct SchemaFrame(int Id, Guid? Guid)
     /// <summary>The bytes of the id, without a path.</summary>
     public int Length => Guid is null ? 5 : 17;
 
-    public static ReadOnlySpan<byte> HeaderName(bool isKey) => isKey ? "__key_schema_id"u8 : "__value_schema_id"u8;
-
     /// <summary>Reads the id from the header, or from the data if the header is empty. Null if there is none.</summary>
     public static SchemaFrame? Read(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header)
     {

@@ -1,5 +1,4 @@
 using KRaftSharp.Operations;
-using KRaftSharp.Protocol.Records;
 using KRaftSharp.Registry;
 
 namespace KRaftSharp.Server.Admin.Search.Decoding;
@@ -23,10 +22,6 @@ internal sealed record ShownDecoder(string Topic)
 
     /// <summary>The form that the user has chosen for the keys, or null.</summary>
     public PlainFormat? KeyFormat { get; init; }
-
-    /// <summary>Returns the value of the header that holds the schema id, or nothing.</summary>
-    public static ReadOnlySpan<byte> IdHeaderOf(scoped in RecordView record, bool isKey) =>
-        SchemaIdHeader.Of(record, isKey);
 
     /// <summary>Returns null if the bytes are shown as they are.</summary>
     /// <param name="check">Runs from time to time. It may pause the work, or throw to end it.</param>

@@ -218,7 +218,7 @@ internal sealed record RecordFilter(string Topic)
     private byte[]? OtherForm(in RecordView record, bool isKey, ShownJson? shown, Action? check) => shown is null
         ? null
         : Decoder.OtherForm(
-            isKey ? record.Key : record.Value, isKey, ShownDecoder.IdHeaderOf(record, isKey), shown, check);
+            isKey ? record.Key : record.Value, isKey, SchemaIdHeader.Of(record, isKey), shown, check);
 
     private ShownJson? Decode(in RecordView record, bool isKey, ref long seen, Action? check)
     {
@@ -235,7 +235,7 @@ internal sealed record RecordFilter(string Topic)
             return null;
         }
 
-        ReadOnlySpan<byte> id = record.HeaderCount > 0 ? ShownDecoder.IdHeaderOf(record, isKey) : default;
+        ReadOnlySpan<byte> id = record.HeaderCount > 0 ? SchemaIdHeader.Of(record, isKey) : default;
         ShownJson? shown = Decoder.Decode(bytes, isKey, id, check);
         if (shown?.Schema is null && Decoder.NeedsSchema(bytes, id)
             && !(isKey && Decoder.KeyFormat?.Size == bytes.Length))

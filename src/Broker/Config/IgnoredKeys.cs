@@ -52,6 +52,8 @@ internal static class IgnoredKeys
             "group.streams.topology.description.plugin.class", "group.streams.num.warmup.replicas",
             "group.streams.max.warmup.replicas", "transaction.two.phase.commit.enable", "unstable.*",
         ]),
+        ("a subscribed pattern is matched again whenever the topics or the ACLs change",
+            ["group.consumer.regex.refresh.interval.ms"]),
         ("parked requests need no periodic purge",
         [
             "delete.records.purgatory.*", "fetch.purgatory.*", "producer.purgatory.*", "share.fetch.purgatory.*",

@@ -27,8 +27,6 @@ internal sealed record GroupCoordinatorOptions
 
     public int StreamsMaxSize { get; init; } = int.MaxValue;
 
-    public int ConsumerRegexRefreshMs { get; init; } = 600_000;
-
     public IReadOnlyList<string> ConsumerAssignors { get; init; } = ["uniform", "range"];
 
     public MigrationPolicy Migration { get; init; } = MigrationPolicy.Bidirectional;
@@ -53,7 +51,6 @@ internal sealed record GroupCoordinatorOptions
         ConsumerMaxSize = config.GetInt("group.consumer.max.size"),
         StreamsMaxSize = config.GetInt("group.streams.max.size"),
         HasAuthorizer = AuthorizerOptions.From(config).IsEnabled,
-        ConsumerRegexRefreshMs = config.GetInt("group.consumer.regex.refresh.interval.ms"),
         ConsumerAssignors = [.. config.GetList("group.consumer.assignors").Select(AssignorNames.Normalize)],
         Migration = Enum.Parse<MigrationPolicy>(
             config.GetString("group.consumer.migration.policy")!, ignoreCase: true),

@@ -83,6 +83,11 @@ internal sealed class TrackedEvents(DbContext db)
         if (added.Entity is { } entity)
         {
             _tied.TryAdd(entity, []);
+            foreach (UnsavedEvent earlier in _tied[entity] is [.., { IsReset: true }] and var tied ? tied : [])
+            {
+                earlier.IsDropped |= earlier is { IsReset: true, Failure: not null } && earlier.Entity == entity;
+            }
+
             _tied[entity].Add(added);
         }
 
@@ -248,7 +253,8 @@ internal sealed class TrackedEvents(DbContext db)
         IEnumerable<IUpdateEntry> entries =
             _tracker!.Entries.Where(entry => entry.EntityType.ClrType != typeof(KafkaOutboxRow));
         return entries.Any(entry => entry.EntityState != EntityState.Unchanged)
-            || entries.Any(entry => entry.EntityType.GetProperties().Any(it => entry.CanHaveOriginalValue(it)
+            || entries.Any(entry => entry.EntityType.GetFlattenedProperties().Any(it =>
+                entry.CanHaveOriginalValue(it)
                 && !it.GetValueComparer().Equals(entry.GetCurrentValue(it), entry.GetOriginalValue(it))));
     }
 
@@ -268,12 +274,12 @@ internal sealed class TrackedEvents(DbContext db)
         _undone += _failed.Remove(entity) || givesUp ? 1 : 0;
 
         // A reload makes an entity unchanged. But so do a soft delete and a repository's Attach, just before they mark
-        // it as modified. So unless the event's save has failed, the entity's state at the next save decides.
+        // it as modified. So the entity's state at the next save decides, or a newer event for it.
         foreach (UnsavedEvent one in _tied.GetValueOrDefault(entity)?.Where(one => one.Entity == entity) ?? [])
         {
             one.IsReset = true;
-            one.IsDropped |= isDetached || one.Failure is not null;
-            _hasTakenBack |= one.IsDropped;
+            one.IsDropped |= isDetached;
+            _hasTakenBack |= isDetached || one.Failure is not null;
         }
     }
 

@@ -54,6 +54,8 @@ internal static class OutboxPrograms
         Database wins, tied: sell; event x1 for p; stale; fail; reload; item a; save =>
         Sold out: sell; event x1; stale; fail; reload; event y1; save => x1 y1 warned
         Sold out, tied: sell; event x1 for p; stale; fail; reload; event y1 for p; save => y1
+        Sold again, dispatched: sell; raise x1 for p; stale; fail; reload; sell; raise y1 for p; save => y1
+        Repository is called again, tied: sell; event x1 for p; slow; fail; keep p; sell; save => x1
         Delete is given up, tied: delete p; event x1 for p; stale; fail; reload; save =>
         Interceptor suppresses the conflict: interceptor tolerates; delete p; item a; event x1; stale; save => x1
         Database wins for a statistic: sell; item a; event x1; stale; fail; reload; save => x1 warned

@@ -55,10 +55,6 @@ internal sealed class CodePointSet
     public static CodePointSet Spaces { get; } = Between(
         "\t\r  \u00A0\u00A0\u1680\u1680\u2000\u200A\u2028\u2029\u202F\u202F\u205F\u205F\u3000\u3000\uFEFF\uFEFF");
 
-    /// <summary>Java's <c>\h</c>.</summary>
-    public static CodePointSet HorizontalSpaces { get; } = Between(
-        "\t\t  \u00A0\u00A0\u1680\u1680\u180E\u180E\u2000\u200A\u202F\u202F\u205F\u205F\u3000\u3000");
-
     /// <summary>The code point of a set that has only one.</summary>
     public int? Single => _categories == 0 && _ranges is [var (first, last)] && first == last ? first : null;
 
@@ -74,9 +70,7 @@ internal sealed class CodePointSet
         "ASCII" => Between("\0\u007F"),
         "ASCII_Hex_Digit" or "AHex" => Between("09AFaf"),
         "Assigned" => OfCategories("Cn")!.Complement(),
-
-        // Unicode counts the vowel signs of scripts such as Hindi and Thai. .NET cannot tell them from other marks.
-        "Alphabetic" or "Alpha" => OfCategories("L", "Nl", "Mn", "Mc"),
+        "Alphabetic" or "Alpha" => OfCategories("L", "Nl"),
         "Lowercase" or "Lower" => OfCategories("Ll"),
         "Uppercase" or "Upper" => OfCategories("Lu"),
         "Cased_Letter" or "LC" => OfCategories("Lu", "Ll", "Lt"),

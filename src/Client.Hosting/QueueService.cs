@@ -61,7 +61,8 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
         try
         {
             _setup = new(admin, _member, _options, State);
-            await using RecordCopier copier = new(_setup.Topics, State.Producer, _time, State);
+            await using RecordCopier copier =
+                new(_setup.Topics, State.Producer, _time, State) { PreservesHeaders = true };
             QueuePump pump =
                 new(_consumer, _options, new(ProcessAsync, _handler.OnErrorAsync, admin, _setup, copier, _time, State));
             await ServiceLoop.RunAsync(

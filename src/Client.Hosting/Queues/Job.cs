@@ -12,6 +12,10 @@ internal sealed class Job(ConsumerRecord record, Action<Job> stepAside)
 
     public int Attempt { get; set; } = record.DeliveryCount ?? 1;
 
+    /// <summary>The record for the handler, whose delivery count includes the attempts in place.</summary>
+    public ConsumerRecord OfAttempt =>
+        (record.DeliveryCount ?? 1) == Attempt ? record : record.WithDeliveryCount(Attempt);
+
     public bool IsFromRetryTopic { get; init; }
 
     /// <summary>The time of the job's first failure, in Unix milliseconds.</summary>

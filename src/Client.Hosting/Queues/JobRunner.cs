@@ -20,6 +20,7 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
     private readonly CallWatch _watch = new(options.ShareConsumer.MaxPollInterval, TimeProvider.System, services.State);
 
     // Another instance may finish the failed jobs, so this one may have no further call that could end the report.
+    // It ends by itself soon after the last failed job was due again.
     private readonly ITimer _reportEnd = services.Time.CreateTimer(
         _ => services.State.EndWait(slots), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
@@ -130,14 +131,14 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         using CallWatch.Entry watched = _watch.Begin(job.Record);
         try
         {
-            await services.Handle(job.Record, job.Aborted);
+            await services.Handle(job.OfAttempt, job.Aborted);
             Metrics.RecordCall(watched);
             return null;
         }
         catch (Exception error) when (!job.Aborted.IsCancellationRequested)
         {
             Metrics.RecordCall(watched, error);
-            RecordErrorAction? chosen = await services.OnError(job.Record, error, job.Attempt, job.Aborted);
+            RecordErrorAction? chosen = await services.OnError(job.OfAttempt, error, job.Attempt, job.Aborted);
             return new(error, chosen ?? DefaultAction(error), IsChosen: chosen is not null);
         }
     }
@@ -166,7 +167,7 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         if (Interlocked.Increment(ref _failuresInRow) >= FailuresToReport)
         {
             services.State.BeginWait(slots, $"its last {FailuresToReport} calls have failed: {failure.Error.Message}");
-            _reportEnd.Change(ReportTime, Timeout.InfiniteTimeSpan);
+            _reportEnd.Change(options.DelayAfter(job.Attempt) + ReportTime, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -201,13 +202,20 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
             _ => IsOverdue(job),
         };
         int? number = isGivenUp ? null : options.RetryTopicAfter(job.Attempt, hasAttempts);
-        if (await MoveAsync(job, number, failure.Error) is not { } delay)
+        if (await MoveAsync(job, number, failure.Error))
         {
             return AcknowledgeType.Accept;
         }
 
-        job.Attempt++;
-        await HoldAsync(job, failure, delay);
+        // The job is too large for the retry topic, and stops its partition while it waits in its place. So it gets
+        // only its attempts, unless the handler has asked to wait.
+        if (!hasAttempts && !failure.IsChosen)
+        {
+            await MoveAsync(job, number: null, failure.Error);
+            return AcknowledgeType.Accept;
+        }
+
+        await HoldAsync(job, failure, options.DelayInPlace(job.Attempt++) + RetryPause);
         return null;
     }
 
@@ -243,8 +251,8 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         services.Time.GetUtcNow().ToUnixTimeMilliseconds() - job.FailingSinceMs >= options.RetryTime.TotalMilliseconds;
 
     /// <param name="number">The number of the retry topic; null for the dead letter topic.</param>
-    /// <returns>Null if the job has moved, or the delay of a retry topic that is too small for it.</returns>
-    private async Task<TimeSpan?> MoveAsync(Job job, int? number, Exception error)
+    /// <returns>False if the retry topic is too small for the job.</returns>
+    private async Task<bool> MoveAsync(Job job, int? number, Exception error)
     {
         ConsumerRecord record = job.Record;
         string topic = number is { } retry
@@ -253,9 +261,9 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         try
         {
             FailureNote note = new(error, job.Attempt, job.FailingSinceMs);
-            if (await services.Copier.MoveAsync(record, topic, note, job.Expired) is { } tooSmall)
+            if (await services.Copier.MoveAsync(record, topic, note, job.Expired) is not null)
             {
-                return tooSmall.Delay;
+                return false;
             }
         }
         catch (KafkaException) when (number is null && topic != Setup.Topics.Stages[record.Topic].DeadLetters)
@@ -271,7 +279,7 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
                 Logger, record.TopicPartition, record.Offset, job.Attempt, $"Its dead letter is in {topic}", error);
         }
 
-        return null;
+        return true;
     }
 
     private Task HoldAsync(Job job, Failure failure, TimeSpan delay)

@@ -69,6 +69,10 @@ public sealed class QueueWorkerOptions
     internal int RetryTopicAfter(int attempt, bool hasAttempts) =>
         Math.Min(attempt, (hasAttempts ? OwnDelays : AllDelays).Count);
 
+    /// <summary>Returns the longest wait in a retry topic after a failed attempt, up to a day.</summary>
+    internal TimeSpan DelayAfter(int attempt) =>
+        new(Math.Min(AllDelays[RetryTopicAfter(attempt, hasAttempts: false) - 1].Ticks, TimeSpan.TicksPerDay));
+
     /// <summary>Returns the delay after a failed attempt in a worker without retry topics. The defaults are shorter
     /// there, because the job holds back its partition meanwhile.</summary>
     internal TimeSpan DelayInPlace(int attempt)

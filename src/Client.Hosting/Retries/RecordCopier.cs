@@ -29,6 +29,10 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
         TransactionalId = null,
     }));
 
+    /// <summary>True if a retry is handled as its original, which may be a dead letter with such headers of its own.
+    /// </summary>
+    public bool PreservesHeaders { get; init; }
+
     /// <summary>Returns true if a record in a retry topic came there for an exception of the same type.</summary>
     public static bool WasMovedFor(ConsumerRecord retry, Exception error) =>
         DeadLetterHeaders.Read(retry, DeadLetterHeaders.Message)?.StartsWith(KindOf(error), StringComparison.Ordinal)
@@ -66,7 +70,12 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
     public async Task<bool> TryCopyAsync(
         ConsumerRecord record, string topic, FailureNote note, CancellationToken cancellation)
     {
-        RecordHeader[] headers = [.. DeadLetterHeaders.Strip(record, keepsOrigin: false), .. HeadersOf(record, note)];
+        RecordHeader[] headers =
+        [
+            .. DeadLetterHeaders.Strip(record, keepsOrigin: false),
+            .. PreservesHeaders && IsRetryTopic(topic) ? DeadLetterHeaders.Preserve(record) : [],
+            .. HeadersOf(record, note),
+        ];
         ProducerRecord copy = new() { Topic = topic, Key = record.Key, Value = record.Value, Headers = headers };
         int size = RecordBatchBuilder.MaxSizeOf(record.Key?.Length ?? 0, record.Value?.Length ?? 0, headers);
         if (size <= producer.Options.MaxRequestSize && await TrySendAsync(producer, copy, cancellation))
@@ -90,6 +99,8 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
     private static RecordHeader Header(string name, string value) => new(name, Encoding.UTF8.GetBytes(value));
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private bool IsRetryTopic(string topic) => topics.Stages.GetValueOrDefault(topic) is { Delay: not null };
 
     private RecordHeader[] HeadersOf(ConsumerRecord record, FailureNote note)
     {

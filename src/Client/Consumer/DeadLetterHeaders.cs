@@ -32,6 +32,10 @@ public static class DeadLetterHeaders
     /// <summary>The reason of the last failure.</summary>
     public const string Message = "__dlq.errors.message";
 
+    private static ReadOnlySpan<byte> Prefix => "__dlq.errors."u8;
+
+    private static ReadOnlySpan<byte> PreservedPrefix => "__dlq.errors.own:"u8;
+
     /// <summary>Returns the text of the last header with this name, or null.</summary>
     public static string? Read(ConsumerRecord record, string name) => record.LastHeader(name);
 
@@ -48,17 +52,27 @@ public static class DeadLetterHeaders
         && int.TryParse(Read(copy, Partition), CultureInfo.InvariantCulture, out int partition) && partition >= 0
         && long.TryParse(Read(copy, Offset), CultureInfo.InvariantCulture, out long offset) && offset >= 0
             ? new(
-                topic, partition, offset, copy.Key, copy.Value, [.. Strip(copy, keepsOrigin: false)],
+                topic, partition, offset, copy.Key, copy.Value, [.. Strip(copy, keepsOrigin: false), .. Restored(copy)],
                 ReadTimestamp(copy) ?? copy.TimestampMs)
             {
                 TopicId = Uuid.TryParse(Read(copy, TopicId), out Uuid id) ? id : copy.TopicId,
             }
             : null;
 
+    /// <summary>Returns the headers of a record that is itself a dead letter, under other names. A copy of the record
+    /// gets new ones, and <see cref="Original"/> gives these back.</summary>
+    public static IEnumerable<RecordHeader> Preserve(ConsumerRecord record) => record.Headers
+        .Where(header => header.Key.Span.StartsWith(Prefix))
+        .Select(header => new RecordHeader((byte[])[.. PreservedPrefix, .. header.Key.Span], header.Value));
+
     /// <summary>Returns the headers of a record without those that describe its failure.</summary>
     /// <param name="keepsOrigin">True to keep the topic, partition, offset and timestamp.</param>
     public static IEnumerable<RecordHeader> Strip(ConsumerRecord record, bool keepsOrigin) => record.Headers.Where(
-        header => !header.Key.Span.StartsWith("__dlq.errors."u8)
+        header => !header.Key.Span.StartsWith(Prefix)
             || (keepsOrigin
                 && Encoding.UTF8.GetString(header.Key.Span) is Topic or TopicId or Partition or Offset or Timestamp));
+
+    private static IEnumerable<RecordHeader> Restored(ConsumerRecord copy) => copy.Headers
+        .Where(header => header.Key.Span.StartsWith(PreservedPrefix))
+        .Select(header => new RecordHeader(header.Key[PreservedPrefix.Length..], header.Value));
 }

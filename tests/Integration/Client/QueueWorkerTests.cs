@@ -102,6 +102,44 @@ public sealed class QueueWorkerTests : IAsyncLifetime
             it => (it.TopicId, it.TopicPartition, it.Offset, it.TimestampMs, it.Headers.Single().Key.Length)));
     }
 
+    [Fact]
+    public async Task Job_IsItselfADeadLetter_EachRetryHasItsOwnHeaders()
+    {
+        _handle = (_, _) => _calls.Count < 3 ? throw new FormatException() : Task.CompletedTask;
+        await using (KafkaProducer producer = _cluster.CreateProducer())
+        {
+            await producer.SendAsync(new()
+            {
+                Topic = "t",
+                Value = "a"u8.ToArray(),
+                Headers = [new(DeadLetterHeaders.Topic, "orders"u8.ToArray())],
+            });
+        }
+
+        await StartAsync("RetryDelays=00:00:00");
+
+        await Wait.UntilAsync(() => _calls.Count == 3);
+        Assert.All(_records, record => Assert.Equal(
+            ("t", "orders", 1),
+            (record.Topic, DeadLetterHeaders.Read(record, DeadLetterHeaders.Topic), record.Headers.Count)));
+    }
+
+    [Fact]
+    public async Task Job_IsTooLargeForTheRetryTopic_LeavesItsPartitionAfterItsAttempts()
+    {
+        await SetAsync("share.delivery.count.limit", "2");
+        await _cluster.CreateTopicAsync(
+            "t.g.retry-1", 1, new Dictionary<string, string> { ["max.message.bytes"] = "100" });
+        _handle = (_, _) => throw new FormatException();
+        await ProduceAsync("a");
+
+        await StartAsync("RetryDelays=00:00:01", "OutageGracePeriod=00:00:01");
+
+        await UntilFinishedAsync();
+        Assert.Equal(["a#1", "a#2"], _calls);
+        Assert.Single(await _cluster.ReadAllAsync("t.g.dlq"));
+    }
+
     [Theory]
     [InlineData("delete", "dlq.t")]
     [InlineData("compact", "t.g.dlq")]

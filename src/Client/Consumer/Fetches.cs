@@ -217,6 +217,11 @@ internal sealed class Fetches(
         bool isFollowers = state.PreferredReplica >= 0;
         switch (part.ErrorCode)
         {
+            case ErrorCode.None when part.PreferredReadReplica is >= 0 and int replica
+                && !cluster.View.Brokers.ContainsKey(replica):
+                // That broker has started since the last metadata, and the leader sends no records in its place.
+                assignment.BackOff(state, ErrorCode.ReplicaNotAvailable);
+                return null;
             case ErrorCode.None when part.PreferredReadReplica >= 0:
                 state.Prefer(
                     part.PreferredReadReplica,

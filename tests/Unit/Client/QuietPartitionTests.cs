@@ -16,6 +16,7 @@ public sealed class QuietPartitionTests : IDisposable
     private readonly Dictionary<int, long> _positions = [];
     private readonly HashSet<int> _paused = [];
     private readonly KafkaConsumer _consumer;
+    private int _preferredReplica = -1;
 
     public QuietPartitionTests()
     {
@@ -69,6 +70,23 @@ public sealed class QuietPartitionTests : IDisposable
                 Assert.Equal(led, _sessions[led.Key].Keys.Order());
             }
         }
+    }
+
+    [Fact]
+    public void Poll_LeaderNamesABrokerThatTheMetadataLacks_AsksForMetadataAndBacksOff()
+    {
+        Settle();
+        _cluster.Requests.Clear();
+        _preferredReplica = 9;
+        _consumer.Seek(new(ModelCluster.Topic, 7), 0);
+        _cluster.Model.Partitions[7].Values.Add("x");
+
+        Settle();
+        Assert.Contains(_cluster.Requests, request => request is MetadataRequest);
+        _preferredReplica = -1;
+        Settle();
+
+        Assert.Equal(1, _positions[7]);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_assignment")]
@@ -150,6 +168,15 @@ public sealed class QuietPartitionTests : IDisposable
         var news = session.Values.Select(it => _cluster.Model.Partitions[it.Partition].Read(broker, it))
             .Where(it => request.SessionEpoch == 0 || it.ErrorCode != ErrorCode.None || it.Records is { IsEmpty: false }
                 || request.Topics.Exists(topic => topic.Partitions.Exists(one => one.Partition == it.PartitionIndex)));
+        if (_preferredReplica >= 0)
+        {
+            news = news.Select(it => new FetchResponse.PartitionData
+            {
+                PartitionIndex = it.PartitionIndex,
+                PreferredReadReplica = _preferredReplica,
+            });
+        }
+
         return new FetchResponse
         {
             SessionId = broker,

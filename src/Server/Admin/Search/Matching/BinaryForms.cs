@@ -7,7 +7,7 @@ using KRaftSharp.Operations;
 namespace KRaftSharp.Server.Admin.Search.Matching;
 
 /// <summary>The bytes that a searched text stands for, beside its own: those that the plain serializers write for it,
-/// its Latin-1, and those that the console or a terminal shows as this text. Thread-safe.</summary>
+/// and those that the console or a terminal shows as this text. Thread-safe.</summary>
 /// <remarks>A search for the key 42 must find <c>00 00 00 2a</c>. But the short 12594 has the bytes of the text 12, and
 /// a search of a topic with text keys must not return that record. Such a form is no hit. It only causes a warning if
 /// the search finds nothing else.</remarks>
@@ -18,9 +18,7 @@ internal sealed partial class BinaryForms
     private readonly byte[] _text;
     private readonly bool _isWhole;
     private readonly long? _integer;
-
-    // Set if the text can match the shown forms of many numbers or UUIDs, so that their bytes cannot be listed.
-    private readonly TextPattern? _part;
+    private readonly byte[]? _guidStart;
     private readonly List<byte[]> _certain = [];
     private readonly List<byte[]> _doubtful = [];
 
@@ -29,7 +27,7 @@ internal sealed partial class BinaryForms
     {
         (_text, _isWhole) = (Encoding.UTF8.GetBytes(text), isWhole);
         _integer = long.TryParse(text, CultureInfo.InvariantCulture, out long integer) ? integer : null;
-        _part = UuidPart().IsMatch(text) ? new(text, isRegex: false, ignoresCase: true) : null;
+        _guidStart = GuidStartOf(text);
         foreach (PlainFormat format in PlainFormat.All.Where(one => one != PlainFormat.Hex))
         {
             if (format.ToBytes(text) is not { } bytes)
@@ -38,7 +36,8 @@ internal sealed partial class BinaryForms
             }
 
             IsNumber = bytes.Length < UuidBytes;
-            (IsNumber && (IsRounded(format.ToText(bytes)) || PlainFormat.IsText(bytes)) ? _doubtful : _certain).Add(bytes);
+            bool isDoubtful = IsNumber && (IsRounded(format.ToText(bytes)) || PlainFormat.IsText(bytes));
+            (isDoubtful ? _doubtful : _certain).Add(bytes);
 
             // Some applications write little-endian numbers, as BitConverter does.
             _doubtful.AddRange(IsNumber ? [[.. Enumerable.Reverse(bytes)]] : []);
@@ -52,6 +51,12 @@ internal sealed partial class BinaryForms
             _doubtful.Add(bytes[^size..]);
         }
 
+        // Without a schema id, Protobuf's {id: "a"} and Avro's "a" are the text after its length.
+        if (isWhole && _text.Length is > 0 and < 64)
+        {
+            _doubtful.AddRange([[0x0a, (byte)_text.Length, .. _text], [(byte)(2 * _text.Length), .. _text]]);
+        }
+
         // The console writes the word hex before the digits, and the start of a UUID has dashes.
         string digits = text.StartsWith("hex ", StringComparison.Ordinal) ? text[4..] : text;
         byte[]?[] spelt =
@@ -61,21 +66,17 @@ internal sealed partial class BinaryForms
         ];
         (IsNumber ? _doubtful : _certain).AddRange(spelt.OfType<byte[]>().Where(bytes => !PlainFormat.IsText(bytes)));
         _certain.Add(FromEscapes(text));
-        _certain.AddRange(text.All(letter => letter <= 0xff) ? [Encoding.Latin1.GetBytes(text)] : []);
         _certain.RemoveAll(bytes => bytes.AsSpan().SequenceEqual(_text));
     }
 
-    public BinaryForms(TextPattern regex)
-        : this("", isWhole: false) => _part = Digit().IsMatch(regex.Text) ? regex : null;
-
     public bool IsNumber { get; }
 
-    /// <summary>True for a regular expression with a digit.</summary>
-    public bool MayBeAnyNumber => _part is { IsRegex: true };
+    /// <summary>True for a regular expression with a digit, whose binary forms cannot be listed.</summary>
+    public bool MayBeAnyNumber { get; init; }
 
     /// <summary>Returns false if a batch has no record for which <see cref="Names"/>, <see cref="AreIn"/> or
     /// <see cref="MayBeIn"/> is true, unless it also has the text itself.</summary>
-    public bool MayOccurIn(ReadOnlySpan<byte> payload) => IsNumber || _part is not null || Contains(payload, size: null);
+    public bool MayOccurIn(ReadOnlySpan<byte> payload) => IsNumber || MayBeAnyNumber || HasPart(payload);
 
     /// <summary>True if the bytes are the text in one of its forms.</summary>
     public bool Names(ReadOnlySpan<byte> bytes) => IsAmong(_certain, bytes);
@@ -89,12 +90,24 @@ internal sealed partial class BinaryForms
     /// </param>
     public bool MayBeIn(ReadOnlySpan<byte> bytes, bool mayBePlain = true)
     {
-        bool isPlain = mayBePlain && bytes.Length is 2 or 4 or 8 or UuidBytes;
-        bool mayHide = IsNumber || MayBeAnyNumber
-            ? !isPlain || HasHalf(bytes) || (_integer is { } number && VarintKeys.Has(bytes, number, _text))
-            : (_isWhole && _text.Length > 0 && bytes.IndexOf(_text) >= 0) || Contains(bytes, size: null);
-        return IsAmong(_doubtful, bytes)
-            || ((mayHide || IsPartOfShown(bytes)) && !PlainFormat.IsColouredText(bytes));
+        bool mayHide = IsNumber
+            ? !mayBePlain || bytes.Length is not (2 or 4 or 8 or UuidBytes) || HasHalf(bytes) || HasGuidStart(bytes)
+                || (_integer is { } number && VarintKeys.Has(bytes, number, _text))
+            : (_isWhole && _text.Length > 0 && bytes.IndexOf(_text) >= 0) || HasPart(bytes);
+        return IsAmong(_doubtful, bytes) || ((mayHide || MayBeAnyNumber) && !PlainFormat.IsColouredText(bytes));
+    }
+
+    // People copy the first digits of a UUID. .NET stores its first three groups in reverse.
+    private static byte[]? GuidStartOf(string text)
+    {
+        string digits = text.Replace("-", "", StringComparison.Ordinal);
+        if (!UuidStart().IsMatch(text) || digits.Length >= 2 * UuidBytes)
+        {
+            return null;
+        }
+
+        int length = digits.Length switch { < 12 => 4, < 16 => 6, _ => digits.Length / 2 };
+        return Guid.ParseExact(digits.PadRight(2 * UuidBytes, '0'), "N").ToByteArray()[..length];
     }
 
     private static bool IsAmong(List<byte[]> forms, ReadOnlySpan<byte> bytes)
@@ -122,23 +135,9 @@ internal sealed partial class BinaryForms
         && decimal.TryParse(shown, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal stored)
         && stored != integer;
 
-    private bool IsPartOfShown(ReadOnlySpan<byte> bytes)
-    {
-        if (_part is null || !(_part.IsRegex || bytes.Length == UuidBytes) || bytes.Length > UuidBytes)
-        {
-            return false;
-        }
+    private bool HasPart(ReadOnlySpan<byte> bytes) => Contains(bytes, size: null) || HasGuidStart(bytes);
 
-        foreach (PlainFormat format in PlainFormat.IsText(bytes) ? [] : PlainFormat.All)
-        {
-            if (format.Size == bytes.Length && _part.IsIn(Encoding.UTF8.GetBytes(format.ToText(bytes)!)))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    private bool HasGuidStart(ReadOnlySpan<byte> bytes) => _guidStart is { } start && bytes.IndexOf(start) >= 0;
 
     // A key can be made of two numbers, as that of a window in Kafka Streams is.
     private bool HasHalf(ReadOnlySpan<byte> bytes) => bytes.Length >= sizeof(long)
@@ -162,10 +161,6 @@ internal sealed partial class BinaryForms
     [GeneratedRegex(@"\\x([0-9A-Fa-f]{2})")]
     private static partial Regex ByteEscape();
 
-    // Fewer digits are in some UUID of any large topic.
-    [GeneratedRegex("^[0-9A-Fa-f-]{7,35}$")]
-    private static partial Regex UuidPart();
-
-    [GeneratedRegex(@"[0-9]|\\d")]
-    private static partial Regex Digit();
+    [GeneratedRegex(@"\A[0-9A-Fa-f]{8}[0-9A-Fa-f-]*\z")]
+    private static partial Regex UuidStart();
 }

@@ -20,6 +20,7 @@ internal sealed partial class JsonCondition
     private readonly JsonTokenType _type;
     private readonly byte[] _literal = [];
     private readonly TextPattern? _literalText;
+    private readonly BinaryForms? _forms;
     private readonly JsonTime? _time;
 
     /// <param name="ignoresCase">Applies to the value. The names in the path are always exact.</param>
@@ -72,6 +73,8 @@ internal sealed partial class JsonCondition
         }
 
         _literalText = new TextPattern(Encoding.UTF8.GetString(_literal), isRegex: false, ignoresCase);
+        bool looksForText = _operator is "~" || (_operator is "=" or "==" && _type == JsonTokenType.String);
+        _forms = looksForText ? new(_literalText.Text, isWhole: false) : null;
 
         // A date is ordered to a timestamp as text, so it stands for the start of its day.
         _time = JsonTime.Parse(_literal);
@@ -133,10 +136,17 @@ internal sealed partial class JsonCondition
             ? Visit(json, null, ref seen)
             : Visit(dated, null, ref seen) || (_operator is "~" && Visit(json, null, ref seen));
 
-    /// <summary>True if the condition looks for a text that these bytes have. JSON shows bytes in base64, so the
-    /// condition cannot find it there.</summary>
-    public bool MissesTextIn(ReadOnlySpan<byte> bytes) =>
-        (_operator is "~" || (_operator is "=" or "==" && _type == JsonTokenType.String)) && _literalText!.IsIn(bytes);
+    /// <summary>True if the condition looks for a text or UUID in a field of bytes that has it. JSON shows such a field
+    /// in base64, or in Avro's way as a character for each byte, so the condition cannot find it there.</summary>
+    public bool MissesTextIn(byte[] bytes, ReadOnlySpan<byte> json)
+    {
+        const int ComparedBytes = 48;
+        ReadOnlySpan<byte> start = bytes.AsSpan(0, Math.Min(bytes.Length, ComparedBytes));
+        return _forms is not null && !start.IsEmpty && (_literalText!.IsIn(bytes) || _forms.AreIn(bytes))
+            && Select(json) is { } shown
+            && (shown.Contains(Convert.ToBase64String(start), StringComparison.Ordinal)
+                || shown.Contains(Encoding.Latin1.GetString(start), StringComparison.Ordinal));
+    }
 
     /// <summary>Collects missing evidence from a document whose result other conditions have decided.</summary>
     public void Observe(ReadOnlySpan<byte> json, ref long seen)

@@ -151,8 +151,11 @@ internal sealed record RecordFilter(string Topic)
     private static bool IsInBytes(ShownText pattern, DecodedRecord decoded) =>
         decoded.Bytes.Any(field => pattern.IsIn(field, mayHoldJson: true));
 
+    private static bool MayBeInBytes(ShownText pattern, DecodedRecord decoded) =>
+        decoded.Bytes.Any(field => pattern.Forms.MayBeIn(field));
+
     private bool HidesComparedText(DecodedRecord decoded) => Fields.SelectMany(filter => filter.Conditions)
-        .Any(condition => decoded.Bytes.Any(field => condition.MissesTextIn(field)));
+        .Any(condition => decoded.Bytes.Any(field => condition.MissesTextIn(field, decoded.Json)));
 
     private bool HasKey(ShownKey wanted, in RecordView record, ShownJson? shown, ref long seen, Action? check)
     {
@@ -209,7 +212,7 @@ internal sealed record RecordFilter(string Topic)
         // JSON also hides a Protobuf field that a later one overwrites.
         bool mayHide = shown is null
             ? !Evidence.Has(seen, Evidence.Binary) && pattern.Forms.MayBeIn(stored, mayBePlain: isKey)
-            : (pattern.MayBeEncoded && schema is { Bytes.Count: > 0 })
+            : (schema is { Bytes.Count: > 0 } && (pattern.MayBeEncoded || MayBeInBytes(pattern, schema)))
                 || (mayBeStored && schema is { IsProtobuf: true } && !pattern.IsRegex && pattern.IsIn(stored));
         seen |= mayHide ? Evidence.Binary : 0;
         return false;

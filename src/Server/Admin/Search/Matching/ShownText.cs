@@ -49,7 +49,10 @@ internal sealed partial class ShownText
 
         MaySpanFields = isRegex || text.AsSpan().ContainsAny(",{}");
         MayBeDate = isRegex || text.Any(char.IsAsciiDigit);
-        Forms = isRegex ? new(_spellings[0]) : new(text, isWhole: false);
+        Forms = new(isRegex ? "" : text, isWhole: false)
+        {
+            MayBeAnyNumber = isRegex && (text.Any(char.IsAsciiDigit) || text.Contains(@"\d", StringComparison.Ordinal)),
+        };
         MayBeEncoded = Forms.IsNumber || Forms.MayBeAnyNumber || EnumSymbol().IsMatch(text);
     }
 

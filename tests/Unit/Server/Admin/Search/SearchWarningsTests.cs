@@ -64,7 +64,7 @@ public sealed class SearchWarningsTests
     [InlineData("4", null, "7b226964223a34327d", 0, false)]
     [InlineData("7", "long", "0000000001000000", 0, false)]
     [InlineData("550e8400-e29b", null, "00840e559be2d441a716446655440000", 0, true)]
-    [InlineData("550e840", null, "00840e559be2d441a716446655440000", 0, true)]
+    [InlineData("550e8400e29b4", null, "00840e559be2d441a716446655440000", 0, true)]
     [InlineData("550e8401", null, "00840e559be2d441a716446655440000", 0, false)]
     [InlineData("42", null, "082a", 0, true)]
     [InlineData("43", null, "082a", 0, false)]
@@ -73,8 +73,9 @@ public sealed class SearchWarningsTests
     [InlineData("42", null, "0a023432", 0, true)]
     [InlineData("1000", null, "d00f", 0, true)]
     [InlineData("16777217", null, "4b800000", 0, true)]
-    [InlineData("Müller", null, "4dfc6c6c6572", 1, false)]
-    [InlineData("Müller", null, "4dfc6c6c657221", 0, true)]
+    [InlineData("12345678", null, "785634129be2d441a716446655440000", 0, true)]
+    [InlineData("customer-1", null, "0a0a637573746f6d65722d31", 0, true)]
+    [InlineData("MÃ¼ller", null, "4dc3bc6c6c6572", 0, false)]
     public void Key_InABinaryForm_IsAHitOrNamedOrAbsent(string given, string? name, string key, int hits, bool warns)
     {
         using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
@@ -93,13 +94,18 @@ public sealed class SearchWarningsTests
     }
 
     [Theory]
-    [InlineData("^(41|42)$", "000000000000002a", true)]
-    [InlineData(@"^\d+$", "0000002a", true)]
-    [InlineData("^550e84", "00840e559be2d441a716446655440000", true)]
-    [InlineData("^(41|43)$", "000000000000002a", false)]
-    [InlineData("invoice-[0-9]+", "000000000000002a", false)]
-    public void Regex_OnABinaryKey_WarnsIfItMatchesAShownForm(string regex, string key, bool mayBeIn) =>
-        Assert.Equal(mayBeIn, new ShownText(regex, isRegex: true, false).Forms.MayBeIn(Convert.FromHexString(key)));
+    [InlineData("$.body ~ Müller", true)]
+    [InlineData("$.note ~ Müller", false)]
+    [InlineData("$.body ~ Meier", false)]
+    [InlineData("$.id = 550e8400-e29b-41d4-a716-446655440000", true)]
+    public void Condition_OnAFieldOfBytes_MissesOnlyTheTextOfThatField(string where, bool misses)
+    {
+        byte[][] fields = [[.. "a Müller"u8], Convert.FromHexString("550e8400e29b41d4a716446655440000")];
+        byte[] json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(
+            new { note = "none", body = fields[0], id = fields[1] });
+
+        Assert.Equal(misses, fields.Any(field => new JsonCondition(where).MissesTextIn(field, json)));
+    }
 
     [Theory]
     [InlineData("2027-01-02T10:00:00.000Z", "< '2027-01-02 12:00'", true, true)]

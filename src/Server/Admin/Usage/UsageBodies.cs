@@ -96,7 +96,8 @@ internal sealed record TopicRow(
     /// <summary>Like <see cref="Lag"/>, with the records of the partitions that have no commit.</summary>
     public long? FullLag { get; init; }
 
-    /// <summary>What the topic checks against its schemas. Null if nothing, and without DESCRIBE_CONFIGS.</summary>
+    /// <summary>What the topic checks against its schemas. Null if nothing, and for a caller with neither
+    /// DESCRIBE_CONFIGS nor WRITE. A writer must know which form of a record the topic expects.</summary>
     public TopicValidation? SchemaValidation { get; init; }
 
     /// <summary>The operations that the caller may perform on the topic.</summary>

@@ -272,7 +272,7 @@ internal ref struct JsonValidator
         && (shape.Pattern is null || Require(Passes(shape.Pattern, _values.TextOf(value)), "pattern", value));
 
     private bool Passes(EcmaPattern pattern, ReadOnlySpan<char> text) => Matches(pattern, text) != false
-        || (_asSerializers && text is [.., '\n' or '\r' or '\u0085' or '\u2028' or '\u2029']
+        || (_asSerializers && pattern.HasLooseEnd && text is [.., '\n' or '\r' or '\u0085' or '\u2028' or '\u2029']
             && pattern.Matches(text[..^(text.EndsWith("\r\n") ? 2 : 1)], _limit) && Pass(Doubt.Unchecked));
 
     private bool CheckNumber(NumberShape shape, int value)

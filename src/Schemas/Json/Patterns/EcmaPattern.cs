@@ -49,9 +49,16 @@ internal sealed partial class EcmaPattern
             + @"any letter pass. Write \p{L} for letters",
         var text when NoSpace().IsMatch(text) =>
             $"the pattern {JsonInput.Brief(_text)} excludes all of Unicode's spaces, but Confluent's serializer for "
-            + @"Java lets a no-break space pass. Write [^\p{Space}] for \S to exclude only those of ASCII",
+            + @"Java lets a no-break space pass. Write [^ \t\r\n] for \S to exclude only those of ASCII",
+        var text when text.Contains(@"\h", StringComparison.Ordinal)
+            || text.Contains("Alphabetic}", StringComparison.Ordinal) =>
+            $@"the pattern {JsonInput.Brief(_text)} matches less than in Java: \h is a blank or a tab, and Alphabetic "
+            + @"lacks vowel signs. Write [\t\p{Zs}] and [\p{L}\p{M}]",
         _ => null,
     };
+
+    /// <summary>True if it has <c>$</c> or <c>\Z</c>, which in Java also match before any last line end.</summary>
+    public bool HasLooseEnd => _text.Contains('$') || _text.Contains(@"\Z", StringComparison.Ordinal);
 
     /// <summary>True if the pattern matches anywhere in the text.</summary>
     /// <remarks>Backtracking is tried first, because it is fast and allocates nothing for an ordinary text.</remarks>

@@ -124,7 +124,7 @@ internal sealed class PatternReader(string text)
             'd' or 'D' => CodePointSet.Digits,
             'w' or 'W' => CodePointSet.WordCharacters,
             's' or 'S' => CodePointSet.Spaces,
-            'h' or 'H' => CodePointSet.HorizontalSpaces,
+            'h' or 'H' => CodePointSet.OfProperty("Blank"),
             'p' or 'P' => CodePointSet.OfProperty(Skip("{") ? ReadTo('}') : char.ConvertFromUtf32(ReadCodePoint()))
                 ?? throw Unsupported(),
             _ => null,

@@ -10,6 +10,9 @@ internal readonly record struct AddressRange(UInt128 Bits, int PrefixLength, boo
     private const int IPv4Bits = 32;
     private const int IPv6Bits = 128;
 
+    // The bits before the IPv4 address in ::ffff:10.0.0.1.
+    private const uint MappedPrefix = 0xffff;
+
     /// <summary>Returns null for a host name or malformed text. Names are never resolved.</summary>
     public static AddressRange? TryParse(string text)
     {
@@ -56,7 +59,9 @@ internal readonly record struct AddressRange(UInt128 Bits, int PrefixLength, boo
         bytes.Clear();
         address.TryWriteBytes(bytes, out int count);
         UInt128 bits = BinaryPrimitives.ReadUInt128BigEndian(bytes);
-        return address.IsIPv4MappedToIPv6
+
+        // Each request comes here, and IPAddress.IsIPv4MappedToIPv6 allocates if the JIT fails to optimize it.
+        return bits >> IPv4Bits == MappedPrefix
             ? new AddressRange(bits << (IPv6Bits - IPv4Bits), IPv4Bits, IsIPv4: true)
             : new AddressRange(bits, count * 8, IsIPv4: count * 8 == IPv4Bits);
     }

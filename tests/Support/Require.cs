@@ -69,6 +69,13 @@ internal static class Require
 
     public static void Scram() => NotWine("Wine 8 lacks the call that .NET makes for PBKDF2, which SCRAM needs");
 
+    public static bool IgnoresCase(string folder)
+    {
+        string name = $"case-{Guid.NewGuid():N}";
+        using FileStream file = File.Create(Path.Combine(folder, name), 1, FileOptions.DeleteOnClose);
+        return File.Exists(Path.Combine(folder, name.ToUpperInvariant()));
+    }
+
     private static void NotWine(string reason) => Assert.SkipWhen(Wine.IsRunning, reason);
 
     private static void NotWindows(string reason) => Assert.SkipWhen(OperatingSystem.IsWindows(), reason);
@@ -84,13 +91,6 @@ internal static class Require
         {
             return false;
         }
-    }
-
-    private static bool IgnoresCase(string folder)
-    {
-        string name = $"case-{Guid.NewGuid():N}";
-        using FileStream file = File.Create(Path.Combine(folder, name), 1, FileOptions.DeleteOnClose);
-        return File.Exists(Path.Combine(folder, name.ToUpperInvariant()));
     }
 
     // Uses none of the product's code, so that a fault of the product cannot cause a skip.

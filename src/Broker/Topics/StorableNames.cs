@@ -1,6 +1,5 @@
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Storage;
-using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Broker.Topics;
 
@@ -15,7 +14,8 @@ internal sealed class StorableNames(IStorage storage, string directory)
         storage.FileExists($"{directory}/{MetaProperties.FileName.ToUpperInvariant()}");
 
     /// <summary>Returns the reason why a new topic cannot have a name, or null.</summary>
-    public string? RefusalOf(string name, TopicsImage topics)
+    /// <param name="topics">The names of the other topics. They are only read on a disk that ignores case.</param>
+    public string? RefusalOf(string name, IEnumerable<string> topics)
     {
         if (storage.IsDeviceName($"{name}-0"))
         {
@@ -23,7 +23,7 @@ internal sealed class StorableNames(IStorage storage, string directory)
                 + "device";
         }
 
-        return _ignoresCase && topics.ByName.Keys.FirstOrDefault(IsTwin) is { } twin
+        return _ignoresCase && topics.FirstOrDefault(IsTwin) is { } twin
             ? $"this disk ignores case, so it cannot store '{name}' beside the topic '{twin}'"
             : null;
 

@@ -3,12 +3,14 @@ using KRaftSharp.Client;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Unit.Log;
 
-/// <summary>Before Windows 11, a name such as aux.orders-0 means a device, and no folder can have it.</summary>
+/// <summary>The topics whose folders a disk cannot hold. Before Windows 11, a name such as aux.orders-0 means a device.
+/// On Windows and macOS, Orders-0 is usually the folder orders-0.</summary>
 public sealed class DeviceNameTests
 {
     [Theory]
@@ -16,18 +18,33 @@ public sealed class DeviceNameTests
     [InlineData("AUX", "ignores case, so it cannot store 'AUX' beside the topic 'aux'")]
     public void CreateTopic_DiskCannotHaveItsFolder_IsRefusedWithTheCause(string name, string cause)
     {
-        using LogFixture files = new();
-        files.Storage.CreateDirectory(files.Root);
-        files.Storage.WriteAtomically($"{files.Root}/META.PROPERTIES", "version=1"u8);
-        StorableNames names = new(new OlderWindows(files.Storage), files.Root);
-        ControllerBench bench =
-            ControllerBench.WithBrokers(1, options => options with { RefusalOfName = names.RefusalOf });
+        ControllerBench bench = OnOlderWindows();
         Assert.Equal(ErrorCode.None, bench.CreateTopic("aux").ErrorCode);
 
         var refused = bench.CreateTopic(name);
 
         Assert.Equal(ErrorCode.InvalidTopic, refused.ErrorCode);
         Assert.Contains(cause, refused.ErrorMessage, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, ErrorCode.None, ErrorCode.InvalidTopic)]
+    [InlineData(0, ErrorCode.InvalidPartitions, ErrorCode.None)]
+    public void CreateTopics_NamesOfOneRequestDifferOnlyInCase_CreatesTheFirstValidOne(
+        int firstPartitions, ErrorCode first, ErrorCode second)
+    {
+        CreateTopicsRequest request = new()
+        {
+            Topics =
+            [
+                new() { Name = "orders", NumPartitions = firstPartitions, ReplicationFactor = 1 },
+                new() { Name = "Orders", NumPartitions = 1, ReplicationFactor = 1 },
+            ],
+        };
+
+        var results = OnOlderWindows().Call<CreateTopicsResponse>(request, 7).Topics;
+
+        Assert.Equal([first, second], results.Select(result => result.ErrorCode));
     }
 
     [Fact]
@@ -67,11 +84,19 @@ public sealed class DeviceNameTests
         }
 
         // A producer creates this topic, unless the disk takes it for the one in lower case.
-        DirectoryInfo probe = Directory.CreateTempSubdirectory("case");
-        bool ignoresCase = Directory.Exists(Path.Combine(Path.GetTempPath(), probe.Name.ToUpperInvariant()));
-        probe.Delete();
+        bool ignoresCase = Require.IgnoresCase(Path.GetTempPath());
         Exception? error = await Record.ExceptionAsync(() => cluster.ProduceAsync("AUX", null, "value"));
         Assert.Equal(ignoresCase ? ErrorCode.InvalidTopic : null, (error as KafkaException)?.Code);
+    }
+
+    private static ControllerBench OnOlderWindows()
+    {
+        // The file in upper case makes any disk look like one that ignores case.
+        using LogFixture files = new();
+        files.Storage.CreateDirectory(files.Root);
+        files.Storage.WriteAtomically($"{files.Root}/META.PROPERTIES", "version=1"u8);
+        StorableNames names = new(new OlderWindows(files.Storage), files.Root);
+        return ControllerBench.WithBrokers(1, options => options with { RefusalOfName = names.RefusalOf });
     }
 
     private sealed class OlderWindows(IStorage inner) : StorageWrapper(inner)

@@ -132,7 +132,7 @@ internal sealed class MetadataHandler(
         foreach (string name in missing)
         {
             // The controller would refuse such a topic too, but a producer would not learn that, and would wait for it.
-            if (!TopicNames.IsValid(name) || names.RefusalOf(name, view.Image.Topics) is not null)
+            if (!TopicNames.IsValid(name) || names.RefusalOf(name, view.Image.Topics.ByName.Keys) is not null)
             {
                 response.Topics.Add(Rejected(name, Uuid.Zero, ErrorCode.InvalidTopic));
                 continue;

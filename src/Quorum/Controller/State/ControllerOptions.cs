@@ -1,4 +1,3 @@
-using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Quotas;
 using KRaftSharp.Quorum.Raft;
 
@@ -48,8 +47,8 @@ public sealed record ControllerOptions
     /// <summary>The topics that brokers create for themselves, also above a <see cref="PartitionLimit"/>.</summary>
     public IReadOnlyList<string> InternalTopics { get; init; } = [];
 
-    /// <summary>Returns the reason why this node's disk cannot store a new topic of a name, or null.</summary>
-    public Func<string, TopicsImage, string?> RefusalOfName { get; init; } = static (_, _) => null;
+    /// <summary>Returns the reason why this node's disk cannot store a new topic beside the others, or null.</summary>
+    public Func<string, IEnumerable<string>, string?> RefusalOfName { get; init; } = static (_, _) => null;
 
     /// <summary>controller.quota.window.num and controller.quota.window.size.seconds.</summary>
     public QuotaWindows MutationWindows { get; init; } = QuotaWindows.Default;

@@ -66,7 +66,9 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
         _ => Math.Max(0, topic.NumPartitions),
     };
 
-    private ApiError CheckName(string name)
+    /// <param name="earlier">The records for the earlier topics of the request, which the image does not have yet.
+    /// </param>
+    private ApiError CheckName(string name, List<VersionedRecord> earlier)
     {
         if (name == TopicNameRules.ClusterMetadata)
         {
@@ -83,7 +85,9 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
             return new(ErrorCode.TopicAlreadyExists, $"Topic '{name}' already exists.");
         }
 
-        if (state.Options.RefusalOfName(name, state.Image.Topics) is { } reason)
+        IEnumerable<string> accepted =
+            earlier.Select(static one => one.Record).OfType<TopicRecord>().Select(static topic => topic.Name);
+        if (state.Options.RefusalOfName(name, state.Image.Topics.ByName.Keys.Concat(accepted)) is { } reason)
         {
             return new(ErrorCode.InvalidTopic, $"Topic name is invalid: {reason}. Choose another name.");
         }
@@ -100,7 +104,7 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
         List<VersionedRecord> records,
         CreateTopicsResponse.CreatableTopicResult result)
     {
-        ApiError error = CheckName(topic.Name);
+        ApiError error = CheckName(topic.Name, records);
         if (error.IsFailure)
         {
             return error;

@@ -93,7 +93,8 @@ internal sealed class PartitionVerifier(
         ErrorCode.ProducerFenced => ErrorCode.InvalidProducerEpoch,
         ErrorCode.TransactionAbortable when !supportsAbortable => ErrorCode.InvalidTxnState,
 
-        // This broker lacks CLUSTER_ACTION. The producer would take the error for a lack of its own rights.
+        // This broker lacks CLUSTER_ACTION. The producer would take the error for a lack of its own rights. The
+        // coordinator's audit log names the cause.
         ErrorCode.ClusterAuthorizationFailed => ErrorCode.InvalidTxnState,
         _ => error,
     };

@@ -6,6 +6,8 @@ using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Tests.Unit.Broker.Apis;
+using KRaftSharp.Tests.Unit.Client;
+using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Tests.Unit.Broker.Transactions;
 
@@ -109,11 +111,15 @@ public sealed class BrokerCallTests
         ErrorCodes.IsRetriable(PartitionVerifier.ForProduce(ErrorCode.OperationNotAttempted, adds: true).Error));
 
     [Fact]
-    public void Verification_LeaderLacksClusterAction_IsInvalidTxnState()
+    public void Verification_LeaderLacksClusterAction_IsInvalidTxnStateAndLogsTheCause()
     {
+        RecordingLoggers logs = new();
         ManualCluster cluster = new(
-            $"authorizer.class.name={AuthorizerOptions.StandardClass}", "allow.everyone.if.no.acl.found=true",
-            "0:super.users=User:ANONYMOUS");
+            logs,
+            [
+                $"authorizer.class.name={AuthorizerOptions.StandardClass}", "allow.everyone.if.no.acl.found=true",
+                "0:super.users=User:ANONYMOUS",
+            ]);
         int leader = (cluster.Coordinator("tx", keyType: 1) % 3) + 1;
         CreateTopicsRequest.CreatableTopic topic = new()
         {
@@ -132,6 +138,9 @@ public sealed class BrokerCallTests
         var result = cluster.Connect(leader).Produce(batch, transactionalId: "tx").Await();
 
         Assert.Equal(ErrorCode.InvalidTxnState, result.Responses[0].PartitionResponses[0].ErrorCode);
+        var denial = Assert.Single(logs.Entries, entry => entry.Message.Contains("for request = AddPartitionsToTxn"));
+        Assert.Equal(LogLevel.Information, denial.Level);
+        Assert.Contains("User:ANONYMOUS is Denied operation = CLUSTER_ACTION", denial.Message);
     }
 
     private static WriteTxnMarkersRequest.WritableTxnMarker MarkerFor(string topic, int partition) => new()

@@ -176,11 +176,13 @@ public sealed class DeletionPacerTests : IDisposable
 
     private List<long> Nameless()
     {
+        // Only the last part of the root is compared, because /proc resolves the links on the way to it.
+        string folder = $"/{Path.GetFileName(_fixture.Root)}/";
         List<long> sizes = [];
         foreach (string descriptor in Directory.GetFileSystemEntries("/proc/self/fd"))
         {
             if (new FileInfo(descriptor).LinkTarget is { } name && name.EndsWith(" (deleted)", StringComparison.Ordinal)
-                && name.StartsWith(_fixture.Root + "/", StringComparison.Ordinal))
+                && name.Contains(folder, StringComparison.Ordinal))
             {
                 using var file = File.OpenHandle(descriptor, share: FileShare.ReadWrite);
                 sizes.Add(RandomAccess.GetLength(file));

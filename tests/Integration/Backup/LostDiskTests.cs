@@ -15,7 +15,7 @@ public sealed class LostDiskTests
         await cluster.FoundAsync();
         await cluster.UntilAsync("topics create orders --partitions 1");
         Assert.Equal(0, (await cluster.RunAsync("produce orders", "1\n2\n3\n")).Code);
-        await cluster.UntilAsync($"backup create {backup}");
+        await cluster.SucceedAsync($"backup create {backup}");
 
         await cluster.KillAsync();
         Directory.Delete($"{node.Folder}/data", recursive: true);
@@ -41,9 +41,8 @@ public sealed class LostDiskTests
         await ExpectAsync(0, $"backup prune {backup} --older-than 0s --execute");
         string refusal = await ExpectAsync(1, $"restore {backup} --rename orders=old --execute");
         string time = refusal.Split("--until ")[1].Split(',')[0];
-        await cluster.UntilAsync($"restore {backup} --rename orders=old --until {time} --execute");
-        await cluster.UntilAsync(
-            "consume old --from-beginning --until-end", run => run.Output.ReplaceLineEndings("") == "123");
+        await cluster.SucceedAsync($"restore {backup} --rename orders=old --until {time} --execute");
+        Assert.Equal("1\n2\n3\n", (await cluster.SucceedAsync("consume old --from-beginning --until-end")).Output);
         Assert.Equal(0, (await cluster.RunAsync($"backup create {backup} --accept-loss")).Code);
 
         async Task<string> ExpectAsync(int code, string line)

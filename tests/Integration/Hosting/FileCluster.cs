@@ -100,7 +100,16 @@ internal sealed class FileCluster : IAsyncDisposable
     public Task<ToolRun> RunAsync(string line, string input = "") => ToolCluster.RunLineAsync(
         line, string.Join(',', Nodes.Select(node => $"127.0.0.1:{node.ClientPort}")), input);
 
+    /// <summary>Runs a command once, and expects it to succeed.</summary>
+    public async Task<ToolRun> SucceedAsync(string line)
+    {
+        ToolRun run = await RunAsync(line);
+        Assert.True(run.Code == 0, $"{run}\n{LogOutput}");
+        return run;
+    }
+
     /// <summary>Repeats a command until it succeeds, or until its result is as wanted.</summary>
+    /// <remarks>Use it only to wait for a state. It would forgive a wrong answer of the command under test.</remarks>
     public async Task<ToolRun> UntilAsync(string line, Func<ToolRun, bool>? isWanted = null)
     {
         ToolRun? run = null;

@@ -100,7 +100,8 @@ public sealed class NextStartTests
         ];
         foreach ((string lines, string cause) in edits)
         {
-            await cluster.UntilAsync("cluster safe-to-restart 2 --must-start");
+            await cluster.UntilAsync("cluster health");
+            await cluster.SucceedAsync("cluster safe-to-restart 2 --must-start");
             node.Edit(lines);
 
             ToolRun refused = await cluster.RunAsync("cluster safe-to-restart 2 --must-start");
@@ -138,13 +139,14 @@ public sealed class NextStartTests
         await cluster.UntilAsync("cluster health");
 
         await SetAsync("other");
-        await cluster.UntilAsync("cluster health", run => run.Output.Contains("node-password-outdated"));
         await cluster.UntilAsync(
-            "cluster safe-to-restart 1 --wait-ms 9000", run => run.Code == 1 && run.Error.Contains("no longer accept"));
+            "cluster health",
+            run => run.Output.Contains("node-password-outdated") && cluster.Nodes.All(HasLoggedItsPassword));
+        await AssertRestartIsHeldAsync(cluster, "no longer accept");
 
         await SetAsync("secret");
-        await cluster.UntilAsync("cluster safe-to-restart 1");
         await cluster.UntilAsync("cluster health");
+        await cluster.SucceedAsync("cluster safe-to-restart 1");
 
         async Task SetAsync(string password)
         {
@@ -167,12 +169,12 @@ public sealed class NextStartTests
             listeners=CONTROLLER://127.0.0.1:{controller.ControllerPort}
             """);
         await cluster.FoundAsync();
-        await cluster.UntilAsync("cluster safe-to-restart 2", run => !run.Error.Contains("node 1"));
+        await cluster.UntilAsync("cluster health");
+        Assert.DoesNotContain("node 1", (await cluster.SucceedAsync("cluster safe-to-restart 2")).Error);
 
         Assert.Equal(0, (await cluster.RunAsync("users set node -m SCRAM-SHA-512", "other\n")).Code);
 
-        await cluster.UntilAsync(
-            "cluster health", _ => controller.Lines.Any(line => line.Contains("listener CONTROLLER fail")));
+        await cluster.UntilAsync("cluster health", _ => HasLoggedItsPassword(controller));
     }
 
     [Fact]
@@ -199,14 +201,13 @@ public sealed class NextStartTests
         cluster.Nodes[1].Edit($"sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:{TestServer.FreePort()}/");
         provider.IsDown = true;
         await cluster.FoundAsync();
-        await cluster.UntilAsync("cluster safe-to-restart 1");
         await Wait.UntilAsync(async () => (await ReadinessAsync()).Contains("Green"));
+        await cluster.SucceedAsync("cluster safe-to-restart 1");
 
         provider.IsDown = false;
-        await cluster.UntilAsync(
-            "cluster safe-to-restart 1 --wait-ms 2000", run => run.Code == 1 && run.Error.Contains("has no keys"));
-        await cluster.UntilAsync("cluster safe-to-restart 2");
         await Wait.UntilAsync(async () => (await ReadinessAsync()).Contains("no-token-keys"));
+        await AssertRestartIsHeldAsync(cluster, "has no keys");
+        await cluster.SucceedAsync("cluster safe-to-restart 2");
 
         async Task<string> ReadinessAsync()
         {
@@ -224,9 +225,12 @@ public sealed class NextStartTests
         node.Edit($"log.dirs={node.Folder}/a,{node.Folder}/b");
         await cluster.FoundAsync();
         await cluster.UntilAsync($"topics create {new string('x', 214)} --partitions 2");
+        await Wait.UntilAsync(() => Directory.GetDirectories($"{node.Folder}/b", "xxx*").Length > 0);
 
-        await cluster.UntilAsync(
-            $"cluster empty-dir 1 {node.Folder}/b --execute", run => run.Code == 1 && run.Error.Contains("too long"));
+        ToolRun refused = await cluster.RunAsync($"cluster empty-dir 1 {node.Folder}/b --execute");
+
+        Assert.Contains("too long", refused.Error);
+        Assert.Equal(1, refused.Code);
     }
 
     [Fact]
@@ -329,17 +333,16 @@ public sealed class NextStartTests
         node.Edit($"log.dirs={a},{c}");
         Assert.Contains($"{b} (id", (await cluster.RunAsync("cluster safe-to-restart 1")).Error);
 
-        await cluster.UntilAsync($"cluster empty-dir 1 {b}", run => run.Rows is [[_, _, var x], [_, _, var y]]
-            && x == a && y == a);
-        ToolRun emptied = await cluster.RunAsync($"cluster empty-dir 1 {b} --execute");
-        Assert.True(emptied.Code == 0, emptied.Error);
+        await cluster.UntilAsync("cluster log-dirs", run => run.Output.Contains("cordoned"));
+        Assert.Equal([a, a], (await cluster.SucceedAsync($"cluster empty-dir 1 {b}")).Rows.Select(row => row[2]));
+        await cluster.SucceedAsync($"cluster empty-dir 1 {b} --execute");
         Assert.Contains("no other log directory", (await cluster.RunAsync($"cluster empty-dir 1 {a} --execute")).Error);
-        await cluster.UntilAsync("cluster safe-to-restart 1", run => !run.Error.Contains("next start"));
+        await cluster.UntilAsync("cluster health");
+        Assert.DoesNotContain("next start", (await cluster.SucceedAsync("cluster safe-to-restart 1")).Error);
         await cluster.KillAsync();
         await cluster.StartAsync();
 
-        await cluster.UntilAsync(
-            "consume orders --from-beginning --until-end", run => run.Rows.Length == 6 && run.Code == 0);
+        Assert.Equal(6, (await cluster.SucceedAsync("consume orders --from-beginning --until-end")).Rows.Length);
         Assert.Contains($"{c},{b}", (await cluster.RunAsync("configs describe broker 1")).Output);
         await cluster.UntilAsync("cluster health", run => run.Output.Contains($"is applied without {b}"));
         Assert.Equal(["online", "cordoned"], (await cluster.RunAsync("cluster log-dirs")).Rows.Select(row => row[2]));
@@ -371,5 +374,16 @@ public sealed class NextStartTests
         }
 
         await cluster.UntilAsync("cluster health");
+    }
+
+    private static bool HasLoggedItsPassword(FileNode node) =>
+        node.Lines.Any(line => line.Contains("listener CONTROLLER fail"));
+
+    // The wait outlasts one check, in which the quorum and a node can each take seconds to respond.
+    private static async Task AssertRestartIsHeldAsync(FileCluster cluster, string cause)
+    {
+        ToolRun held = await cluster.RunAsync("cluster safe-to-restart 1 --wait-ms 15000");
+        Assert.Contains(cause, held.Error);
+        Assert.Equal(1, held.Code);
     }
 }

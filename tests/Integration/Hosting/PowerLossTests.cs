@@ -8,6 +8,7 @@ using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Security;
+using KRaftSharp.Tests.Integration.Tool;
 
 namespace KRaftSharp.Tests.Integration.Hosting;
 
@@ -86,8 +87,8 @@ public sealed class PowerLossTests : IAsyncDisposable
         // A record for acks=all proves the logins between the brokers, because min.insync.replicas is 2 now.
         await _cluster.UntilAsync("topics list --under-replicated", run => run is { Code: 0, Output: "" });
         Assert.Equal(0, (await _cluster.RunAsync("produce orders", "after\n")).Code);
-        await _cluster.UntilAsync(
-            "consume orders --from-beginning --until-end", run => run.Output == "before\nafter\n");
+        ToolRun read = await _cluster.SucceedAsync("consume orders --from-beginning --until-end");
+        Assert.Equal("before\nafter\n", read.Output);
         _provider.IsDown = false;
         foreach (FileNode node in _cluster.Nodes)
         {

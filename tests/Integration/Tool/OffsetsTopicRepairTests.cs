@@ -46,10 +46,12 @@ public sealed class OffsetsTopicRepairTests
         await open.SendAsync(new ProducerRecord { Topic = "orders" });
 
         await only.StopAsync();
-        await Wait.UntilAsync(async () =>
-            await RunAsync("groups list") is { Code: 1 } run && run.Error.Contains($"{Offsets}-0 has no leader"));
-        await Wait.UntilAsync(async () => (await RunAsync("transactions find-hanging orders --older-than 0s"))
-            .Error.Contains("__transaction_state-0 has no leader"));
+        await Wait.UntilAsync(() =>
+            cluster.Nodes.All(node => node == only || node.Node!.Image.Cluster.Broker(only.Id)!.IsFenced));
+        ToolRun listed = await RunAsync("groups list");
+        Assert.True(listed.Code == 1 && listed.Error.Contains($"{Offsets}-0 has no leader"), listed.Error);
+        ToolRun searched = await RunAsync("transactions find-hanging orders --older-than 0s");
+        Assert.Contains("__transaction_state-0 has no leader", searched.Error);
         await AssertListsFailAsync(cluster, admin);
         await only.StartAsync();
         await open.AbortTransactionAsync();

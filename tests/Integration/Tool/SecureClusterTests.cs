@@ -183,14 +183,21 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         await AllowAsync("read --group planned");
         await FailAsync(Reset, "needs READ on topic 'classified'");
         await AllowAsync("read --topic classified");
-        await Wait.UntilAsync(async () => (await RunAsync(node.Cluster, Reset, viewer)).Code == 0);
+        await SucceedAsync(Reset, viewer);
         await SucceedAsync($"{Remove} --execute");
 
-        Task AllowAsync(string what) => SucceedAsync($"acls add --principal User:viewer --operation {what}");
+        async Task AllowAsync(string what)
+        {
+            int before = AclCount();
+            await SucceedAsync($"acls add --principal User:viewer --operation {what}");
+            await Wait.UntilAsync(() => AclCount() > before);
+        }
+
+        int AclCount() => node.Cluster.Nodes[0].Node!.Image.Acls.Entries.Count;
 
         async Task FailAsync(string line, string expected)
         {
-            await Wait.UntilAsync(async () => (await RunAsync(node.Cluster, line, viewer)).Error.Contains(expected));
+            Assert.Contains(expected, (await RunAsync(node.Cluster, line, viewer)).Error);
             Assert.Contains("AUTHORIZATION_FAILED", (await RunAsync(node.Cluster, $"{line} --execute", viewer)).Error);
         }
     }

@@ -27,7 +27,8 @@ public sealed class VerifyTests
         await Wait.UntilAsync(async () => (await RunAsync("cluster health")) is { Code: 0 } health
             && health.Output.TrimEnd() == "health: Green"
             && health.Error.Contains("logs found corrupt: 1; logs repaired: 1", StringComparison.Ordinal));
-        await Wait.UntilAsync(async () => (await RunAsync("partitions verify")).Code == 0);
+        ToolRun repaired = await RunAsync("partitions verify");
+        Assert.Equal((0, ""), (repaired.Code, repaired.Output));
 
         await cluster.Nodes[2].StopAsync();
         ToolRun down = await RunAsync("partitions verify orders");

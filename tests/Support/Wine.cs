@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace KRaftSharp.Tests;
 
-/// <summary>What the tests must know of Wine, under which <c>scripts/check.sh platforms</c> runs them.</summary>
+/// <summary>Detects Wine, under which <c>check.sh platforms</c> runs the tests, and works around its faults.</summary>
 internal static partial class Wine
 {
     private const nint CurrentThread = -2;

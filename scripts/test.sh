@@ -69,7 +69,7 @@ check_format() {
 # may_match PROJECT: false if the sources of the project, with the linked ones, lack a word of the filter.
 may_match() (
   cd "tests/$1"
-  linked=$(sed -n 's/.*<Compile Include="\([^"]*\)".*/\1/p' ./*.csproj 2>/dev/null || true)
+  linked=$(sed -n 's/.*<Compile Include="\([^"]*\)".*/\1/p' ./*.csproj 2>/dev/null | tr ';' ' ' || true)
   for word in ${filter//[^A-Za-z0-9_]/ }; do
     # shellcheck disable=SC2086 # a link can be a pattern
     grep -rqiF --include='*.cs' --exclude-dir=bin --exclude-dir=obj -e "$word" . $linked || return 1

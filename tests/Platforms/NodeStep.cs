@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using KRaftSharp.Client;
+using KRaftSharp.Protocol;
 using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Platforms;
@@ -35,8 +37,10 @@ internal sealed class NodeStep(Tool tool)
         await workload.RunAsync(KillAndStartAsync, StopAndStartAsync, KillAndStartAsync);
         if (OperatingSystem.IsWindows())
         {
-            // Its folder is that of another topic, whose records must stay.
-            await workload.CreateAsync(Workload.Kept.ToUpperInvariant(), "delete", retentionBytes: -1);
+            // Its folder would be that of another topic, whose records must stay.
+            KafkaException refusal = await Assert.ThrowsAsync<KafkaException>(
+                () => workload.CreateAsync(Workload.Kept.ToUpperInvariant(), "delete", retentionBytes: -1));
+            Assert.Equal(ErrorCode.InvalidTopic, refusal.Code);
             await CheckClosedPipeAsync();
         }
 

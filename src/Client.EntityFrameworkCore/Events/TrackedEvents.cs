@@ -28,8 +28,11 @@ internal sealed class TrackedEvents(DbContext db)
     public List<UnsavedEvent> All { get; } = [];
 
     /// <summary>Returns true if the application has undone a change since it added an untied event. An application
-    /// that has taken back another event is trusted to have chosen the rest.</summary>
-    public bool IsInDoubt(UnsavedEvent one) => one.Entity is null && one.UndoneBefore < _undone && !_hasTakenBack;
+    /// that has taken back another event is trusted to have chosen the rest. A tied event is in doubt if its entity was
+    /// reset after a failed save, and has changed again.</summary>
+    public bool IsInDoubt(UnsavedEvent one) => one.Entity is null
+        ? one.UndoneBefore < _undone && !_hasTakenBack
+        : one is { IsReset: true, Failure: not null };
 
     /// <summary>Returns an event that an earlier attempt of the execution strategy has left, if this attempt has added
     /// a different one for the same topic. That may be the same event with a new time or id in its content.</summary>
@@ -83,11 +86,6 @@ internal sealed class TrackedEvents(DbContext db)
         if (added.Entity is { } entity)
         {
             _tied.TryAdd(entity, []);
-            foreach (UnsavedEvent earlier in _tied[entity] is [.., { IsReset: true }] and var tied ? tied : [])
-            {
-                earlier.IsDropped |= earlier is { IsReset: true, Failure: not null } && earlier.Entity == entity;
-            }
-
             _tied[entity].Add(added);
         }
 
@@ -274,7 +272,7 @@ internal sealed class TrackedEvents(DbContext db)
         _undone += _failed.Remove(entity) || givesUp ? 1 : 0;
 
         // A reload makes an entity unchanged. But so do a soft delete and a repository's Attach, just before they mark
-        // it as modified. So the entity's state at the next save decides, or a newer event for it.
+        // it as modified. So the entity's state at the next save decides.
         foreach (UnsavedEvent one in _tied.GetValueOrDefault(entity)?.Where(one => one.Entity == entity) ?? [])
         {
             one.IsReset = true;

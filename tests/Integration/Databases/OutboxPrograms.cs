@@ -54,8 +54,10 @@ internal static class OutboxPrograms
         Database wins, tied: sell; event x1 for p; stale; fail; reload; item a; save =>
         Sold out: sell; event x1; stale; fail; reload; event y1; save => x1 y1 warned
         Sold out, tied: sell; event x1 for p; stale; fail; reload; event y1 for p; save => y1
-        Sold again, dispatched: sell; raise x1 for p; stale; fail; reload; sell; raise y1 for p; save => y1
-        Repository is called again, tied: sell; event x1 for p; slow; fail; keep p; sell; save => x1
+        Sold again, dispatched: sell; raise x1 for p; stale; fail; reload; sell; raise x1b for p; save => x1b
+        Repository is called again, tied: sell; event x1 for p; slow; fail; keep p; sell; save => x1 warned
+        Repository raises its own, tied:
+            sell; event x1 for p; slow; fail; keep p; sell; raise y1 for p; save => x1 y1 warned
         Delete is given up, tied: delete p; event x1 for p; stale; fail; reload; save =>
         Interceptor suppresses the conflict: interceptor tolerates; delete p; item a; event x1; stale; save => x1
         Database wins for a statistic: sell; item a; event x1; stale; fail; reload; save => x1 warned

@@ -91,7 +91,8 @@ internal sealed partial class BinaryForms
     public bool MayBeIn(ReadOnlySpan<byte> bytes, bool mayBePlain = true)
     {
         bool mayHide = IsNumber
-            ? !mayBePlain || bytes.Length is not (2 or 4 or 8 or UuidBytes) || HasHalf(bytes) || HasGuidStart(bytes)
+            ? !mayBePlain || bytes.Length is not (2 or 4 or 8 or UuidBytes) || HasHalf(bytes)
+                || (bytes.Length == UuidBytes && HasGuidStart(bytes))
                 || (_integer is { } number && VarintKeys.Has(bytes, number, _text))
             : (_isWhole && _text.Length > 0 && bytes.IndexOf(_text) >= 0) || HasPart(bytes);
         return IsAmong(_doubtful, bytes) || ((mayHide || MayBeAnyNumber) && !PlainFormat.IsColouredText(bytes));

@@ -74,6 +74,7 @@ public sealed class SearchWarningsTests
     [InlineData("1000", null, "d00f", 0, true)]
     [InlineData("16777217", null, "4b800000", 0, true)]
     [InlineData("12345678", null, "785634129be2d441a716446655440000", 0, true)]
+    [InlineData("10000000", null, "0000000000000010", 0, false)]
     [InlineData("customer-1", null, "0a0a637573746f6d65722d31", 0, true)]
     [InlineData("MÃ¼ller", null, "4dc3bc6c6c6572", 0, false)]
     public void Key_InABinaryForm_IsAHitOrNamedOrAbsent(string given, string? name, string key, int hits, bool warns)

@@ -29,7 +29,7 @@ internal static class Chart
             int top = 28 + (index * PairHeight);
             svg.Append(CultureInfo.InvariantCulture, $"""
                 <text x="16" y="{top}"><tspan font-weight="600">{headline.Name}</tspan>
-                 ({headline.Build} build; less is better)</text>
+                 (less is better)</text>
 
                 """);
             foreach ((int side, double value) in headline.Medians.Index())
@@ -50,7 +50,7 @@ internal static class Chart
 }
 
 /// <summary>A quantity that the README and the chart repeat: KRaftSharp's value, then Kafka's.</summary>
-internal sealed record Headline(string Name, string Unit, double[] Medians, string Build = ".NET")
+internal sealed record Headline(string Name, string Unit, double[] Medians)
 {
     public string Cell(int side) => $"{Figure.Format(Medians[side])} {Unit}";
 }

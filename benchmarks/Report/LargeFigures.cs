@@ -99,12 +99,10 @@ internal sealed class LargeFigures(string data, int port, Turns turns, bool isQu
             Add("Look-up by time, KB for each partition: system calls", lookUp.CallBytes / 1e3);
             Add("Look-up by time, KB for each partition: disk", lookUp.DiskBytes / 1e3);
             Replays(node, connection, WarmReplays, isCold: false);
-            LargeNode.Cost[] cached = Replays(node, connection, Turns.FewRounds, isCold: false);
             LargeNode.Cost[] cold = Replays(node, connection, Turns.FewRounds, isCold: true);
             Add("Replay, bytes read for each byte: system calls", cold.Select(one => one.CallBytes));
             Add("Replay, bytes read for each byte: disk", cold.Select(one => one.DiskBytes));
-            Add("Old records from the cache, CPU-s/GB", cached.Select(one => one.CpuSeconds * 1e9));
-            Add("Old records from the disk, CPU-s/GB", cold.Select(one => one.CpuSeconds * 1e9));
+            Add("Replay from the disk, CPU-s/GB", cold.Select(one => one.CpuSeconds * 1e9));
             await WriteAsync(connection);
             Add("Private memory after replays and writes, MB", node.PrivateMb);
             connection.Send(Topic.EncodeProduce(0)); // The kill meets a write.

@@ -47,7 +47,6 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         return
         [
             new("Start until the first record", "ms", [start[0][0], start[1][0]]),
-            new("Start with 10 TB of sparse logs", "s", Row("large", "Clean start, s"), Build: "native"),
             new("Resident memory after use", "MB", [start[0][1], start[1][1]]),
             new("CPU for each record, with TLS, zstd and two groups", "µs", Sides("traffic", 1)),
             new("The same with three replicas", "µs", Sides("traffic", 3)),
@@ -165,9 +164,9 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     }
 
     private static string Table(Headline[] headlines) =>
-        Figures.Line([$"on {Environment.ProcessorCount} cores", "build", "KRaftSharp", "Apache Kafka"])
-        + "|---|---|--:|--:|\n"
-        + string.Concat(headlines.Select(line => Figures.Line([line.Name, line.Build, line.Cell(0), line.Cell(1)])));
+        Figures.Line([$"on {Environment.ProcessorCount} cores", "KRaftSharp", "Apache Kafka"])
+        + "|---|--:|--:|\n"
+        + string.Concat(headlines.Select(line => Figures.Line([line.Name, line.Cell(0), line.Cell(1)])));
 
     /// <summary>Returns the sides of the part cloud. Another checkout takes the place of the tuned Kafka.</summary>
     private CloudSide[] CloudSides()

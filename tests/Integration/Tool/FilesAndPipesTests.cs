@@ -35,6 +35,12 @@ public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
         Assert.Equal(0, (await cluster.RunAsync(send[..2], line)).Code);
         Assert.Contains("line 2 is longer than 1000000 bytes: max.request.size", limited.Error);
         Assert.Contains("sent 1 record before", limited.Error);
+
+        await WriteAsync("buffer.memory=1000000");
+
+        Assert.Contains(
+            "line 1 is longer than 1000000 bytes: max.request.size is not set, and buffer.memory is 1000000",
+            (await cluster.RunAsync(send, line)).Error);
     }
 
     [Fact]

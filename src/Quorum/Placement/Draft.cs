@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace KRaftSharp.Quorum.Placement;
 
 /// <summary>The assignment of replicas to brokers while <see cref="Planner.Balance"/> changes it, with the load of each
@@ -35,11 +37,17 @@ internal sealed class Draft
         Dictionary<string, int[]?> spreads = partitions.CountBy(one => one.Id.Topic)
             .ToDictionary(topic => topic.Key, topic => topic.Value > 1 ? new int[brokers] : null);
 
+        // Partitions with equal replicas share one list, so a large plan has half as many objects to collect.
+        Dictionary<IReadOnlyList<int>, List<int>> lists = new(EqualityComparer<IReadOnlyList<int>>.Create(
+            (one, other) => one!.SequenceEqual(other!), ids => ids.Aggregate(0, HashCode.Combine)));
+        List<int> BrokersOf(PlacementPartition one) =>
+            CollectionsMarshal.GetValueRefOrAddDefault(lists, one.Replicas, out _) ??= rules.PositionsOf(one.Replicas);
+
         // Partitions of equal size are ordered by their index first, so their topics alternate. A search near one size
         // then finds partitions of several topics.
         Partitions = [.. partitions.OrderBy(one => one.SizeBytes).ThenBy(one => one.Id.Partition)
             .ThenBy(one => one.Id.Topic, StringComparer.Ordinal)
-            .Select((one, at) => new DraftPartition(one, at, rules.PositionsOf(one.Replicas), spreads[one.Id.Topic]))];
+            .Select((one, at) => new DraftPartition(one, at, BrokersOf(one), spreads[one.Id.Topic]))];
         Held = Array.ConvertAll(rules.Brokers, _ => new PartitionList(Partitions));
         foreach (DraftPartition partition in Partitions)
         {
@@ -52,7 +60,7 @@ internal sealed class Draft
 
         _leaders = Band.OfCounts((double)Partitions.Length / Math.Max(1, rules.Targets.Length));
         Topics = [.. Enumerable.Reverse(Partitions).Where(one => one.Spread is not null)
-            .GroupBy(one => one.Source.Id.Topic, DraftPartition[] (_, topic) => [.. topic.Reverse()])];
+            .GroupBy(one => one.Topic, DraftPartition[] (_, topic) => [.. topic.Reverse()])];
     }
 
     public PlacementRules Rules { get; }

@@ -54,7 +54,8 @@ run docs/operate/operations.md broker-logger DEBUG
 run docs/concepts/groups.md --share-group 'resize photo 17'
 run docs/operate/quorum.md kraft.version=1 'upgraded to 1'
 
-echo 'order-42|{"customer":{"id":17},"total":101,"state":"refunded"}' | kcat -b localhost -P -t orders -K '|'
+printf '\0\0\0\0\0\0\0\052|%s\n' '{"customer":{"id":17},"total":101,"state":"refunded"}' |
+  kcat -b localhost -P -t orders -K '|' # the key is the long 42
 run docs/reference/search.md --newest-first refunded
 [ "$(grep -c refunded block.log)" = 4 ]
 

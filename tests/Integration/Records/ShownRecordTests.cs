@@ -180,6 +180,21 @@ public sealed class ShownRecordTests(RecordsNode node)
         Assert.Equal(1, Assert.Single((await FindAsync("tagged", "text", "order-42")).Offsets));
     }
 
+    [Fact]
+    public async Task HexDigits_OfAnyLength_AreNamedIfAFieldHasTheirBytes()
+    {
+        await node.RegisterAsync("hashed-value", SchemaType.Protobuf, "syntax = 'proto3'; message H { bytes b = 1; }");
+        await node.DoAsync("topics create hashed -p 1");
+        await node.DoAsync("produce hashed -f protobuf", """{"b":"yv4Bams="}""");
+
+        foreach (string part in new[] { "cafe016a6b", "cafe01", "hex 6a 6b", @"\xca" })
+        {
+            Assert.True((await FindAsync("hashed", "text", part)).Warns, part);
+        }
+
+        Assert.False((await FindAsync("hashed", "text", "cafe02")).Warns);
+    }
+
     [Theory]
     [InlineData("numbered", "000000000000002a", "regex", "41|42", true)]
     [InlineData("coloured", "1b5b33316d6572726f721b5b306d", "text", "4711", false)]

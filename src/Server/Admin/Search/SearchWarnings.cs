@@ -41,7 +41,8 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
         {
             string cause = withoutRegistry ?? (result.IsRegistryDown
                 ? "The schema registry's topic _schemas could not be read. Search again when it has a leader."
-                : "This cluster's registry lacks their schema, or they do not fit it.");
+                : "This cluster's registry lacks their schema, or they do not fit it. If the keys are binary UUIDs, "
+                    + "some only look like that: name their form (--key-format).");
             _undecodedByCause.TryAdd(cause, new(places =>
                 $"Records that seem to have a schema were searched only as bytes, as at {places}. {cause}"));
             _undecodedByCause[cause].Add(result.Partition, result.UndecodedOffset);

@@ -18,16 +18,17 @@ internal sealed partial class BinaryForms
     private readonly byte[] _text;
     private readonly bool _isWhole;
     private readonly long? _integer;
-    private readonly byte[]? _guidStart;
     private readonly List<byte[]> _certain = [];
     private readonly List<byte[]> _doubtful = [];
+
+    // The digits cafe can be a word, or the start of a hash. So binary data that has such a part is only a warning.
+    private readonly List<byte[]> _parts;
 
     /// <param name="isWhole">True for a key or a header, which the user may have copied in base64.</param>
     public BinaryForms(string text, bool isWhole)
     {
         (_text, _isWhole) = (Encoding.UTF8.GetBytes(text), isWhole);
         _integer = long.TryParse(text, CultureInfo.InvariantCulture, out long integer) ? integer : null;
-        _guidStart = GuidStartOf(text);
         foreach (PlainFormat format in PlainFormat.All.Where(one => one != PlainFormat.Hex))
         {
             if (format.ToBytes(text) is not { } bytes)
@@ -57,13 +58,10 @@ internal sealed partial class BinaryForms
             _doubtful.AddRange([[0x0a, (byte)_text.Length, .. _text], [(byte)(2 * _text.Length), .. _text]]);
         }
 
-        // The console writes the word hex before the digits, and the start of a UUID has dashes.
-        string digits = text.StartsWith("hex ", StringComparison.Ordinal) ? text[4..] : text;
-        byte[]?[] spelt =
-        [
-            PlainFormat.Hex.ToBytes(digits.IndexOf('-') == 8 ? digits.Replace('-', ' ') : digits),
-            isWhole && Base64.IsValid(text) ? Convert.FromBase64String(text) : null,
-        ];
+        // The console writes the word hex before the digits.
+        byte[]? hex = PlainFormat.Hex.ToBytes(text.StartsWith("hex ", StringComparison.Ordinal) ? text[4..] : text);
+        byte[]?[] spelt = [hex, isWhole && Base64.IsValid(text) ? Convert.FromBase64String(text) : null];
+        _parts = IsNumber || hex is null or [] ? UuidStartsOf(text) : [hex, .. UuidStartsOf(text)];
         (IsNumber ? _doubtful : _certain).AddRange(spelt.OfType<byte[]>().Where(bytes => !PlainFormat.IsText(bytes)));
         _certain.Add(FromEscapes(text));
         _certain.RemoveAll(bytes => bytes.AsSpan().SequenceEqual(_text));
@@ -82,7 +80,7 @@ internal sealed partial class BinaryForms
     public bool Names(ReadOnlySpan<byte> bytes) => IsAmong(_certain, bytes);
 
     /// <summary>Like <see cref="Names"/>, but a UUID is long enough to be recognized within other bytes.</summary>
-    public bool AreIn(ReadOnlySpan<byte> bytes) => Names(bytes) || Contains(bytes, UuidBytes);
+    public bool AreIn(ReadOnlySpan<byte> bytes) => Names(bytes) || Contains(bytes, _certain, UuidBytes);
 
     /// <summary>True if bytes that are no hit may still hold the value, in a form that the search does not know.
     /// </summary>
@@ -92,23 +90,24 @@ internal sealed partial class BinaryForms
     {
         bool mayHide = IsNumber
             ? !mayBePlain || bytes.Length is not (2 or 4 or 8 or UuidBytes) || HasHalf(bytes)
-                || (bytes.Length == UuidBytes && HasGuidStart(bytes))
+                || (bytes.Length == UuidBytes && Contains(bytes, _parts))
                 || (_integer is { } number && VarintKeys.Has(bytes, number, _text))
             : (_isWhole && _text.Length > 0 && bytes.IndexOf(_text) >= 0) || HasPart(bytes);
         return IsAmong(_doubtful, bytes) || ((mayHide || MayBeAnyNumber) && !PlainFormat.IsColouredText(bytes));
     }
 
-    // People copy the first digits of a UUID. .NET stores its first three groups in reverse.
-    private static byte[]? GuidStartOf(string text)
+    // People copy the first digits of a UUID. Java stores them in that order, and .NET reverses the first three groups.
+    private static List<byte[]> UuidStartsOf(string text)
     {
         string digits = text.Replace("-", "", StringComparison.Ordinal);
         if (!UuidStart().IsMatch(text) || digits.Length >= 2 * UuidBytes)
         {
-            return null;
+            return [];
         }
 
-        int length = digits.Length switch { < 12 => 4, < 16 => 6, _ => digits.Length / 2 };
-        return Guid.ParseExact(digits.PadRight(2 * UuidBytes, '0'), "N").ToByteArray()[..length];
+        Guid id = Guid.ParseExact(digits.PadRight(2 * UuidBytes, '0'), "N");
+        int wholeGroups = digits.Length switch { < 12 => 4, < 16 => 6, _ => digits.Length / 2 };
+        return [id.ToByteArray(bigEndian: true)[..(digits.Length / 2)], id.ToByteArray()[..wholeGroups]];
     }
 
     private static bool IsAmong(List<byte[]> forms, ReadOnlySpan<byte> bytes)
@@ -116,6 +115,19 @@ internal sealed partial class BinaryForms
         foreach (byte[] form in forms)
         {
             if (bytes.SequenceEqual(form))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool Contains(ReadOnlySpan<byte> bytes, List<byte[]> forms, int? size = null)
+    {
+        foreach (byte[] form in forms)
+        {
+            if (form.Length == (size ?? form.Length) && bytes.IndexOf(form) >= 0)
             {
                 return true;
             }
@@ -136,28 +148,13 @@ internal sealed partial class BinaryForms
         && decimal.TryParse(shown, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal stored)
         && stored != integer;
 
-    private bool HasPart(ReadOnlySpan<byte> bytes) => Contains(bytes, size: null) || HasGuidStart(bytes);
-
-    private bool HasGuidStart(ReadOnlySpan<byte> bytes) => _guidStart is { } start && bytes.IndexOf(start) >= 0;
+    private bool HasPart(ReadOnlySpan<byte> bytes) => Contains(bytes, _certain) || Contains(bytes, _parts);
 
     // A key can be made of two numbers, as that of a window in Kafka Streams is.
     private bool HasHalf(ReadOnlySpan<byte> bytes) => bytes.Length >= sizeof(long)
         && (IsPart(bytes[..(bytes.Length / 2)]) || IsPart(bytes[(bytes.Length / 2)..]));
 
     private bool IsPart(ReadOnlySpan<byte> half) => Names(half) || IsAmong(_doubtful, half) || HasHalf(half);
-
-    private bool Contains(ReadOnlySpan<byte> bytes, int? size)
-    {
-        foreach (byte[] form in _certain)
-        {
-            if (form.Length == (size ?? form.Length) && bytes.IndexOf(form) >= 0)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
 
     [GeneratedRegex(@"\\x([0-9A-Fa-f]{2})")]
     private static partial Regex ByteEscape();

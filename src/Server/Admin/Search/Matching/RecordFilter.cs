@@ -151,9 +151,8 @@ internal sealed record RecordFilter(string Topic)
     private static bool IsInBytes(ShownText pattern, DecodedRecord decoded) =>
         decoded.Bytes.Any(field => pattern.IsIn(field, mayHoldJson: true));
 
-    // The bytes of fewer hex digits, such as cafe, are in some hash of any large topic.
     private static bool MayBeInBytes(ShownText pattern, DecodedRecord decoded) =>
-        pattern.Text.Length >= 8 && decoded.Bytes.Any(field => pattern.Forms.MayBeIn(field));
+        decoded.Bytes.Any(field => pattern.Forms.MayBeIn(field));
 
     private bool HidesComparedText(DecodedRecord decoded) => Fields.SelectMany(filter => filter.Conditions)
         .Any(condition => decoded.Bytes.Any(field => condition.MissesTextIn(field, decoded.Json)));

@@ -33,8 +33,8 @@ internal sealed class InputRecords(
         ? ("buffer.memory", options.BufferMemory)
         : ("max.request.size", MaxRecordSize);
 
-    private string LimitReason => (options.MaxRecordSize is null ? "" : "max.request.size is not set, and ")
-        + $"{Limit.Key} is {Limit.Bytes}; --command-config can raise it";
+    private string LimitReason => $"{Limit.Key} is {Limit.Bytes}; --command-config can raise it"
+        + (options.MaxRecordSize is null ? "" : " (max.request.size applies only if it is set)");
 
     /// <exception cref="KafkaException">The producer would reject the record.</exception>
     public void CheckSize(in ProducerRecord record)

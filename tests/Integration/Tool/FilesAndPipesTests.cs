@@ -39,7 +39,7 @@ public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
         await WriteAsync("buffer.memory=1000000");
 
         Assert.Contains(
-            "line 1 is longer than 1000000 bytes: max.request.size is not set, and buffer.memory is 1000000",
+            "line 1 is longer than 1000000 bytes: buffer.memory is 1000000; --command-config can raise it",
             (await cluster.RunAsync(send, line)).Error);
     }
 

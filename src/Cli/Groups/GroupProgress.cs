@@ -67,13 +67,10 @@ internal sealed class GroupProgress
 
     public Cell OldestUnreadOf(string group) => Ago(Field(_ages, group, "lag_age_ms"));
 
-    /// <summary>Returns the state for a lag that has appeared since the endpoint's sample: "Measuring", or "No
-    /// progress" if the group has neither members nor recent commits, because the next sample would say just
-    /// that.</summary>
-    private Cell OfNewLag(string group) =>
-        Field(_rows, group, "members")?.GetInt32() == 0 && Field(_rows, group, "rate")?.GetDouble() is null or 0
-            ? Cell.Of("no_progress", "No progress")
-            : Cell.Of("measuring", "Measuring");
+    // An endpoint of release 0.7 lacks these fields.
+    private Cell OfNewLag(string group) => Field(_rows, group, "new_lag_progress") is { } code
+        ? Cell.Of($"{code}", $"{Field(_rows, group, "new_lag_progress_text")}")
+        : Cell.Of("measuring", "Measuring");
 
     private static Cell Ago(JsonElement? age) => age is { ValueKind: JsonValueKind.Number } ms
         ? Cell.Ago(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)ms.GetDouble())

@@ -34,6 +34,8 @@ internal sealed record GroupRow(
     // A consumer commits only every few seconds, so a healthy one has some lag too.
     private const int UsualLagSeconds = 10;
 
+    private static readonly (GroupProgress, string) Standstill = (GroupProgress.NoProgress, "No progress");
+
     public double? CatchUpSeconds => Behind.Counted switch
     {
         _ when !Behind.IsComplete => null,
@@ -45,6 +47,11 @@ internal sealed record GroupRow(
     public GroupProgress Progress { get; init; }
 
     public string? ProgressText { get; init; }
+
+    /// <summary>The verdict for a caller who sees a lag that has appeared since the sample of this row.</summary>
+    public GroupProgress NewLagProgress => OfNewLag.Progress;
+
+    public string NewLagProgressText => OfNewLag.Text;
 
     /// <summary>The kind of its members, or null if they read topics.</summary>
     public string? Purpose { get; init; }
@@ -80,6 +87,9 @@ internal sealed record GroupRow(
         new Pace(Behind.Counted ?? 0, Rate ?? 0, (ProduceRate - Unassigned.Sum(one => one.ProduceRate)) ?? 0)
             .SecondsLeft(),
         Slowest?.SecondsLeft() ?? 0);
+
+    private (GroupProgress Progress, string Text) OfNewLag =>
+        this is { Members: 0, Rate: null or 0 } ? Standstill : (GroupProgress.Measuring, "Measuring");
 
     private Pace? Slowest { get; init; }
 
@@ -121,15 +131,14 @@ internal sealed record GroupRow(
             { StalledMs: { } ms } => (GroupProgress.Stuck, $"Stuck for {Roughly(ms / 1000.0)}"),
             { Partitions: 0 } => (GroupProgress.NoOffsets, Purpose ?? "No offsets"),
             { Lag: null } => (GroupProgress.Unknown, "Unknown"),
-            _ when Unassigned.Length == Topics.Length => (GroupProgress.NoProgress, "No progress"),
+            _ when Unassigned.Length == Topics.Length => Standstill,
             _ when Behind.IsCaughtUp(emptyLag) => (GroupProgress.CaughtUp, "Caught up"),
             _ when Behind.Counted <= emptyLag => partial,
 
             // No members in a Stable group mean that they have just left: the state is from the last sample, and the
             // number of members is current.
-            { HasStopped: true } or { Members: 0, State: "Stable" } or { Members: 0, Rate: null or 0 }
-                or { Rate: 0, AwaitsCommit: false } => (GroupProgress.NoProgress, "No progress"),
-            { Rate: null or 0 } => (GroupProgress.Measuring, "Measuring"),
+            { HasStopped: true } or { Members: 0, State: "Stable" } or { Rate: 0, AwaitsCommit: false } => Standstill,
+            { Rate: null or 0 } => OfNewLag,
             { Slowest: null } when Behind.Counted < Rate * UsualLagSeconds =>
                 Behind.IsComplete ? (GroupProgress.KeepingUp, "Keeping up") : partial,
             { CatchUpSeconds: { } seconds } => (GroupProgress.CatchingUp, $"Catches up in {Roughly(seconds)}"),

@@ -146,6 +146,13 @@ public sealed class GroupTracksTests
     public void Group_WithoutMembersInItsFirstSample_MakesNoProgress() => Assert.Equal(
         "No progress", (GroupRow.Of(Sample("Empty", 7)) with { Members = 0 }).Judge(emptyLag: 0).ProgressText);
 
+    [Theory]
+    [InlineData(0, 0, "No progress")]
+    [InlineData(0, 5, "Measuring")]
+    [InlineData(1, 0, "Measuring")]
+    public void Lag_SinceTheSample_IsNoProgressOnlyWithoutMembersAndCommits(int members, double rate, string text) =>
+        Assert.Equal(text, (Row(Sample("Empty", End)) with { Members = members, Rate = rate }).NewLagProgressText);
+
     [Fact]
     public void Members_BeforeTheirNextCommitIsDue_AreMeasured() => Assert.Equal(
         [.. Enumerable.Repeat("Measuring", 6), "No progress"],

@@ -35,8 +35,7 @@ export function groupPage(view, id) {
       group = { ...group, lags: partitionsOf(group) };
       // The verdict is from a sample, which is older than the lag beside it.
       if (listed?.progress === 'caught_up' && group.full_lag > listed.full_lag) {
-        listed = group.members.length || listed.rate ? { ...listed, progress: 'measuring', progress_text: 'Measuring' }
-          : { ...listed, progress: 'no_progress', progress_text: 'No progress' };
+        listed = { ...listed, progress: listed.new_lag_progress, progress_text: listed.new_lag_progress_text };
       }
       return [
         h('p.lead', groupState(group), ' ', progress(group, listed), ' ',

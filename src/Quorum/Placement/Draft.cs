@@ -60,7 +60,7 @@ internal sealed class Draft
 
         _leaders = Band.OfCounts((double)Partitions.Length / Math.Max(1, rules.Targets.Length));
         Topics = [.. Enumerable.Reverse(Partitions).Where(one => one.Spread is not null)
-            .GroupBy(one => one.Topic, DraftPartition[] (_, topic) => [.. topic.Reverse()])];
+            .GroupBy(one => one.Source.Id.Topic, DraftPartition[] (_, topic) => [.. topic.Reverse()])];
     }
 
     public PlacementRules Rules { get; }

@@ -9,13 +9,7 @@ internal sealed class DraftPartition(PlacementPartition source, int rank, List<i
 {
     public PlacementPartition Source => source;
 
-    // The planner visits the partitions by size, and the sources lie in memory in another order. These copies save
-    // it a miss of the processor's cache at each visit.
     public long Size { get; } = source.SizeBytes;
-
-    public string Topic { get; } = source.Id.Topic;
-
-    public bool IsPinnedByCaller { get; } = source.IsPinned;
 
     /// <summary>The brokers that have a replica in the real cluster.</summary>
     public List<int> Current { get; } = current;

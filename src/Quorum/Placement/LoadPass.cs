@@ -73,7 +73,7 @@ internal sealed class LoadPass
 
             // A reassignment ends only when all its replicas are in sync. So a partition stays where it is while it has
             // a replica on a fenced broker that is expected back.
-            partition.IsPinned = partition.IsPinnedByCaller
+            partition.IsPinned = partition.Source.IsPinned
                 || now.Exists(at => brokers[at] is { IsFenced: true, IsCordoned: false });
             if (partition.IsPinned || !(mustLeave || draft.Rules.LacksRacks(now)))
             {

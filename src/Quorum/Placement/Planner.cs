@@ -101,8 +101,8 @@ public static class Planner
             cause = Settle(draft, cause);
         }
 
-        Order[] orders =
-            Array.ConvertAll(draft.Partitions, one => new Order(one.Topic, one.Current, one.Chosen, one.IsPinned));
+        Order[] orders = [.. draft.Partitions.Select(
+            one => new Order(one.Source.Id.Topic, one.Current, one.Chosen, one.IsPinned))];
 
         // A change of the preferred leader copies nothing. So if the plan moves replicas anyway, it also evens out the
         // leaders fully, even if they are within their band.
@@ -161,14 +161,13 @@ public static class Planner
     private static bool LevelLeaders(PlacementRules rules, Order[] orders)
     {
         Predicate<int> isTarget = at => rules.Brokers[at].IsTarget;
-        int[] led = [.. Enumerable.Range(0, orders.Length).Where(at => isTarget(orders[at].Replicas[0]))];
-        LeaderFlow.Seat[] seats = Array.ConvertAll(led, at => new LeaderFlow.Seat(
-            orders[at].Topic, orders[at].Current.FirstOrDefault(-1), CandidatesOf(orders[at])));
+        Order[] led = Array.FindAll(orders, order => isTarget(order.Replicas[0]));
+        LeaderFlow.Seat[] seats = Array.ConvertAll(led, order => new LeaderFlow.Seat(
+            order.Topic, order.Current.FirstOrDefault(-1), CandidatesOf(order)));
         LeaderFlow.Level(rules.Targets, seats);
         bool hasChanged = false;
-        foreach ((int at, LeaderFlow.Seat seat) in led.Zip(seats))
+        foreach ((Order order, LeaderFlow.Seat seat) in led.Zip(seats))
         {
-            ref Order order = ref orders[at];
             if (order.Replicas[0] != seat.Leader)
             {
                 (order.Replicas, hasChanged) = ([.. order.Replicas.Prepend(seat.Leader).Distinct()], true);
@@ -186,7 +185,7 @@ public static class Planner
     }
 
     /// <summary>The chosen brokers of a partition, with the preferred leader first.</summary>
-    private record struct Order(string Topic, List<int> Current, List<int> Chosen, bool IsPinned)
+    private sealed record Order(string Topic, List<int> Current, List<int> Chosen, bool IsPinned)
     {
         public List<int> Replicas { get; set; } = PlacementRules.InPlace(Current, Chosen);
     }

@@ -53,7 +53,8 @@ internal sealed record NodeCore(
         () => Loader.Current, new EffectiveConfigs(Config.Properties, Config.NodeId), Environment.Time, Conditions,
         sender => Authorizer.MayActAsNode(sender.Principal, sender.Connection.ClientAddress));
 
-    public StorableNames Names { get; } = new(Environment.Storage, Config.MetadataDirectory);
+    public StorableNames Names { get; } =
+        new(Environment.Storage, Config.IsBroker ? Config.LogDirectories[0] : Config.MetadataDirectory);
 
     public RebalanceCounts Rebalances { get; } = new();
 

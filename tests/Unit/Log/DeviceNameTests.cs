@@ -87,6 +87,11 @@ public sealed class DeviceNameTests
         bool ignoresCase = Require.IgnoresCase(Path.GetTempPath());
         Exception? error = await Record.ExceptionAsync(() => cluster.ProduceAsync("AUX", null, "value"));
         Assert.Equal(ignoresCase ? ErrorCode.InvalidTopic : null, (error as KafkaException)?.Code);
+
+        // A request that creates nothing gets the usual answer, so that the tool can suggest the right spelling.
+        await using var admin = cluster.CreateAdmin();
+        error = await Record.ExceptionAsync(() => admin.Topics.DescribeAsync("COM10.A"));
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, (error as KafkaException)?.Code);
     }
 
     private static ControllerBench OnOlderWindows()

@@ -128,11 +128,13 @@ internal sealed class MetadataHandler(
             }
         }
 
+        bool creates = request.AllowAutoTopicCreation && creator.IsEnabled;
         List<string> creatable = [];
         foreach (string name in missing)
         {
             // The controller would refuse such a topic too, but a producer would not learn that, and would wait for it.
-            if (!TopicNames.IsValid(name) || names.RefusalOf(name, view.Image.Topics.ByName.Keys) is not null)
+            if (!TopicNames.IsValid(name)
+                || (creates && names.RefusalOf(name, view.Image.Topics.ByName.Keys) is not null))
             {
                 response.Topics.Add(Rejected(name, Uuid.Zero, ErrorCode.InvalidTopic));
                 continue;
@@ -142,7 +144,7 @@ internal sealed class MetadataHandler(
             creatable.Add(name);
         }
 
-        if (request.AllowAutoTopicCreation)
+        if (creates)
         {
             creator.Create(creatable, context);
         }

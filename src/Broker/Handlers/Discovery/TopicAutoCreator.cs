@@ -10,19 +10,16 @@ namespace KRaftSharp.Broker.Handlers.Discovery;
 /// retries.</summary>
 internal sealed class TopicAutoCreator(TopicCreator creator, NodeConfig config)
 {
-    private readonly bool _isEnabled = config.GetBool("auto.create.topics.enable");
+    public bool IsEnabled { get; } = config.GetBool("auto.create.topics.enable");
 
     public void Create(IEnumerable<string> names, RequestContext context)
     {
-        if (_isEnabled)
-        {
-            // A client's request never creates __remote_log_metadata. Its settings are known only when tiered storage
-            // is on, and tiered storage then creates it.
-            creator.Start(
-                names.Where(name => name != TopicNames.RemoteLogMetadata).Select(name => PeerMessages.NewTopic(
-                    name, Chosen(name, "num.partitions"), Chosen(name, TopicDefaults.ReplicasKey))),
-                context);
-        }
+        // A client's request never creates __remote_log_metadata. Its settings are known only when tiered storage is
+        // on, and tiered storage then creates it.
+        creator.Start(
+            names.Where(name => name != TopicNames.RemoteLogMetadata).Select(name => PeerMessages.NewTopic(
+                name, Chosen(name, "num.partitions"), Chosen(name, TopicDefaults.ReplicasKey))),
+            context);
     }
 
     // Returns the value of the setting if this broker's configuration has one. Otherwise the request leaves it open,

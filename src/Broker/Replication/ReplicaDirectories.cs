@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Topics;
@@ -14,9 +15,18 @@ namespace KRaftSharp.Broker.Replication;
 /// then not created on another disk, where it would be an empty log in place of one with records. It is refused if its
 /// folder cannot be created now (see <see cref="FolderTakenException"/>), and <see cref="ReplicaManager"/> tries it
 /// again later.</remarks>
-internal sealed partial class ReplicaDirectories(
-    LogManager logs, DirectoryAssigner assigner, Func<LogDirectory, bool> isCordoned, ILogger logger)
+internal sealed class ReplicaDirectories(
+    LogManager logs, DirectoryAssigner assigner, Func<LogDirectory, bool> isCordoned, ConditionBoard conditions,
+    ILogger logger)
 {
+    private static readonly ConditionKind Refusal = new(
+        "replica-refused", "A broker cannot create the folder of a replica, so that replica takes no records.",
+        "If the disk cannot hold the name, create the topic under another one. Otherwise remove the cause that the "
+        + "finding names, and the broker tries again within seconds.")
+    {
+        PatienceMs = 0,
+    };
+
     private readonly ConcurrentDictionary<TopicPartition, Uuid> _lost = new();
     private readonly ConcurrentDictionary<TopicPartition, Uuid> _refused = new();
 
@@ -54,18 +64,15 @@ internal sealed partial class ReplicaDirectories(
         }
         catch (FolderTakenException error)
         {
-            if (_refused.GetValueOrDefault(name) != topicId)
+            _refused[name] = topicId;
+            conditions.Raise(Refusal, $"{name}", new($"{name}: the replica is offline, because {error.Message}")
             {
-                _refused[name] = topicId;
-                LogRefused(logger, name, topicId, error.Message);
-            }
-
+                IsError = true,
+                IsGone = () => !_refused.ContainsKey(name),
+            });
             return null;
         }
     }
-
-    [LoggerMessage(4390, LogLevel.Error, "{Partition} (topic id {TopicId}): replica is offline, because {Conflict}")]
-    private static partial void LogRefused(ILogger logger, TopicPartition partition, Uuid topicId, string conflict);
 
     /// <summary>Returns the directory for a replica's log, or null if that directory has failed.</summary>
     private LogDirectory? ChooseDirectory(TopicPartition name, Uuid topicId, Uuid assigned)

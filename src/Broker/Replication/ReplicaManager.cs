@@ -96,7 +96,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         _assigner = new DirectoryAssigner(
             options.BrokerId, settings.Controller, settings.BrokerEpoch, settings.Time, settings.Conditions,
             settings.OnFatalError);
-        _directories = new ReplicaDirectories(settings.Logs, _assigner, settings.IsCordoned, settings.Logger);
+        _directories = new ReplicaDirectories(
+            settings.Logs, _assigner, settings.IsCordoned, settings.Conditions, settings.Logger);
         _reporter = new LogReporter(settings, this);
         _moves = new ReplicaMoves(settings, this);
         Deadlines = new DeadlineWheel(settings.Time);

@@ -52,7 +52,6 @@ internal static class OffBoard
             "BrokerLogMessages.DirectoryFailed", "ReplicationLogMessages.StorageFailed",
             "ReplicationLogMessages.CheckpointFailed", "ReplicationLogMessages.ReplicaLost",
         ],
-        ["offline-replicas"] = ["ReplicaDirectories.LogRefused"],
         ["damaged-logs"] = ["RepairLogMessages.Waits"],
         ["scan-incomplete"] = ["ScanLedger.LogUnverified"],
         ["no-controller"] = ["RoleLog.Waiting", "HostingLogMessages.NotJoinedYet"],

@@ -1,7 +1,10 @@
+using KRaftSharp.Broker.Node;
+using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Testing.Storage;
 using KRaftSharp.Tests.Unit.Broker.Tiering;
@@ -31,6 +34,29 @@ public sealed class LastingFailureTests : IDisposable
         _cluster.Advance(LongMs);
 
         Assert.All(_cluster.Nodes, node => Assert.Empty(node.Conditions.Read()));
+    }
+
+    [Fact]
+    public void Replica_FolderIsTaken_IsReportedUntilTheFolderIsFree()
+    {
+        KafkaNode node = _cluster.Nodes[1];
+        string folder = $"{node.Config.LogDirectories[0]}/orders-0";
+        _cluster.Disks[1].CreateDirectory(folder);
+        PartitionMetadata.Write(_cluster.Disks[1], folder, new(7, 7), isDurable: false);
+
+        _cluster.Call<CreateTopicsResponse>(new CreateTopicsRequest
+        {
+            Topics = [new() { Name = "orders", NumPartitions = 1, ReplicationFactor = 3 }],
+            TimeoutMs = 5000,
+        });
+        _cluster.Advance(1000);
+        Assert.Contains("orders-0", Assert.Single(node.Conditions.Read(), IsRefusal).Cause);
+
+        _cluster.Disks[1].DeleteDirectory(folder);
+        _cluster.Advance(6000);
+        Assert.DoesNotContain(node.Conditions.Read(), IsRefusal);
+
+        static bool IsRefusal(Condition one) => one.Code == "replica-refused";
     }
 
     [Fact]

@@ -38,8 +38,6 @@ internal static class Require
 
     public static void Shell() => NotWindows("Windows has no sh");
 
-    public static void DriveInVariable() => NotWindows("the path in a config provider's variable cannot have a drive");
-
     public static void Links()
     {
         NotWine("Wine 8 creates no symbolic links");

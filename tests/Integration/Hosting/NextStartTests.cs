@@ -294,9 +294,9 @@ public sealed class NextStartTests
     [Fact]
     public async Task ConfigAndSecret_DeletedAfterTheStart_AreNamedOnlyBeforeARestart()
     {
-        Require.DriveInVariable();
         await using FileCluster cluster = new(1);
-        (FileNode node, string secret) = (cluster.Nodes[0], $"{cluster.Folder}/secret");
+        string folder = Directory.CreateDirectory(Portable.NewPathOnThisDrive()).FullName;
+        (FileNode node, string secret) = (cluster.Nodes[0], $"{folder}/secret");
         await File.WriteAllTextAsync(secret, "2");
         await cluster.FoundAsync();
         await cluster.KillAsync();
@@ -304,17 +304,19 @@ public sealed class NextStartTests
         node.Edit($$"""
             config.providers=dir
             config.providers.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider
-            num.partitions=${dir:{{cluster.Folder}}:secret}
+            num.partitions=${dir:{{Portable.WithoutDrive(folder)}}:secret}
             """);
         await cluster.StartAsync();
 
         foreach (string file in new[] { secret, node.ConfigFile })
         {
             File.Delete(file);
-            Assert.Contains($"needs {file}", (await cluster.RunAsync("cluster safe-to-restart 1")).Error);
+            Assert.Matches(
+                $"needs .*{Path.GetFileName(file)}, ", (await cluster.RunAsync("cluster safe-to-restart 1")).Error);
             await cluster.UntilAsync("cluster health");
         }
 
+        Directory.Delete(folder);
         node.Edit("process.roles=none");
         await cluster.UntilAsync("cluster health", run => run.Output.Contains(Code));
     }

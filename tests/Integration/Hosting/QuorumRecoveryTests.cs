@@ -65,8 +65,7 @@ public sealed class QuorumRecoveryTests : IAsyncLifetime
         await StartAsync(1, 2, BrokerId);
 
         await AssertRecordsAsync();
-        string add = $"quorum add-voter 2 --listener CONTROLLER=127.0.0.1:{_ports[2]}";
-        await Wait.UntilAsync(async () => (await ToolAsync(add)).Code == 0);
+        await ChangeVoterAsync(2, $"add-voter 2 --listener CONTROLLER=127.0.0.1:{_ports[2]}");
         await using KafkaAdmin admin = KafkaAdmin.Create(new() { BootstrapServers = $"127.0.0.1:{_ports[BrokerId]}" });
         Assert.Equal([1, 2], (await admin.Quorum.DescribeAsync()).Voters.Select(voter => voter.Id));
     }
@@ -81,10 +80,9 @@ public sealed class QuorumRecoveryTests : IAsyncLifetime
         StorageFormatter.Format(_disk, ConfigOf(3), Blank);
         await StartAsync(3);
 
-        await Wait.UntilAsync(async () => (await ToolAsync("quorum remove-voter 3")).Code == 0);
+        await ChangeVoterAsync(3, "remove-voter 3");
+        await ChangeVoterAsync(3, $"add-voter 3 --listener CONTROLLER=127.0.0.1:{_ports[3]}");
 
-        string add = $"quorum add-voter 3 --listener CONTROLLER=127.0.0.1:{_ports[3]}";
-        await Wait.UntilAsync(async () => (await ToolAsync(add)).Code == 0);
         await AssertRecordsAsync();
     }
 
@@ -174,6 +172,16 @@ public sealed class QuorumRecoveryTests : IAsyncLifetime
         string copy = Directory.CreateDirectory($"{_root}/copy").FullName;
         Array.ForEach(Directory.GetFiles(LogOf(survivor)), file => File.Copy(file, $"{copy}/{Path.GetFileName(file)}"));
         return copy;
+    }
+
+    /// <summary>Waits until the node has caught up as an observer, and then runs the command once.</summary>
+    private async Task ChangeVoterAsync(int node, string command)
+    {
+        await using KafkaAdmin admin = KafkaAdmin.Create(new() { BootstrapServers = $"127.0.0.1:{_ports[BrokerId]}" });
+        await Wait.UntilAsync(async () => await admin.Quorum.DescribeAsync() is { HighWatermark: > 0 } quorum
+            && quorum.Observers.Any(one => one.Id == node && one.LogEndOffset >= quorum.HighWatermark));
+        ToolRun run = await ToolAsync($"quorum {command}");
+        Assert.True(run.Code == 0, run.Error);
     }
 
     private async Task AssertRecordsAsync()

@@ -82,16 +82,15 @@ public sealed class OffsetsTopicRepairTests
     {
         foreach (var list in (Func<Task>[])[() => admin.Groups.ListAsync(), () => admin.Transactions.ListAsync()])
         {
-            await Wait.UntilAsync(async () =>
-                await Record.ExceptionAsync(list) is KafkaException { Code: ErrorCode.CoordinatorNotAvailable });
+            KafkaException error = await Assert.ThrowsAnyAsync<KafkaException>(list);
+            Assert.Equal(ErrorCode.CoordinatorNotAvailable, error.Code);
         }
 
         foreach (string tool in (string[])["kafka-groups", "kafka-consumer-groups", "kafka-transactions"])
         {
             string action = tool == "kafka-transactions" ? "list" : "--list";
-            await Wait.UntilAsync(async () =>
-                await CommandCluster.RunAsync($"{tool} --bootstrap-server {cluster.BootstrapServers} {action}")
-                    is { Code: 1 } run && run.Error.Contains("-0 has no leader"));
+            var run = await CommandCluster.RunAsync($"{tool} --bootstrap-server {cluster.BootstrapServers} {action}");
+            Assert.True(run.Code == 1 && run.Error.Contains("-0 has no leader"), run.Error);
         }
     }
 }

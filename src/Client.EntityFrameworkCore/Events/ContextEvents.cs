@@ -101,7 +101,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
             || one is { IsStored: false, Transaction: { IsRolledBack: true, HasWritten: true } });
     }
 
-    public void OnSaveFailed() => _events.OnSaveFailed(isConflict: false);
+    public void OnSaveFailed() => _events.OnSaveFailed();
 
     /// <param name="count">The number of rows that the save has written.</param>
     public async Task OnSavedAsync(int count, bool isAsync, CancellationToken cancellation)
@@ -246,8 +246,7 @@ internal sealed class ContextEvents(DbContext db, bool hasHooks) : IResettableSe
         }
     }
 
-    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs failed) =>
-        _events.OnSaveFailed(isConflict: failed.Exception is DbUpdateConcurrencyException);
+    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs failed) => OnSaveFailed();
 
     private void OnSavingWithoutHooks(object? sender, SavingChangesEventArgs saving)
     {

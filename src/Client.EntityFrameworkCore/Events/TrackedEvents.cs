@@ -21,7 +21,6 @@ internal sealed class TrackedEvents(DbContext db)
     // Reads the tracked entries without detecting changes, and also while the context is being disposed.
     private IUpdateAdapter? _tracker;
     private (StrategyAttempt Attempt, Dictionary<Content, Queue<UnsavedEvent>>? Events) _leftovers;
-    private FailedSave? _lastFailure;
     private int? _changesOfRetry;
     private int _undone;
     private bool _hasTakenBack;
@@ -33,7 +32,7 @@ internal sealed class TrackedEvents(DbContext db)
     /// reset after a failed save, and has changed again.</summary>
     public bool IsInDoubt(UnsavedEvent one) => one.Entity is null
         ? one.UndoneBefore < _undone && !_hasTakenBack
-        : one.ResetAfter is not null;
+        : one is { IsReset: true, Failure: not null };
 
     /// <summary>Returns an event that an earlier attempt of the execution strategy has left, if this attempt has added
     /// a different one for the same topic. That may be the same event with a new time or id in its content.</summary>
@@ -144,7 +143,7 @@ internal sealed class TrackedEvents(DbContext db)
         All.Clear();
         _tied.Clear();
         _failed.Clear();
-        (_leftovers, _lastFailure, _changesOfRetry, _undone, _hasTakenBack) = (default, null, null, 0, false);
+        (_leftovers, _changesOfRetry, _undone, _hasTakenBack) = (default, null, 0, false);
     }
 
     /// <summary>Counts the changes of a save that follows a failed one. It runs before the application's interceptors,
@@ -152,7 +151,7 @@ internal sealed class TrackedEvents(DbContext db)
     public void OnSaveStarting() =>
         _changesOfRetry = All.Exists(one => one.Failure is not null) ? Changes().Count() : null;
 
-    public void OnSaveFailed(bool isConflict)
+    public void OnSaveFailed()
     {
         if (All is [])
         {
@@ -160,9 +159,9 @@ internal sealed class TrackedEvents(DbContext db)
         }
 
         List<object> entities = [.. Changes().Select(entry => entry.Entity)];
-        _lastFailure = new(entities.Count, isConflict);
+        FailedSave failure = new(entities.Count);
         _failed.UnionWith(entities);
-        All.ForEach(one => one.Failure ??= _lastFailure);
+        All.ForEach(one => one.Failure ??= failure);
     }
 
     /// <summary>Lets each event that repeats one of a failed save take its place. All must be serialized.</summary>
@@ -198,10 +197,6 @@ internal sealed class TrackedEvents(DbContext db)
 
             // An event from before the first change, such as "started", cannot describe the changes that were undone.
             Replace((old, one) => old.Type == one.Type && old.FollowsAChange && _failed.Count == 0);
-
-            // A tied event describes only its entity. After a conflict, a reset of that entity is a reload. After
-            // another failure, it can be an Attach that keeps the change.
-            Replace((old, one) => old.Type == one.Type && old.ResetAfter is { IsConflict: true });
             failed.AddRange(ofSave);
 
             void Replace(Func<UnsavedEvent, UnsavedEvent, bool> repeats) => fresh.RemoveAll(one =>
@@ -281,7 +276,6 @@ internal sealed class TrackedEvents(DbContext db)
         foreach (UnsavedEvent one in _tied.GetValueOrDefault(entity)?.Where(one => one.Entity == entity) ?? [])
         {
             one.IsReset = true;
-            one.ResetAfter = one.Failure is null ? null : _lastFailure;
             one.IsDropped |= isDetached;
             _hasTakenBack |= isDetached || one.Failure is not null;
         }

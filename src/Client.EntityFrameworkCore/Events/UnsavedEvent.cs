@@ -40,9 +40,6 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
     /// <summary>True if the entity of a tied event has become unchanged or detached.</summary>
     public bool IsReset { get; set; }
 
-    /// <summary>The failed save after which that happened, or null if the event had not been in one.</summary>
-    public FailedSave? ResetAfter { get; set; }
-
     /// <summary>True if a tied event is dropped, whatever becomes of its entity.</summary>
     public bool IsDropped { get; set; }
 
@@ -62,7 +59,7 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
     public UnsavedEvent RepeatAs(UnsavedEvent added)
     {
         (Entity, Transaction, Attempt) = (added.Entity, added.Transaction, added.Attempt);
-        (FollowsAChange, UndoneBefore, Failure, ResetAfter) = (added.FollowsAChange, added.UndoneBefore, null, null);
+        (FollowsAChange, UndoneBefore, Failure) = (added.FollowsAChange, added.UndoneBefore, null);
         (IsCompared, IsReset, IsDropped, IsStored, PrecedesASavepoint) = (true, false, false, false, false);
         return this;
     }

@@ -187,7 +187,7 @@ public sealed class ShownRecordTests(RecordsNode node)
         await node.DoAsync("topics create hashed -p 1");
         await node.DoAsync("produce hashed -f protobuf", """{"b":"yv4Bams="}""");
 
-        foreach (string part in new[] { "cafe016a6b", "cafe01", "hex 6a 6b", @"\xca" })
+        foreach (string part in new[] { "cafe016a6b", "cafe01", "cafe016", "hex 6a 6b", @"\xca" })
         {
             Assert.True((await FindAsync("hashed", "text", part)).Warns, part);
         }

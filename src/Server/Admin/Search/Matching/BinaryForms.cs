@@ -59,12 +59,16 @@ internal sealed partial class BinaryForms
         }
 
         // The console writes the word hex before the digits.
-        byte[]? hex = PlainFormat.Hex.ToBytes(text.StartsWith("hex ", StringComparison.Ordinal) ? text[4..] : text);
+        string digits = text.StartsWith("hex ", StringComparison.Ordinal) ? text[4..] : text;
+        byte[]? hex = PlainFormat.Hex.ToBytes(digits);
         byte[]?[] spelt = [hex, isWhole && Base64.IsValid(text) ? Convert.FromBase64String(text) : null];
-        _parts = IsNumber || hex is null or [] ? UuidStartsOf(text) : [hex, .. UuidStartsOf(text)];
         (IsNumber ? _doubtful : _certain).AddRange(spelt.OfType<byte[]>().Where(bytes => !PlainFormat.IsText(bytes)));
         _certain.Add(FromEscapes(text));
         _certain.RemoveAll(bytes => bytes.AsSpan().SequenceEqual(_text));
+
+        // A short hash such as 5feceb6 ends in half a byte, which is left out.
+        byte[]? part = hex ?? PlainFormat.Hex.ToBytes($"{digits}0")?[..^1];
+        _parts = IsNumber || part is null or [] ? UuidStartsOf(text) : [part, .. UuidStartsOf(text)];
     }
 
     public bool IsNumber { get; }

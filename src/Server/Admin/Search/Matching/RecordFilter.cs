@@ -206,7 +206,9 @@ internal sealed record RecordFilter(string Topic)
 
         if (isKey && Decoder.KeyFormat?.ToText(stored) is { } text)
         {
-            return pattern.IsIn(Encoding.UTF8.GetBytes(text));
+            // People also copy a UUID without its dashes.
+            return pattern.IsIn(Encoding.UTF8.GetBytes(text))
+                || pattern.IsIn(Encoding.UTF8.GetBytes(text.Replace("-", "", StringComparison.Ordinal)));
         }
 
         // JSON also hides a Protobuf field that a later one overwrites.

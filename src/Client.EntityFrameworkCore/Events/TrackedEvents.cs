@@ -32,7 +32,7 @@ internal sealed class TrackedEvents(DbContext db)
     /// reset after a failed save, and has changed again.</summary>
     public bool IsInDoubt(UnsavedEvent one) => one.Entity is null
         ? one.UndoneBefore < _undone && !_hasTakenBack
-        : one is { IsReset: true, Failure: not null };
+        : one.IsResetAfterFailure;
 
     /// <summary>Returns an event that an earlier attempt of the execution strategy has left, if this attempt has added
     /// a different one for the same topic. That may be the same event with a new time or id in its content.</summary>
@@ -275,7 +275,7 @@ internal sealed class TrackedEvents(DbContext db)
         // it as modified. So the entity's state at the next save decides.
         foreach (UnsavedEvent one in _tied.GetValueOrDefault(entity)?.Where(one => one.Entity == entity) ?? [])
         {
-            one.IsReset = true;
+            (one.IsReset, one.IsResetAfterFailure) = (true, one.Failure is not null);
             one.IsDropped |= isDetached;
             _hasTakenBack |= isDetached || one.Failure is not null;
         }

@@ -40,6 +40,9 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
     /// <summary>True if the entity of a tied event has become unchanged or detached.</summary>
     public bool IsReset { get; set; }
 
+    /// <summary>True if that happened after a save had failed to store the event.</summary>
+    public bool IsResetAfterFailure { get; set; }
+
     /// <summary>True if a tied event is dropped, whatever becomes of its entity.</summary>
     public bool IsDropped { get; set; }
 
@@ -60,7 +63,8 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
     {
         (Entity, Transaction, Attempt) = (added.Entity, added.Transaction, added.Attempt);
         (FollowsAChange, UndoneBefore, Failure) = (added.FollowsAChange, added.UndoneBefore, null);
-        (IsCompared, IsReset, IsDropped, IsStored, PrecedesASavepoint) = (true, false, false, false, false);
+        (IsCompared, IsDropped, IsStored, PrecedesASavepoint) = (true, false, false, false);
+        (IsReset, IsResetAfterFailure) = (false, false);
         return this;
     }
 

@@ -55,10 +55,10 @@ internal static class OutboxPrograms
         Sold out: sell; event x1; stale; fail; reload; event y1; save => x1 y1 warned
         Sold out, tied: sell; event x1 for p; stale; fail; reload; event y1 for p; save => y1
         Sold again, dispatched: sell; raise x1 for p; stale; fail; reload; sell; raise x1b for p; save => x1b
+        A line outlasts the reload, tied:
+            sell; item a; raise x1 for p; stale; fail; reload; sell; item b; raise x1b for p; save => x1 x1b warned
         Sold again beside an order, tied:
-            sell; item a; raise x1 for p; stale; fail; reload; sell; raise x1b for p; save => x1b
-        Event before its change, tied:
-            read; event x1 for p; sell; stale; fail; reload; event x1b for p; sell; save => x1b
+            sell; item a; raise x1 for p; stale; fail; detach p; sell; raise x1b for p; save => x1b
         Repository sells another, tied:
             sell; item a; event x1 for p; slow; fail; keep p; sell; event x1b for p; save => x1 x1b warned
         Attached before the failure, tied: sell; event x1 for p; keep p; sell; slow; fail; save => x1

@@ -20,7 +20,8 @@ internal sealed class ReplicaDirectories(
     ILogger logger)
 {
     private static readonly ConditionKind Refusal = new(
-        "replica-refused", "A broker cannot create the folder of a replica, so that replica takes no records.",
+        "replica-refused",
+        "A broker cannot create the folder of a replica. If that is the leader, the partition takes no records.",
         "If the disk cannot hold the name, create the topic under another one. Otherwise remove the cause that the "
         + "finding names, and the broker tries again within seconds.")
     {

@@ -53,7 +53,7 @@ internal sealed class FolderOwners(IStorage storage, IReadOnlyList<string> direc
         return !names.Contains(name)
             && names.FirstOrDefault(other => other.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } twin
                 ? $"the disk ignores case, so {path} is {Describe($"{directory}/{twin}")}. Delete the topic "
-                    + $"{partition.Topic} and choose another name, or move it to another disk."
+                    + $"{partition.Topic} and choose another name."
                 : null;
     }
 

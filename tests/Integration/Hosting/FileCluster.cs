@@ -65,6 +65,7 @@ internal sealed class FileCluster : IAsyncDisposable
     /// <summary>Begins the quorum with the first node, and adds the others as voters.</summary>
     public async Task FoundAsync()
     {
+        Require.Scram();
         StorageFormat format = new(
             "files",
             [

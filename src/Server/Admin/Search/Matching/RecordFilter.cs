@@ -208,7 +208,7 @@ internal sealed record RecordFilter(string Topic)
         {
             // People also copy a UUID without its dashes.
             return pattern.IsIn(Encoding.UTF8.GetBytes(text))
-                || pattern.IsIn(Encoding.UTF8.GetBytes(text.Replace("-", "", StringComparison.Ordinal)));
+                || (Guid.TryParse(text, out Guid id) && pattern.IsIn(Encoding.UTF8.GetBytes($"{id:N}")));
         }
 
         // JSON also hides a Protobuf field that a later one overwrites.

@@ -99,19 +99,20 @@ public sealed class SearchWarningsTests
     }
 
     [Theory]
-    [InlineData("550e8400-e2", true)]
-    [InlineData("550e8400e2", true)]
-    [InlineData("550e8400e3", false)]
-    public void Text_InAKeyThatIsShownAsAUuid_MatchesWithOrWithoutDashes(string text, bool isHit)
+    [InlineData("550e8400-e2", "uuid-bytes", "550e8400e29b41d4a716446655440000", true)]
+    [InlineData("550e8400e2", "uuid-bytes", "550e8400e29b41d4a716446655440000", true)]
+    [InlineData("550e8400e3", "uuid-bytes", "550e8400e29b41d4a716446655440000", false)]
+    [InlineData("^42$", "int", "ffffffd6", false)]
+    public void Text_InAShownKey_MayLeaveOutOnlyTheDashesOfAUuid(string text, string format, string key, bool isHit)
     {
         using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
         RecordFilter filter = new("t")
         {
-            Patterns = [new(text, false, false)],
-            Decoder = new("t") { KeyFormat = PlainFormat.Find("uuid-bytes") },
+            Patterns = [new(text, isRegex: text[0] == '^', false)],
+            Decoder = new("t") { KeyFormat = PlainFormat.Find(format) },
         };
         using RecordBatchBuilder builder = new(new RecordBatchOptions());
-        builder.Append(1, Convert.FromHexString("550e8400e29b41d4a716446655440000"), "v"u8.ToArray());
+        builder.Append(1, Convert.FromHexString(key), "v"u8.ToArray());
 
         PartitionScan scan = new(new(filter, false, true), new(0, 0, 1, 9, 9999, true), 0, 1);
         scan.Scan(builder.Build().ToArray(), (_, _) => false, thread);

@@ -22,6 +22,7 @@ internal sealed class TrackedEvents(DbContext db)
     private IUpdateAdapter? _tracker;
     private (StrategyAttempt Attempt, Dictionary<Content, Queue<UnsavedEvent>>? Events) _leftovers;
     private int? _changesOfRetry;
+    private int _places;
     private int _undone;
     private bool _hasTakenBack;
 
@@ -80,6 +81,7 @@ internal sealed class TrackedEvents(DbContext db)
         else
         {
             db.Add(added.Row);
+            added.Place = _places++;
             All.Add(added);
         }
 
@@ -143,7 +145,7 @@ internal sealed class TrackedEvents(DbContext db)
         All.Clear();
         _tied.Clear();
         _failed.Clear();
-        (_leftovers, _changesOfRetry, _undone, _hasTakenBack) = (default, null, 0, false);
+        (_leftovers, _changesOfRetry, _places, _undone, _hasTakenBack) = (default, null, 0, 0, false);
     }
 
     /// <summary>Counts the changes of a save that follows a failed one. It runs before the application's interceptors,
@@ -190,13 +192,21 @@ internal sealed class TrackedEvents(DbContext db)
         List<UnsavedEvent> failed = [.. ofKey.Where(one => one is { IsCompared: true, Failure: not null })];
         foreach (var ofSave in ofKey.Where(one => !one.IsCompared).GroupBy(one => one.Failure))
         {
-            List<UnsavedEvent> fresh = [.. ofSave];
+            List<UnsavedEvent> fresh = [.. ofSave], olds = [];
 
             // A second deposit of the same amount has an equal event too, but it brings a further change.
             Replace((old, one) => old.HasValueOf(one) && (one.Failure?.Changes ?? changes) <= old.Failure!.Changes);
 
             // An event from before the first change, such as "started", cannot describe the changes that were undone.
             Replace((old, one) => old.Type == one.Type && old.FollowsAChange && _failed.Count == 0);
+
+            // The stocks 8 and 7 can replace 9 and 8. They keep their own order, although the two 8s are a pair.
+            foreach ((UnsavedEvent old, UnsavedEvent one) in olds.OrderBy(old => old.Place).Zip(ofSave))
+            {
+                TakePlace(old, one);
+            }
+
+            replaced.AddRange(olds);
             failed.AddRange(ofSave);
 
             void Replace(Func<UnsavedEvent, UnsavedEvent, bool> repeats) => fresh.RemoveAll(one =>
@@ -204,8 +214,7 @@ internal sealed class TrackedEvents(DbContext db)
                 int at = failed.FindIndex(old => (old.Entity ?? one.Entity) == one.Entity && repeats(old, one));
                 if (at >= 0)
                 {
-                    TakePlace(failed[at], one);
-                    replaced.Add(failed[at]);
+                    olds.Add(failed[at]);
                     failed.RemoveAt(at);
                 }
 
@@ -219,7 +228,7 @@ internal sealed class TrackedEvents(DbContext db)
     {
         (KafkaOutboxRow to, KafkaOutboxRow from) = (old.Row, one.Row);
         (to.EventId, to.KeyHash, to.TimestampMs) = (from.EventId, from.KeyHash, from.TimestampMs);
-        (to.Value, to.Headers, one.Row) = (from.Value, from.Headers, to);
+        (to.Value, to.Headers, one.Row, one.Place) = (from.Value, from.Headers, to, old.Place);
         Detach(from);
     }
 

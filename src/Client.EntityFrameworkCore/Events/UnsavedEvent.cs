@@ -9,6 +9,9 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type? type, Func<Task> se
 {
     public KafkaOutboxRow Row { get; set; } = row;
 
+    /// <summary>Orders the rows as a save inserts them.</summary>
+    public int Place { get; set; }
+
     public Type? Type => type;
 
     /// <summary>The latest attempt to fill the row.</summary>

@@ -201,7 +201,7 @@ internal sealed class TrackedEvents(DbContext db)
             Replace((old, one) => old.Type == one.Type && old.FollowsAChange && _failed.Count == 0);
 
             // The stocks 8 and 7 can replace 9 and 8. They keep their own order, although the two 8s are a pair.
-            foreach ((UnsavedEvent old, UnsavedEvent one) in olds.OrderBy(old => old.Place).Zip(ofSave))
+            foreach ((UnsavedEvent old, UnsavedEvent one) in olds.OrderBy(old => old.Place).Zip(ofSave.Except(fresh)))
             {
                 TakePlace(old, one);
             }

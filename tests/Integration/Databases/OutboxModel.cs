@@ -110,8 +110,8 @@ internal sealed class OutboxModel(int seed)
         Replace((old, one) => old.Name == one.Name && _changes.Count <= old.FailedWith);
         Replace((old, one) => old.Name[..2] == one.Name[..2] && old.FollowsAChange && _failedChanges.Count == 0);
 
-        // The new events of a key keep their own order.
-        foreach (var ofKey in _unsaved.Index().Where(one => one.Item.FailedWith is null)
+        // The replacing events of a key keep their own order.
+        foreach (var ofKey in _unsaved.Index().Where(one => one.Item is { FailedWith: null, HasReplaced: true })
             .GroupBy(one => one.Item.Name[1]).ToList())
         {
             foreach ((int at, Event one) in ofKey.Select(one => one.Index)

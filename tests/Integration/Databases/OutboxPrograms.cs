@@ -50,6 +50,7 @@ internal static class OutboxPrograms
             sell; event x1; stale; fail; reload; sell; event x1b; stale; fail; reload; sell; event x1c; save => x1c
         Two sales keep their order:
             sell; event x1; event x1b; stale; fail; reload; sell; event x1b; event x1c; save => x1b x1c
+        A note precedes the repeat: sell; event x1; event y1; slow; fail; event z1; event x1; save => x1 y1 z1
         Clear and load again: sell; event x1; stale; fail; clear; sell; event x1b; save => x1b
         Detach and run again: sell; raise x1; stale; fail; detach p; sell; raise x1; save => x1
         Database wins: sell; event x1; stale; fail; reload; item a; save => x1 warned

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Log.Storage;
@@ -311,8 +312,8 @@ public sealed class NextStartTests
         foreach (string file in new[] { secret, node.ConfigFile })
         {
             File.Delete(file);
-            Assert.Matches(
-                $"needs .*{Path.GetFileName(file)}, ", (await cluster.RunAsync("cluster safe-to-restart 1")).Error);
+            string error = Portable.Slashes((await cluster.RunAsync("cluster safe-to-restart 1")).Error);
+            Assert.Matches($"needs ([A-Za-z]:)?{Regex.Escape(Portable.WithoutDrive(file))}, ", error);
             await cluster.UntilAsync("cluster health");
         }
 

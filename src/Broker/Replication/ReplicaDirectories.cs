@@ -60,6 +60,7 @@ internal sealed class ReplicaDirectories(
         {
             PartitionLog log = logs.GetOrCreate(name, topicId, options, directory.Path);
             _refused.TryRemove(name, out _);
+            conditions.Clear(Refusal, name);
             ReportDirectory(topicId, name.Partition, assigned, directory);
             return log;
         }

@@ -68,7 +68,11 @@ internal sealed partial class BinaryForms
 
         // A short hash such as 5feceb6 ends in half a byte, which is left out.
         byte[]? part = hex ?? PlainFormat.Hex.ToBytes($"{digits}0")?[..^1];
-        _parts = IsNumber || part is null or [] ? UuidStartsOf(text) : [part, .. UuidStartsOf(text)];
+        _parts = UuidStartsOf(text);
+        if (!IsNumber && part is [_, ..] && !IsAmong(_certain, part))
+        {
+            _parts.Add(part);
+        }
     }
 
     public bool IsNumber { get; }

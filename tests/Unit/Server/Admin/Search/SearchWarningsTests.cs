@@ -83,19 +83,15 @@ public sealed class SearchWarningsTests
     [InlineData("MÃ¼ller", null, "4dc3bc6c6c6572", 0, false)]
     public void Key_InABinaryForm_IsAHitOrNamedOrAbsent(string given, string? name, string key, int hits, bool warns)
     {
-        using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
         PlainFormat? format = PlainFormat.Find(name);
         RecordFilter filter = new("t") { Key = new(given, false, format), Decoder = new("t") { KeyFormat = format } };
-        using RecordBatchBuilder builder = new(new RecordBatchOptions());
-        builder.Append(1, Convert.FromHexString(key), "v"u8.ToArray());
 
         // The search has met keys before, so only the conditions decide whether it reads this batch.
-        PartitionScan scan = new(new(filter, false, true) { Seen = Evidence.All }, new(0, 0, 1, 9, 9999, true), 0, 1);
-        scan.Scan(builder.Build().ToArray(), (_, _) => false, thread);
+        ScanResult result = ScanKey(filter, key, seen: Evidence.All);
         SearchWarnings warnings = new(filter, hasRange: false, isContinued: false);
-        warnings.Add(scan.Result);
+        warnings.Add(result);
 
-        Assert.Equal((hits, warns), (scan.Result.Hits.Count, warnings.Describe(isComplete: true).Any()));
+        Assert.Equal((hits, warns), (result.Hits.Count, warnings.Describe(isComplete: true).Any()));
     }
 
     [Theory]
@@ -105,19 +101,13 @@ public sealed class SearchWarningsTests
     [InlineData("^42$", "int", "ffffffd6", false)]
     public void Text_InAShownKey_MayLeaveOutOnlyTheDashesOfAUuid(string text, string format, string key, bool isHit)
     {
-        using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
         RecordFilter filter = new("t")
         {
             Patterns = [new(text, isRegex: text[0] == '^', false)],
             Decoder = new("t") { KeyFormat = PlainFormat.Find(format) },
         };
-        using RecordBatchBuilder builder = new(new RecordBatchOptions());
-        builder.Append(1, Convert.FromHexString(key), "v"u8.ToArray());
 
-        PartitionScan scan = new(new(filter, false, true), new(0, 0, 1, 9, 9999, true), 0, 1);
-        scan.Scan(builder.Build().ToArray(), (_, _) => false, thread);
-
-        Assert.Equal(isHit ? 1 : 0, scan.Result.Hits.Count);
+        Assert.Equal(isHit ? 1 : 0, ScanKey(filter, key, seen: 0).Hits.Count);
     }
 
     [Theory]
@@ -238,6 +228,16 @@ public sealed class SearchWarningsTests
     }
 
     private static RecordFilter Where(string text) => new("t") { Fields = [JsonFilter.Parse(text)] };
+
+    private static ScanResult ScanKey(RecordFilter filter, string hex, long seen)
+    {
+        using ScanThreadState thread = new(new CpuShare(100, () => 0, TimeProvider.System));
+        using RecordBatchBuilder builder = new(new RecordBatchOptions());
+        builder.Append(1, Convert.FromHexString(hex), "v"u8.ToArray());
+        PartitionScan scan = new(new(filter, false, true) { Seen = seen }, new(0, 0, 1, 9, 9999, true), 0, 1);
+        scan.Scan(builder.Build().ToArray(), (_, _) => false, thread);
+        return scan.Result;
+    }
 
     /// <summary>Scans each value in a partition and a round of its own.</summary>
     private static SearchWarnings Scan(RecordFilter filter, string[] values)

@@ -39,9 +39,13 @@ internal sealed class FolderOwners(IStorage storage, IReadOnlyList<string> direc
         string path = $"{directory}/{name}";
         if (!storage.DirectoryExists(path))
         {
-            return storage.LinkTarget(path) is { } target
-                ? $"{path} is a link to {target}, which does not exist. Remove the link."
-                : null;
+            if (storage.LinkTarget(path) is { } target)
+            {
+                return $"{path} is a link to {target}, where there is no directory. Mount or restore that directory, "
+                    + "or remove the link if its records are gone for good.";
+            }
+
+            return storage.FileExists(path) ? $"{path} is a file. Move it out of the log directory." : null;
         }
 
         if (LinkedFolder(path) is { } linked)

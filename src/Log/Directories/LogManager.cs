@@ -146,9 +146,12 @@ public sealed partial class LogManager : IDisposable
             IsNew = isNew,
             UnconfirmedEnd = long.MaxValue,
         });
-        if (RemovedEnds.Remove(partition, out long end))
+
+        // A folder that was missing at the start can be back with its records, as when its disk was mounted late.
+        if (RemovedEnds.Remove(partition, out long end) && log.LogEndOffset < end)
         {
-            log.State.Damage.NoteLoss(new DamagedRange(DamageKind.LostEnd, 0, 0, end));
+            log.State.Damage.NoteLoss(
+                new DamagedRange(DamageKind.LostEnd, log.Segments[^1].BaseOffset, log.LogEndOffset, end));
         }
 
         Add(log);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Checkpoints;
 using KRaftSharp.Log.Directories;
@@ -45,6 +46,44 @@ public sealed class ForeignFolderTests : IDisposable
         _node.Manager.Delete(ManagerFixture.Orders);
 
         Assert.Throws<FolderTakenException>(CreateTwin);
+    }
+
+    [Fact]
+    public void Create_FileHasTheName_IsRefusedWithoutADiskFailure()
+    {
+        File.WriteAllText($"{_node.First}/Orders-0", "notes");
+
+        Assert.Contains("Orders-0 is a file", Assert.Throws<FolderTakenException>(CreateTwin).Message);
+        Assert.Equal("notes", File.ReadAllText($"{_node.First}/Orders-0"));
+    }
+
+    [Theory]
+    [InlineData(true, 60)]
+    [InlineData(false, 60)]
+    [InlineData(true, 40)]
+    [InlineData(true, 0)]
+    public async Task Create_FolderReturnsAfterTheStart_HasLostOnlyWhatItLacks(bool isClean, long returnedEnd)
+    {
+        (string folder, string away) = ($"{_node.First}/orders-0", $"{_node.Files.Root}/away");
+        await _node.FillAsync(highWatermark: 60);
+        await _node.Manager.CheckpointAsync();
+        await _node.RestartAsync(isClean, () => Directory.Move(folder, away));
+        Directory.Move(away, folder);
+        foreach (string file in Directory.GetFiles(folder, "0*"))
+        {
+            if (long.Parse(Path.GetFileName(file)[..20], CultureInfo.InvariantCulture) >= returnedEnd)
+            {
+                File.Delete(file);
+            }
+        }
+
+        PartitionLog log = _node.Manager.GetOrCreate(
+            ManagerFixture.Orders, ManagerFixture.OrdersId, _node.Files.Options, _node.First);
+
+        Assert.Equal(returnedEnd, log.LogEndOffset);
+        Assert.Equal(
+            returnedEnd == 60 ? [] : [(DamageKind.LostEnd, returnedEnd, 60L)],
+            log.State.Damage.Ranges.Select(lost => (lost.Kind, lost.FirstOffset, lost.EndOffset)));
     }
 
     [Fact]
